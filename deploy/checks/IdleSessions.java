@@ -2,8 +2,8 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.session.Sessions;
-import io.skerry.client.internal.transport.Channels;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.client.internal.transport.ChannelPool;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -12,8 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executors;
 
-/// For idle-sessions: `IDENTITY SERVER COUNT` opens sessions in /demo over one connection, says so,
-/// and lets the library keep them until the process is ended.
+/// Opens sessions in /demo over one connection, prints "open", and keeps them alive until killed.
+///
+/// Arguments: `IDENTITY_DIR SERVER COUNT`. Used by the idle-sessions check.
 final class IdleSessions {
   private static final int OPENING_THREADS = 32;
 
@@ -21,7 +22,7 @@ final class IdleSessions {
     ClientConfig config = ClientConfig.ofIdentity(Path.of(arguments[0]), List.of(arguments[1]));
     MetadataRouter router =
         new MetadataRouter(
-            new Channels(config.tls()),
+            new ChannelPool(config.tls()),
             config.servers(),
             config.leaderHints(),
             config.callTimeout(),
@@ -29,11 +30,11 @@ final class IdleSessions {
     Callable<Object> open =
         () ->
             new MetadataCalls(router, new Sessions(router), Optional.empty())
-                .state(
+                .callInSession(
                     "demo",
-                    SessionServiceGrpc.getHoldFilesMethod(),
+                    SessionServiceGrpc.getLeaseFilesMethod(),
                     id ->
-                        HoldFilesRequest.newBuilder().setNamespace("demo").setSession(id).build());
+                        LeaseFilesRequest.newBuilder().setNamespace("demo").setSession(id).build());
     try (var threads = Executors.newFixedThreadPool(OPENING_THREADS)) {
       for (var opened :
           threads.invokeAll(Collections.nCopies(Integer.parseInt(arguments[2]), open))) {

@@ -1,6 +1,8 @@
-"""Four programs at work in a new folder until SIGTERM: light-load.py FOLDER [--lock].
+"""Runs four light workloads in a new directory until SIGTERM.
 
-Says when they have begun, and at the end how long the longest step took, or what went wrong first.
+Usage: light-load.py DIR [--lock]
+
+Prints "started" once running, and finally the maximum latency or the first error.
 """
 import fcntl
 import os
@@ -12,8 +14,8 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 BYTES = os.urandom(100_000)
-folder = Path(sys.argv[1])
-over = threading.Event()
+root = Path(sys.argv[1])
+stop = threading.Event()
 
 
 def append(_):
@@ -22,39 +24,39 @@ def append(_):
 
 
 def write(number):
-    (folder / f"file{number}").write_bytes(BYTES)
+    (root / f"file{number}").write_bytes(BYTES)
 
 
 def read(_):
-    with open(folder / "first", "rb") as file:
+    with open(root / "first", "rb") as file:
         os.posix_fadvise(file.fileno(), 0, 0, os.POSIX_FADV_DONTNEED)
-        assert file.read() == BYTES, "other bytes were read"
+        assert file.read() == BYTES, "read returned wrong data"
 
 
-def make_directory(number):
-    (folder / f"directory{number}").mkdir()
+def create_directory(number):
+    (root / f"directory{number}").mkdir()
 
 
 def repeat(step):
     seconds = []
-    while not over.wait(0.25):
-        began = time.monotonic()
+    while not stop.wait(0.25):
+        started = time.monotonic()
         step(len(seconds))
-        seconds.append(time.monotonic() - began)
+        seconds.append(time.monotonic() - started)
     return seconds
 
 
-folder.mkdir()
-(folder / "first").write_bytes(BYTES)
+root.mkdir()
+(root / "first").write_bytes(BYTES)
 signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
-with open(folder / "log", "wb", buffering=0) as log, ThreadPoolExecutor(4) as pool:
+with open(root / "log", "wb", buffering=0) as log, ThreadPoolExecutor(4) as pool:
     if "--lock" in sys.argv:
         fcntl.flock(log, fcntl.LOCK_EX)
-    results = pool.map(repeat, [append, write, read, make_directory])
-    print("begun", flush=True)
+    results = pool.map(repeat, [append, write, read, create_directory])
+    print("started", flush=True)
     signal.sigwait([signal.SIGTERM])
-    over.set()
+    stop.set()
     times = list(results)
-assert (folder / "log").read_bytes() == BYTES * len(times[0]), "the log is not what was written"
-assert all((folder / f"file{i}").read_bytes() == BYTES for i in range(len(times[1]))), "a file is not what was written"
-print(f"{sum(map(len, times))} steps, none failed, the longest took {max(map(max, times)):.1f} s")
+assert (root / "log").read_bytes() == BYTES * len(times[0]), "the log has wrong data"
+assert all((root / f"file{i}").read_bytes() == BYTES for i in range(len(times[1]))), "a file has wrong data"
+print(f"{sum(map(len, times))} operations, no errors, max latency {max(map(max, times)):.1f} s")

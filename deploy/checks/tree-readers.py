@@ -1,8 +1,10 @@
-"""Readers go through a tree that is being changed, until SIGTERM: tree-readers.py SEED PAUSE FOLDER...
+"""Verifies reads of a directory tree that is modified concurrently, until SIGTERM.
 
-The folders are the same new one in several mounts, the first of which lets other users in. Two writers change an entry
-every PAUSE seconds on average, through any mount, and note what it is then. An answer is judged by those notes unless
-a change overlapped the call. Says at the end how many were judged, or what was wrong first.
+Usage: tree-readers.py SEED INTERVAL DIR...
+
+Each DIR is the same new directory on a different mount; the first must use allow_other. Two writers each modify an
+entry every INTERVAL seconds on average and update a model. Each read is checked against the model unless it overlapped
+a change. Prints the number of verified reads or the first mismatch.
 """
 import ctypes
 import errno
@@ -18,95 +20,95 @@ from pathlib import Path
 WRITERS = 2
 DIRECTORIES = [f"d{number}" for number in range(4)]
 FILES = [f"f{number:02}" for number in range(24)]
-# Empty, kept with the metadata, on a storage node, in two blocks.
+# Sizes from an empty file and inline data up to a chunk of two blocks.
 SIZES = [0, 100, 5_000, 70_000]
-STRANGERS = [47110, 47111]
+OTHER_UIDS = [47110, 47111]
 OPEN, UNLISTED, CLOSED = 0o755, 0o711, 0o700
-seed, pause, folders = sys.argv[1], float(sys.argv[2]), [Path(folder) for folder in sys.argv[3:]]
-over = threading.Event()
+seed, interval, roots = sys.argv[1], float(sys.argv[2]), [Path(root) for root in sys.argv[3:]]
+stop = threading.Event()
 
-File = namedtuple("File", "content mode mtime note links")  # mtime: None unless it was set
-# For each path below a folder a list of one: a directory's mode, a File, or None for no file. Each change brings a new
-# list, and leaves CHANGING while it is under way.
-noted = {}
+File = namedtuple("File", "content mode mtime xattr links")  # mtime: None unless it was set
+# Maps each relative path to a one-element list holding a directory mode, a File, or None if absent. A writer stores
+# CHANGING during a change and a new list afterward, so readers can detect overlap by identity.
+model = {}
 CHANGING = []
 
 
-def content(dice, size):
-    return (dice.randbytes(8) * size)[:size]
+def content(rng, size):
+    return (rng.randbytes(8) * size)[:size]
 
 
-def make(dice, path):
-    file = File(content(dice, dice.choice(SIZES)), 0o644, None, None, 1)
+def create(rng, path):
+    file = File(content(rng, rng.choice(SIZES)), 0o644, None, None, 1)
     path.write_bytes(file.content)
     return file
 
 
-def change(dice, path, aside, file):
-    """Answers what the file is afterwards. Its second name, if it has one, is aside."""
+def change(rng, path, link_path, file):
+    """Applies a random change and returns the new state. `link_path` is the file's second hard link, if any."""
     if file is None:
-        return make(dice, path)
-    any_name = dice.choice([path, aside][: file.links])
-    how = dice.choice(["overwrite", "write", "cut", "mode", "time", "note", "link", "replace", "remove"])
-    if how == "overwrite":
-        return file._replace(content=make(dice, any_name).content, mtime=None)
-    if how == "write" and file.content:
-        fresh = content(dice, len(file.content))
+        return create(rng, path)
+    any_name = rng.choice([path, link_path][: file.links])
+    action = rng.choice(["overwrite", "write", "truncate", "mode", "time", "xattr", "link", "replace", "remove"])
+    if action == "overwrite":
+        return file._replace(content=create(rng, any_name).content, mtime=None)
+    if action == "write" and file.content:
+        fresh = content(rng, len(file.content))
         with open(any_name, "r+b") as opened:
             opened.write(fresh)
         return file._replace(content=fresh, mtime=None)
-    if how == "cut" and file.content:
+    if action == "truncate" and file.content:
         os.truncate(any_name, len(file.content) // 2)
         return file._replace(content=file.content[: len(file.content) // 2], mtime=None)
-    if how == "mode":
+    if action == "mode":
         any_name.chmod(file.mode ^ 0o004)
         return file._replace(mode=file.mode ^ 0o004)
-    if how == "time":
-        mtime = dice.randrange(1, 10**9)
+    if action == "time":
+        mtime = rng.randrange(1, 10**9)
         os.utime(any_name, (mtime, mtime))
         return file._replace(mtime=mtime)
-    if how == "note" and file.note and dice.random() < 0.5:
-        os.removexattr(any_name, "user.note")
-        return file._replace(note=None)
-    if how == "note":
-        note = dice.randbytes(8)
-        os.setxattr(any_name, "user.note", note)
-        return file._replace(note=note)
+    if action == "xattr" and file.xattr and rng.random() < 0.5:
+        os.removexattr(any_name, "user.xattr")
+        return file._replace(xattr=None)
+    if action == "xattr":
+        xattr = rng.randbytes(8)
+        os.setxattr(any_name, "user.xattr", xattr)
+        return file._replace(xattr=xattr)
     if file.links == 2:
-        aside.unlink()
+        link_path.unlink()
         return file._replace(links=1)
-    if how == "link":
-        os.link(path, aside)
+    if action == "link":
+        os.link(path, link_path)
         return file._replace(links=2)
-    if how == "replace":
-        fresh = make(dice, aside)
-        aside.rename(path)
+    if action == "replace":
+        fresh = create(rng, link_path)
+        link_path.rename(path)
         return fresh
     path.unlink()
     return None
 
 
-def write(me):
-    dice = random.Random(f"{seed} writer {me}")
+def write(worker_id):
+    rng = random.Random(f"{seed} writer {worker_id}")
     changes = 0
-    while not over.wait(dice.expovariate(1 / pause)):
-        folder, directory, name = dice.choice(folders), dice.choice(DIRECTORIES[me::WRITERS]), dice.choice(FILES)
-        (mode,) = noted[directory]
-        if dice.random() < (0.04 if mode == OPEN else 0.5):
-            mode = dice.choice([UNLISTED, CLOSED]) if mode == OPEN else OPEN
-            noted[directory] = CHANGING
-            (folder / directory).chmod(mode)
-            noted[directory] = [mode]
+    while not stop.wait(rng.expovariate(1 / interval)):
+        root, directory, name = rng.choice(roots), rng.choice(DIRECTORIES[worker_id::WRITERS]), rng.choice(FILES)
+        (mode,) = model[directory]
+        if rng.random() < (0.04 if mode == OPEN else 0.5):
+            mode = rng.choice([UNLISTED, CLOSED]) if mode == OPEN else OPEN
+            model[directory] = CHANGING
+            (root / directory).chmod(mode)
+            model[directory] = [mode]
         else:
             path = f"{directory}/{name}"
-            (file,), noted[path] = noted[path], CHANGING
-            noted[path] = [change(dice, folder / path, folder / "aside" / f"{directory}-{name}", file)]
+            (file,), model[path] = model[path], CHANGING
+            model[path] = [change(rng, root / path, root / "links" / f"{directory}-{name}", file)]
         changes += 1
     return changes
 
 
-def answer(call):
-    """What it returns, or one of the errors that the writers can cause."""
+def result_of(call):
+    """Returns the result of the call, or the name of an errno that the writers can cause."""
     try:
         return call()
     except OSError as error:
@@ -120,83 +122,83 @@ def status(path, file):
     return found.st_size, found.st_mode & 0o777, found.st_mtime if file.mtime else None, found.st_nlink
 
 
-# What is asked of a file, whether that takes the right to read it, and the true answer.
-QUESTIONS = {
+# For each query: the operation, whether it requires read permission, and its expected result.
+QUERIES = {
     "stat": (status, False, lambda file: (len(file.content), file.mode, file.mtime, file.links)),
     "read": (lambda path, _: path.read_bytes(), True, lambda file: file.content),
-    "getxattr": (lambda path, _: os.getxattr(path, "user.note"), True, lambda file: file.note or "ENODATA"),
+    "getxattr": (lambda path, _: os.getxattr(path, "user.xattr"), True, lambda file: file.xattr or "ENODATA"),
 }
 
 
-def undisturbed(before, *paths):
-    return all(before[path] is noted[path] is not CHANGING for path in paths)
+def unchanged(before, *paths):
+    return all(before[path] is model[path] is not CHANGING for path in paths)
 
 
-def judge(what, user, got, truth):
-    assert got == truth, f"{what} by user {user}: {got!r:.60} instead of {truth!r:.60}"
+def verify(operation, user, got, expected):
+    assert got == expected, f"{operation} by user {user}: {got!r:.60} instead of {expected!r:.60}"
 
 
-def list_names(folder, directory, user):
-    before = dict(noted)
-    got = answer(lambda: os.listdir(folder / directory))
-    if undisturbed(before, directory):
-        judge(f"listing {folder / directory}", user, got == "EACCES", user != 0 and before[directory] != [OPEN])
+def list_names(root, directory, user):
+    before = dict(model)
+    got = result_of(lambda: os.listdir(root / directory))
+    if unchanged(before, directory):
+        verify(f"listing {root / directory}", user, got == "EACCES", user != 0 and before[directory] != [OPEN])
     if not isinstance(got, list):
         return FILES
     for path in (f"{directory}/{name}" for name in FILES):
-        if undisturbed(before, path):
-            judge(f"listing {folder / path}", user, Path(path).name in got, before[path] != [None])
+        if unchanged(before, path):
+            verify(f"listing {root / path}", user, Path(path).name in got, before[path] != [None])
     return got
 
 
-def ask(folder, directory, name, question, user):
-    """Answers whether it could be judged."""
-    call, reads, truth = QUESTIONS[question]
+def run_query(root, directory, name, query, user):
+    """Runs and verifies a query. Returns False if a concurrent change prevented verification."""
+    call, reads, expected = QUERIES[query]
     path = f"{directory}/{name}"
-    before = {directory: noted[directory], path: noted[path]}
+    before = {directory: model[directory], path: model[path]}
     file = next(iter(before[path]), None)
-    got = answer(lambda: call(folder / path, file or File(b"", 0, None, None, 0)))
-    if not undisturbed(before, directory, path):
+    got = result_of(lambda: call(root / path, file or File(b"", 0, None, None, 0)))
+    if not unchanged(before, directory, path):
         return False
-    refused = user != 0 and (before[directory] == [CLOSED] or (file and reads and not file.mode & 0o004))
-    judge(f"{question} {folder / path}", user, got, "EACCES" if refused else truth(file) if file else "ENOENT")
+    denied = user != 0 and (before[directory] == [CLOSED] or (file and reads and not file.mode & 0o004))
+    verify(f"{query} {root / path}", user, got, "EACCES" if denied else expected(file) if file else "ENOENT")
     return True
 
 
-def read(folder, user):
-    # These hold for the calling thread alone.
+def read(root, user):
+    # These IDs apply only to the calling thread.
     ctypes.CDLL(None).setfsgid(user)
     ctypes.CDLL(None).setfsuid(user)
-    dice = random.Random(f"{seed} {folder} {user}")
-    judged = 0
-    while not over.wait(dice.random()):
-        questions = dice.sample(sorted(QUESTIONS), dice.randint(1, len(QUESTIONS)))
+    rng = random.Random(f"{seed} {root} {user}")
+    verified = 0
+    while not stop.wait(rng.random()):
+        queries = rng.sample(sorted(QUERIES), rng.randint(1, len(QUERIES)))
         for directory in DIRECTORIES:
-            for name in list_names(folder, directory, user):
-                judged += sum(ask(folder, directory, name, question, user) for question in questions)
-    return judged
+            for name in list_names(root, directory, user):
+                verified += sum(run_query(root, directory, name, query, user) for query in queries)
+    return verified
 
 
 def fill(directory):
-    dice = random.Random(f"{seed} {directory}")
-    (folders[0] / directory).mkdir()
-    noted[directory] = [OPEN]
+    rng = random.Random(f"{seed} {directory}")
+    (roots[0] / directory).mkdir()
+    model[directory] = [OPEN]
     for path in (f"{directory}/{name}" for name in FILES):
-        noted[path] = [make(dice, folders[0] / path)]
+        model[path] = [create(rng, roots[0] / path)]
 
 
 signal.pthread_sigmask(signal.SIG_BLOCK, [signal.SIGTERM])
 os.umask(0o022)
 os.setgroups([])
-(folders[0] / "aside").mkdir(parents=True)
-readers = [(folder, 0) for folder in folders] + [(folders[0], user) for user in STRANGERS]
+(roots[0] / "links").mkdir(parents=True)
+readers = [(root, 0) for root in roots] + [(roots[0], user) for user in OTHER_UIDS]
 with ThreadPoolExecutor(WRITERS + len(readers)) as pool:
     list(pool.map(fill, DIRECTORIES))
-    print("the tree is there", flush=True)
-    changes = [pool.submit(write, me) for me in range(WRITERS)]
-    answers = [pool.submit(read, *reader) for reader in readers]
+    print("tree created", flush=True)
+    changes = [pool.submit(write, worker_id) for worker_id in range(WRITERS)]
+    read_counts = [pool.submit(read, *reader) for reader in readers]
     signal.sigwait([signal.SIGTERM])
-    over.set()
-changed, judged = (sum(future.result() for future in futures) for futures in (changes, answers))
-assert changed and judged, "nothing was done"
-print(f"{judged} answers were right beside {changed} changes")
+    stop.set()
+changed, verified = (sum(future.result() for future in futures) for futures in (changes, read_counts))
+assert changed and verified, "no changes or no verified reads"
+print(f"verified {verified} reads during {changed} changes")

@@ -8,8 +8,10 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/// What planning a job costs: `URI DIRECTORIES FILES_IN_EACH ROUNDS` makes such a tree of files of
-/// 16 KiB unless it is there, leaves it, and times `listFiles` over it.
+/// Times Hadoop's recursive `listFiles`, which jobs use to plan their input splits.
+///
+/// Arguments: `URI DIRECTORIES FILES_PER_DIRECTORY ROUNDS`. Creates a tree of 16 KiB files if it
+/// does not exist, and leaves it for later runs.
 final class ListFiles {
   private ListFiles() {}
 
@@ -42,7 +44,7 @@ final class ListFiles {
   }
 
   private static long list(FileSystem files, Path top, int count) throws IOException {
-    long began = System.nanoTime();
+    long start = System.nanoTime();
     int located = 0;
     for (var listed = files.listFiles(top, true); listed.hasNext(); ) {
       located += Math.min(1, listed.next().getBlockLocations()[0].getHosts().length);
@@ -50,6 +52,6 @@ final class ListFiles {
     if (located != count) {
       throw new IOException(located + " files with hosts instead of " + count + "; delete " + top);
     }
-    return (System.nanoTime() - began) / 1_000_000;
+    return (System.nanoTime() - start) / 1_000_000;
   }
 }

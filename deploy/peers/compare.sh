@@ -14,26 +14,26 @@ case "$N" in
   *) OPS=;;
 esac
 fail() { echo "compare.sh: $*" >&2; exit 2; }
-[ -n "$OPS" ] && [[ $ROUNDS =~ ^[0-9]+$ ]] || { sed -n '2,5p' "$0"; exit 2; }
-OURS="$PEERS_HOME/skerry/skerry.sh"; PEER=${N%-enc}
-[ "$N" != tree ] || { OURS="$PEERS_HOME/skerry/mount.sh"; PEER=moosefs; }
-THEIRS="$PEERS_HOME/$PEER/$PEER.sh"
+[ -n "$OPS" ] && [[ $ROUNDS =~ ^[0-9]+$ ]] || usage
+SKERRY_SCRIPT="$PEERS_HOME/skerry/skerry.sh"; PEER=${N%-enc}
+[ "$N" != tree ] || { SKERRY_SCRIPT="$PEERS_HOME/skerry/mount.sh"; PEER=moosefs; }
+PEER_SCRIPT="$PEERS_HOME/$PEER/$PEER.sh"
 
-# turn SCRIPT: lines "MEASURE/THREADS FIGURE", in MB/s for streams and a second for the rest
-turn() {
+# run_once SCRIPT: prints "WORKLOAD/THREADS VALUE" lines, in MB/s for streams and operations per second otherwise.
+run_once() {
   if [ "$N" = tree ]; then
     "$PEERS_HOME/tree.sh" "$("$1" uri)" 1 | awk 'NF != 5 { exit 1 } { print "unpack/1", 5000 / $2 }'
     return
   fi
-  local how
+  local options
   case "$1" in
-    */moosefs.sh) how=(--base-cp none);;
-    */hdfs.sh) how=(--cp "$("$1" conf)");;
-    */ozone.sh) how=(--base-cp ozone --cp "$("$1" conf)" --base "$("$1" base)");;
-    *) how=(--cp "$("$1" conf)" --base "$("$1" base)");;
+    */moosefs.sh) options=(--base-cp none);;
+    */hdfs.sh) options=(--cp "$("$1" conf)");;
+    */ozone.sh) options=(--base-cp ozone --cp "$("$1" conf)" --base "$("$1" base)");;
+    *) options=(--cp "$("$1" conf)" --base "$("$1" base)");;
   esac
-  # The client is new each time, so what is done first is done twice, and the later figure counts.
-  timeout 1500 $("$1" wrap) "$PEERS_HOME/bench.sh" "${how[@]}" --uri "$("$1" uri)" --ops "$OPS" --secs 3 --reps 2 \
+  # Each run starts a cold JVM, so the first workloads run twice and only the later result counts.
+  timeout 1500 $("$1" wrap) "$PEERS_HOME/bench.sh" "${options[@]}" --uri "$("$1" uri)" --ops "$OPS" --secs 3 --reps 2 \
     --seq-mib 512 --par-mib 128 --small-threads 8,1,8,32 ${MEASURE_FLAGS:-} 2>>"$R.err" |
     awk '/err=[1-9]/ { print >"/dev/stderr"; failed = 1 }
       $3 ~ /^T=/ { last[$2 "/" substr($3, 3)] = $2 ~ /^(seq|par4)_/ ? $8 : $6 }
@@ -41,19 +41,19 @@ turn() {
 }
 rounds() {
   for round in $(seq 0 "$ROUNDS"); do
-    turn "$OURS" | sed "s/^/$round skerry /" || fail "Skerry failed in round $round; does it run? See $R.err"
-    turn "$THEIRS" | sed "s/^/$round $PEER /" || fail "$PEER failed in round $round; does it run? See $R.err"
+    run_once "$SKERRY_SCRIPT" | sed "s/^/$round skerry /" || fail "Skerry failed in round $round; is it running? See $R.err"
+    run_once "$PEER_SCRIPT" | sed "s/^/$round $PEER /" || fail "$PEER failed in round $round; is it running? See $R.err"
     echo "round $round of $ROUNDS done" >&2
   done >"$R.new"
   mv "$R.new" "$R"
 }
-# spread WHO CELL: "MEDIAN LEAST MOST"
-spread() { echo "$(median "$R" "$1" "$2") $(figures "$R" "$1" "$2" | sed -n '1p;$p' | xargs)"; }
+# spread SYSTEM CELL: prints "MEDIAN MIN MAX".
+spread() { echo "$(median "$R" "$1" "$2") $(samples "$R" "$1" "$2" | sed -n '1p;$p' | xargs)"; }
 report() {
   awk '{ print $3 }' "$R" | sort -uV | while read -r cell; do
     echo "${cell/\// } $(spread skerry "$cell") $(spread "$PEER" "$cell")"
   done | awk -v peer="${N/tree/moosefs}" '
-    BEGIN { print "| measure | threads | Skerry | " peer " | ratio |\n|---|---|---|---|---|" }
+    BEGIN { print "| workload | threads | Skerry | " peer " | ratio |\n|---|---|---|---|---|" }
     NF != 8 || $6 <= 0 { printf "| %s | %s | | | not measured |\n", $1, $2; code = 2; next }
     { printf "| %s | %s | %.0f (%.0f to %.0f) | %.0f (%.0f to %.0f) | %.2f |\n", $1, $2, $3, $4, $5, $6, $7, $8, $3 / $6 }
     END { exit code }'
@@ -61,10 +61,10 @@ report() {
 if [ "$ROUNDS" -gt 0 ]; then
   if [ "$PEER" = hdfs ]; then
     mode=${N#hdfs}; mode=${mode:--plain}
-    [ "-$(cat "$PEERS_WORK/hdfs/mode" 2>/dev/null)" = "$mode" ] || fail "this needs the HDFS of: hdfs/hdfs.sh start ${mode#-}"
+    [ "-$(cat "$PEERS_WORK/hdfs/mode" 2>/dev/null)" = "$mode" ] || fail "start HDFS with: hdfs/hdfs.sh start ${mode#-}"
   fi
   : >"$R.err"
   locked rounds || exit 2
 fi
-[ -s "$R" ] || fail "there are no figures in $R: give one round or more"
+[ -s "$R" ] || fail "no results in $R; run at least one round"
 report

@@ -1,9 +1,11 @@
 #!/bin/bash
-# fio-pages.sh DIR [SECONDS] : what a database does on a mount: reads and writes of 8 KiB at random places of a file of
-# 64 MiB, past the kernel's cache, with an fsync after every eight; then writes alone, with an fsync after 1, 8 and 200.
-# 4,000 writes come first. Operations a second.
+# Usage: fio-pages.sh DIR [SECONDS]
+#
+# Simulates a database with random 8 KiB direct I/O on a 64 MiB file. After 4,000 warm-up writes, measures mixed I/O
+# with an fsync every 8 writes, then writes alone with an fsync every 1, 8 and 200. Prints operations per second.
+. "$(dirname "$0")/common.sh"
 set -eo pipefail
-M="$1"; [ -d "$M" ] || { sed -n '2,4p' "$0"; exit 2; }
+M="$1"; [ -d "$M" ] || usage
 F="$M/pages-$$"; trap 'rm -f "$F"' EXIT
 pages() { fio --name=pages --filename="$F" --size=64m --bs=8k --direct=1 --norandommap --minimal "$@"; }
 dd if=/dev/urandom of="$F" bs=1M count=64 status=none

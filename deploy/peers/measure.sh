@@ -1,11 +1,12 @@
 #!/bin/bash
-# measure.sh NAME : start the peer from nothing, bench it, idle CPU, CLI latency, stop. NAME: skerry skerry-mount hdfs hdfs-ha hdfs-enc ozone moosefs local
-# results: $PEERS_WORK/results/NAME.{csv,log,extra}; the whole run holds the bench lock.
-# MEASURE_OPS limits the ops (default all)
+# Usage: measure.sh skerry|skerry-mount|hdfs|hdfs-ha|hdfs-enc|ozone|moosefs|local
+#
+# Starts a new cluster, benchmarks it, measures CLI latency and idle CPU, and removes it, all under the benchmark lock.
+# Writes $PEERS_WORK/results/NAME.{csv,log,extra}. MEASURE_OPS selects the workloads (default: all).
 . "$(dirname "$0")/common.sh"
-N="$1"; [ -n "$N" ] || { sed -n '2,4p' "$0"; exit 2; }
+N="$1"; [ -n "$N" ] || usage
 R="$PEERS_WORK/results"; : "${MEASURE_OPS:=warmup,seq,par,small,meta,list,rand}"
-one() {
+measure() {
   rm -f "$R/$N.csv" "$R/$N.log" "$R/$N.extra"
   echo "loadavg before: $(cat /proc/loadavg)" >"$R/$N.extra"
   case "$N" in
@@ -15,7 +16,7 @@ one() {
     skerry) S="$PEERS_HOME/skerry/skerry.sh"; "$S" start >>"$R/$N.extra" 2>&1 || { "$S" clean; return 1; }; A=(--cp "$("$S" conf)" --uri "$("$S" uri)" --base "$("$S" base)");;
     skerry-mount) S="$PEERS_HOME/skerry/mount.sh"; "$S" start >>"$R/$N.extra" 2>&1 || { "$S" clean; return 1; }; A=(--base-cp none --uri "$("$S" uri)");;
     local) S=true; mkdir -p "$PEERS_WORK/local"; A=(--base-cp none --uri "$PEERS_WORK/local");;
-    *) echo "unknown $N"; return 2;;
+    *) echo "unknown system: $N"; return 2;;
   esac
   P=(); [ "$S" = true ] || P=(--pids "$("$S" pids)")
   W=""; [ "$S" = true ] || W="$("$S" wrap 2>/dev/null)"
@@ -29,5 +30,5 @@ one() {
   else rm -rf "$PEERS_WORK/local"; fi
   echo "loadavg after: $(cat /proc/loadavg)" >>"$R/$N.extra"
 }
-locked one
+locked measure
 cat "$R/$N.extra"

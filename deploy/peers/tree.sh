@@ -1,8 +1,10 @@
 #!/bin/bash
-# tree.sh DIR [ROUNDS] : unpacks a tree of 5,000 small files (512 to 4,095 bytes, 50 folders) on a mount ROUNDS (3) times, each
-# looked through twice with `ls -lR` and removed again. Seconds, one line a round.
+# Usage: tree.sh DIR [ROUNDS]
+#
+# Unpacks 5,000 files (512 to 4,095 bytes, in 50 directories) on a mount, runs `ls -lR` twice and deletes them. Prints
+# seconds for each of ROUNDS (default: 3) rounds.
 . "$(dirname "$0")/common.sh"
-M="$1"; [ -d "$M" ] || { sed -n '2,3p' "$0"; exit 2; }
+M="$1"; [ -d "$M" ] || usage
 T="$PEERS_WORK/tree"; A="$PEERS_WORK/tree.tar"
 if [ ! -s "$A" ]; then
   rm -rf "$T"; RANDOM=1
@@ -14,5 +16,5 @@ if [ ! -s "$A" ]; then
 fi
 for round in $(seq "${2:-3}"); do
   mkdir "$M/tree-$round" || exit 1
-  echo "tree_unpack_list_list_remove_s$(took tar xf "$A" --no-same-owner -C "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took ls -lR "$M/tree-$round")$(took rm -r "$M/tree-$round")"
+  echo "tree_unpack_list_list_remove_s$(time_command tar xf "$A" --no-same-owner -C "$M/tree-$round")$(time_command ls -lR "$M/tree-$round")$(time_command ls -lR "$M/tree-$round")$(time_command rm -r "$M/tree-$round")"
 done

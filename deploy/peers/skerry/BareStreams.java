@@ -51,17 +51,18 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// What is left of streams when all is taken away that could be. There is no RocksDB, checksum,
-/// capability or metadata; one process sends itself the same bytes again and again.
-/// - Reading: sealed blocks pass Skerry's gRPC and TLS, and are opened. There is no disk.
-/// - Writing: blocks are sealed and pass them three times. Beside that, without a copy in memory,
-///   as many bytes go to new files in the folder that is the argument, and are synced.
+/// Measures an upper bound on Skerry's streaming throughput. One process sends the same bytes to
+/// itself repeatedly, without RocksDB, checksums, capabilities or metadata.
 ///
-/// It warms up and says so; then for each line of its input it prints the MB/s of one reader, four
+/// Reads receive blocks through Skerry's gRPC and TLS stack and decrypt them, with no disk I/O.
+/// Writes encrypt blocks and send them three times, while the same amount of data is written with
+/// direct I/O and synced to files in the directory given as the argument.
+///
+/// Prints "warm" after warming up. Then, for each input line, prints the MB/s of one reader, four
 /// readers, one writer and four writers.
 final class BareStreams {
   private static final int BLOCK_BYTES = 64 << 10;
-  private static final int SEALED_BYTES = BLOCK_BYTES + 16;
+  private static final int ENCRYPTED_BYTES = BLOCK_BYTES + 16;
   private static final int FRAME_BLOCKS = 4;
   private static final int CALL_FRAMES = 16;
   private static final int CALLS_AHEAD = 2;
@@ -70,31 +71,32 @@ final class BareStreams {
   private static final int WINDOW_BYTES = 2 << 20;
   private static final int NODES = 3;
   private static final int WARM_UP_ROUNDS = 8;
-  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long PHASE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /// These protect nothing.
+  /// The fixed key and nonce are insecure and suitable only for benchmarking.
   private static final SecretKeySpec KEY = new SecretKeySpec(new byte[32], "AES");
 
   private static final GCMParameterSpec NONCE = new GCMParameterSpec(128, new byte[12]);
 
   private final EventLoopGroup loops =
-      new MultiThreadIoEventLoopGroup(Runtime.getRuntime().availableProcessors(), Sockets.loops());
+      new MultiThreadIoEventLoopGroup(
+          Runtime.getRuntime().availableProcessors(), Sockets.ioHandlerFactory());
   private final List<ManagedChannel> channels = new ArrayList<>();
   private final ExecutorService disks = Executors.newCachedThreadPool();
-  private final ByteBuffer onDisk = Arena.global().allocate(4 << 20, 2 << 20).asByteBuffer();
+  private final ByteBuffer diskBuffer = Arena.global().allocate(4 << 20, 2 << 20).asByteBuffer();
   private final Queue<Path> written = new ConcurrentLinkedQueue<>();
-  private final Path folder;
+  private final Path directory;
 
   private interface Stream {
     /// @return bytes of plaintext
-    long until(long nanos) throws Exception;
+    long runUntil(long nanos) throws Exception;
   }
 
   public static void main(String[] args) {
     try {
       BareStreams bare = new BareStreams(Path.of(args[0]));
       for (int round = 0; round < WARM_UP_ROUNDS; round++) {
-        practise();
+        warmUpCipher();
         bare.round();
       }
       IO.println("warm");
@@ -107,13 +109,14 @@ final class BareStreams {
     }
   }
 
-  @SuppressWarnings("deprecation") // its successor is in a library that Skerry does not have
-  private BareStreams(Path folder) throws GeneralSecurityException, IOException {
-    this.folder = folder;
-    onDisk.put(0, seal(onDisk.capacity()), 0, onDisk.capacity()); // some disks skip zeros
-    SelfSignedCertificate own = new SelfSignedCertificate("localhost", "EC", 256);
-    own.delete();
-    MutualTls tls = new MutualTls(own.key(), List.of(own.cert()), own.cert());
+  @SuppressWarnings("deprecation") // the replacement requires an additional dependency
+  private BareStreams(Path directory) throws GeneralSecurityException, IOException {
+    this.directory = directory;
+    // Use non-zero data because some disks optimize away zeros.
+    diskBuffer.put(0, encrypt(diskBuffer.capacity()), 0, diskBuffer.capacity());
+    SelfSignedCertificate identity = new SelfSignedCertificate("localhost", "EC", 256);
+    identity.delete();
+    MutualTls tls = new MutualTls(identity.key(), List.of(identity.cert()), identity.cert());
     int port = serve(tls);
     for (int node = 0; node < NODES; node++) {
       channels.add(
@@ -122,7 +125,7 @@ final class BareStreams {
               .overrideAuthority("localhost")
               .sslContext(Sockets.tls(tls.clientContext()))
               .channelFactory(() -> Sockets.client(new Congestion()))
-              .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
+              .withOption(ChannelOption.ALLOCATOR, Sockets.allocator())
               .eventLoopGroup(loops)
               .directExecutor()
               .disableRetry()
@@ -132,10 +135,10 @@ final class BareStreams {
   }
 
   private int serve(MutualTls tls) throws GeneralSecurityException, IOException {
-    byte[] block = seal(BLOCK_BYTES);
-    byte[] blocks = new byte[FRAME_BLOCKS * SEALED_BYTES];
+    byte[] block = encrypt(BLOCK_BYTES);
+    byte[] blocks = new byte[FRAME_BLOCKS * ENCRYPTED_BYTES];
     for (int i = 0; i < FRAME_BLOCKS; i++) {
-      System.arraycopy(block, 0, blocks, i * SEALED_BYTES, SEALED_BYTES);
+      System.arraycopy(block, 0, blocks, i * ENCRYPTED_BYTES, ENCRYPTED_BYTES);
     }
     BlockRun run = new BlockRun(0, new int[FRAME_BLOCKS], blocks, 0, blocks.length);
     ServerCalls.ServerStreamingMethod<ReadRequest, BulkMessage<ReadFrame>> read =
@@ -150,7 +153,7 @@ final class BareStreams {
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
         .channelFactory(() -> Sockets.server(opened -> {}))
-        .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
+        .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
         .directExecutor()
         .flowControlWindow(WINDOW_BYTES)
         .addService(
@@ -169,62 +172,63 @@ final class BareStreams {
     return cipher;
   }
 
-  private static byte[] seal(int bytes) throws GeneralSecurityException {
+  private static byte[] encrypt(int bytes) throws GeneralSecurityException {
     return cipher(Cipher.ENCRYPT_MODE).doFinal(new byte[bytes]);
   }
 
-  /// Java's fast code for the cipher comes with many calls, not with many bytes.
-  private static void practise() throws GeneralSecurityException {
-    byte[] sealed = seal(1 << 10);
+  /// The JIT enables the cipher intrinsics based on call count, not data volume.
+  private static void warmUpCipher() throws GeneralSecurityException {
+    byte[] ciphertext = encrypt(1 << 10);
     Cipher cipher = cipher(Cipher.DECRYPT_MODE);
     for (int i = 0; i < 10_000; i++) {
-      cipher.doFinal(sealed);
-      seal(1 << 10);
+      cipher.doFinal(ciphertext);
+      encrypt(1 << 10);
     }
   }
 
   private String round() throws Exception {
-    StringJoiner figures = new StringJoiner(" ");
+    StringJoiner results = new StringJoiner(" ");
     for (Stream kind : List.<Stream>of(this::read, this::write)) {
-      figures.add(megabytesPerSecond(kind, 1) + " " + megabytesPerSecond(kind, 4));
+      results.add(megabytesPerSecond(kind, 1) + " " + megabytesPerSecond(kind, 4));
     }
     while (!written.isEmpty()) {
       Files.delete(written.remove());
     }
-    return figures.toString();
+    return results.toString();
   }
 
   private long megabytesPerSecond(Stream kind, int streams) throws Exception {
-    long began = System.nanoTime();
-    Callable<Long> stream = () -> kind.until(began + TURN_NANOS);
+    long start = System.nanoTime();
+    Callable<Long> stream = () -> kind.runUntil(start + PHASE_NANOS);
     long bytes = 0;
     try (var threads = Executors.newFixedThreadPool(streams)) {
       for (Future<Long> done : threads.invokeAll(Collections.nCopies(streams, stream))) {
         bytes += done.get();
       }
     }
-    return bytes * 1_000 / (System.nanoTime() - began);
+    return bytes * 1_000 / (System.nanoTime() - start);
   }
 
   private long read(long untilNanos) throws GeneralSecurityException, InterruptedException {
     Frames frames = new Frames(new ArrayBlockingQueue<>(CALLS_AHEAD * CALL_FRAMES));
     Cipher cipher = cipher(Cipher.DECRYPT_MODE);
     byte[] plain = new byte[BLOCK_BYTES];
-    int asked = 0;
-    for (int taken = 0; ; taken++) {
-      while (asked - taken < CALLS_AHEAD && System.nanoTime() - untilNanos < 0) {
+    int requested = 0;
+    for (int received = 0; ; received++) {
+      while (requested - received < CALLS_AHEAD && System.nanoTime() - untilNanos < 0) {
         ClientCalls.asyncServerStreamingCall(
-            channels.get(asked++ % NODES).newCall(BulkMethods.read(), CallOptions.DEFAULT),
+            channels.get(requested++ % NODES).newCall(BulkMethods.read(), CallOptions.DEFAULT),
             ReadRequest.getDefaultInstance(),
             frames);
       }
-      if (taken == asked) {
-        return (long) taken * CALL_FRAMES * FRAME_BLOCKS * BLOCK_BYTES;
+      if (received == requested) {
+        return (long) received * CALL_FRAMES * FRAME_BLOCKS * BLOCK_BYTES;
       }
       for (int frame = 0; frame < CALL_FRAMES; frame++) {
         BlockRun run = frames.arrived().take();
         for (int i = 0; i < FRAME_BLOCKS; i++) {
-          cipher.doFinal(run.bytes(), run.offset() + i * SEALED_BYTES, SEALED_BYTES, plain, 0);
+          cipher.doFinal(
+              run.bytes(), run.offset() + i * ENCRYPTED_BYTES, ENCRYPTED_BYTES, plain, 0);
         }
         BulkMethods.release(run);
       }
@@ -232,19 +236,19 @@ final class BareStreams {
   }
 
   private long write(long untilNanos) throws Exception {
-    Queue<Callable<?>> awaited = new ArrayDeque<>();
+    Queue<Callable<?>> pending = new ArrayDeque<>();
     long bytes = 0;
     for (; System.nanoTime() - untilNanos < 0; bytes += CHUNK_BYTES) {
-      int ofChunkBefore = awaited.size();
+      int previousChunkTasks = pending.size();
       for (int node = 0; node < NODES; node++) {
-        awaited.add(disks.submit(this::store)::get);
+        pending.add(disks.submit(this::store)::get);
       }
-      sendChunk().forEach(call -> awaited.add(call::read));
-      for (int i = 0; i < ofChunkBefore; i++) {
-        awaited.remove().call();
+      sendChunk().forEach(call -> pending.add(call::read));
+      for (int i = 0; i < previousChunkTasks; i++) {
+        pending.remove().call();
       }
     }
-    for (Callable<?> last : awaited) {
+    for (Callable<?> last : pending) {
       last.call();
     }
     return bytes;
@@ -260,13 +264,13 @@ final class BareStreams {
     Cipher cipher = cipher(Cipher.ENCRYPT_MODE);
     ByteBuffer nonce = ByteBuffer.allocate(12);
     byte[] plain = new byte[BLOCK_BYTES];
-    byte[] sealed = new byte[FRAME_BLOCKS * SEALED_BYTES];
-    BlockRun run = new BlockRun(0, new int[FRAME_BLOCKS], sealed, 0, sealed.length);
+    byte[] ciphertext = new byte[FRAME_BLOCKS * ENCRYPTED_BYTES];
+    BlockRun run = new BlockRun(0, new int[FRAME_BLOCKS], ciphertext, 0, ciphertext.length);
     for (int frame = 0; frame < CHUNK_FRAMES; frame++) {
       for (int i = 0; i < FRAME_BLOCKS; i++) {
         cipher.init(
             Cipher.ENCRYPT_MODE, KEY, new GCMParameterSpec(128, nonce.putInt(0, i + 1).array()));
-        cipher.doFinal(plain, 0, BLOCK_BYTES, sealed, i * SEALED_BYTES);
+        cipher.doFinal(plain, 0, BLOCK_BYTES, ciphertext, i * ENCRYPTED_BYTES);
       }
       for (var call : calls) {
         call.write(BulkMessage.of(WriteFrame.getDefaultInstance(), run));
@@ -277,12 +281,12 @@ final class BareStreams {
   }
 
   private Path store() throws IOException {
-    Path path = Files.createTempFile(folder, "bare", "");
+    Path path = Files.createTempFile(directory, "bare", "");
     written.add(path);
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.WRITE, ExtendedOpenOption.DIRECT)) {
       while (file.position() < CHUNK_BYTES) {
-        file.write(onDisk.duplicate());
+        file.write(diskBuffer.duplicate());
       }
       file.force(false);
     }
@@ -294,7 +298,7 @@ final class BareStreams {
     System.exit(1);
   }
 
-  private record Sink(StreamObserver<Receipt> answer)
+  private record Sink(StreamObserver<Receipt> response)
       implements StreamObserver<BulkMessage<WriteFrame>> {
     @Override
     public void onNext(BulkMessage<WriteFrame> frame) {
@@ -308,8 +312,8 @@ final class BareStreams {
 
     @Override
     public void onCompleted() {
-      answer.onNext(Receipt.getDefaultInstance());
-      answer.onCompleted();
+      response.onNext(Receipt.getDefaultInstance());
+      response.onCompleted();
     }
   }
 

@@ -55,6 +55,8 @@
       <outputDirectory>/</outputDirectory>
       <includes>
         <include>LICENSE</include>
+        <include>SECURITY.md</include>
+        <include>docs/**</include>
       </includes>
       <fileMode>0644</fileMode>
     </fileSet>

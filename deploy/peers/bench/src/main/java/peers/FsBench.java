@@ -8,7 +8,7 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.*;
 
 /**
- * One bench program, two backends: any org.apache.hadoop.fs.FileSystem (--uri scheme://...) or
+ * File system benchmark for any org.apache.hadoop.fs.FileSystem (--uri scheme://...) or
  * plain file paths (--uri /some/mounted/dir). Every phase is bounded in time and in count.
  */
 public final class FsBench extends Workloads {

@@ -2,7 +2,7 @@ package peers;
 
 import java.io.IOException;
 
-/** Whatever Hadoop has a file system for. */
+/** Accesses a file system through the Hadoop FileSystem API. */
 final class HadoopFs implements Fs {
   final org.apache.hadoop.fs.FileSystem fs;
   final boolean hflushOnly;
@@ -12,12 +12,12 @@ final class HadoopFs implements Fs {
     this.hflushOnly = hflushOnly;
   }
 
-  static org.apache.hadoop.fs.Path P(String p) {
+  static org.apache.hadoop.fs.Path path(String p) {
     return new org.apache.hadoop.fs.Path(p);
   }
 
   public Out create(String p) throws IOException {
-    org.apache.hadoop.fs.FSDataOutputStream o = fs.create(P(p), true);
+    org.apache.hadoop.fs.FSDataOutputStream o = fs.create(path(p), true);
     return new Out() {
       public void write(byte[] b, int off, int len) throws IOException {
         o.write(b, off, len);
@@ -35,7 +35,7 @@ final class HadoopFs implements Fs {
   }
 
   public In open(String p) throws IOException {
-    org.apache.hadoop.fs.FSDataInputStream i = fs.open(P(p));
+    org.apache.hadoop.fs.FSDataInputStream i = fs.open(path(p));
     return new In() {
       public int read(byte[] b, int off, int len) throws IOException {
         return i.read(b, off, len);
@@ -52,23 +52,23 @@ final class HadoopFs implements Fs {
   }
 
   public void mkdirs(String p) throws IOException {
-    if (!fs.mkdirs(P(p))) throw new IOException("mkdirs " + p);
+    if (!fs.mkdirs(path(p))) throw new IOException("mkdirs " + p);
   }
 
   public void mkdir(String p) throws IOException {
-    if (!fs.mkdirs(P(p))) throw new IOException("mkdir " + p);
+    if (!fs.mkdirs(path(p))) throw new IOException("mkdir " + p);
   }
 
   public long stat(String p) throws IOException {
-    return fs.getFileStatus(P(p)).getLen();
+    return fs.getFileStatus(path(p)).getLen();
   }
 
   public void rename(String a, String b) throws IOException {
-    if (!fs.rename(P(a), P(b))) throw new IOException("rename " + a);
+    if (!fs.rename(path(a), path(b))) throw new IOException("rename " + a);
   }
 
   public int list(String p) throws IOException {
-    return fs.listStatus(P(p)).length;
+    return fs.listStatus(path(p)).length;
   }
 
   public int listLong(String p) throws IOException {
@@ -76,11 +76,11 @@ final class HadoopFs implements Fs {
   }
 
   public void delete(String p) throws IOException {
-    if (!fs.delete(P(p), false)) throw new IOException("delete " + p);
+    if (!fs.delete(path(p), false)) throw new IOException("delete " + p);
   }
 
   public void deleteTree(String p) throws IOException {
-    fs.delete(P(p), true);
+    fs.delete(path(p), true);
   }
 
   public void close() throws IOException {

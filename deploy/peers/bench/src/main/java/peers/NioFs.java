@@ -7,7 +7,7 @@ import java.nio.file.*;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.*;
 
-/** Plain file paths: a mount or the local disk. */
+/** Accesses a mount or the local disk through java.nio. */
 final class NioFs implements Fs {
   public Out create(String p) throws IOException {
     FileChannel c =

@@ -11,8 +11,8 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs phases of operations on threads, and accounts for what client, servers and others used
- * meanwhile (Linux, /proc).
+ * Runs multithreaded benchmark phases and records the CPU time of the client, the servers and
+ * other processes. Requires Linux (/proc).
  */
 abstract class Phases {
   String label = "peer", pidFile;
@@ -21,24 +21,24 @@ abstract class Phases {
 
   /** One operation of one thread. */
   interface Op {
-    /** Answers false when nothing is left for this thread. */
+    /** Returns false when this thread has no more work. */
     boolean run(int t, int i) throws Exception;
   }
 
-  final class Res {
+  final class Result {
     long ops, errs;
     double secs;
     long[] lat;
     double cliCpu, srvCpu, otherCpu;
   }
 
-  Res phase(String name, int threads, int maxPerThread, double secs, long bytesPerOp, Op op)
+  Result phase(String name, int threads, int maxPerThread, double secs, long bytesPerOp, Op op)
       throws Exception {
     long[][] lats = new long[threads][];
-    int[] cnt = new int[threads];
+    int[] counts = new int[threads];
     AtomicLong errs = new AtomicLong();
     ConcurrentLinkedQueue<String> msgs = new ConcurrentLinkedQueue<>();
-    CyclicBarrier bar = new CyclicBarrier(threads + 1);
+    CyclicBarrier barrier = new CyclicBarrier(threads + 1);
     long[] t0 = new long[1];
     long[] ends = new long[threads];
     Thread[] ts = new Thread[threads];
@@ -50,7 +50,7 @@ abstract class Phases {
                 long[] l = new long[1024];
                 int n = 0;
                 try {
-                  bar.await();
+                  barrier.await();
                   long deadline = System.nanoTime() + (long) (secs * 1e9);
                   int consecutive = 0;
                   for (int i = 0; i < maxPerThread; i++) {
@@ -74,31 +74,31 @@ abstract class Phases {
                 }
                 ends[tt] = System.nanoTime();
                 lats[tt] = l;
-                cnt[tt] = n;
+                counts[tt] = n;
               },
               "bench-" + t);
       ts[t].start();
     }
     double c0 = clientCpu(), s0 = serverCpu(), y0 = systemCpu();
-    bar.await();
+    barrier.await();
     t0[0] = System.nanoTime();
     for (Thread t : ts) t.join();
     long end = 0;
     for (long e : ends) end = Math.max(end, e);
-    Res r = new Res();
+    Result r = new Result();
     r.secs = (end - t0[0]) / 1e9;
     r.errs = errs.get();
     r.cliCpu = clientCpu() - c0;
     r.srvCpu = serverCpu() - s0;
     r.otherCpu = Math.max(0, systemCpu() - y0 - r.cliCpu - r.srvCpu);
     int total = 0;
-    for (int c : cnt) total += c;
+    for (int c : counts) total += c;
     r.ops = total;
     r.lat = new long[total];
     int k = 0;
     for (int t = 0; t < threads; t++) {
-      System.arraycopy(lats[t], 0, r.lat, k, cnt[t]);
-      k += cnt[t];
+      System.arraycopy(lats[t], 0, r.lat, k, counts[t]);
+      k += counts[t];
     }
     Arrays.sort(r.lat);
     report(name, threads, bytesPerOp, r);
@@ -106,11 +106,11 @@ abstract class Phases {
     return r;
   }
 
-  double pct(long[] s, double p) {
+  double percentileMicros(long[] s, double p) {
     return s.length == 0 ? 0 : s[(int) Math.min(s.length - 1, Math.floor(p * s.length))] / 1e3;
   }
 
-  void report(String name, int threads, long bytesPerOp, Res r) throws IOException {
+  void report(String name, int threads, long bytesPerOp, Result r) throws IOException {
     double ops = r.ops / r.secs, mb = r.ops * (double) bytesPerOp / r.secs / 1e6;
     String line =
         String.format(
@@ -124,8 +124,8 @@ abstract class Phases {
             r.secs,
             ops,
             mb,
-            pct(r.lat, .5),
-            pct(r.lat, .99),
+            percentileMicros(r.lat, .5),
+            percentileMicros(r.lat, .99),
             r.lat.length == 0 ? 0 : r.lat[r.lat.length - 1] / 1e3,
             r.errs,
             r.cliCpu,
@@ -146,8 +146,8 @@ abstract class Phases {
         r.secs,
         ops,
         mb,
-        pct(r.lat, .5),
-        pct(r.lat, .99),
+        percentileMicros(r.lat, .5),
+        percentileMicros(r.lat, .99),
         r.errs,
         r.cliCpu,
         r.srvCpu,
@@ -182,14 +182,14 @@ abstract class Phases {
         String[] f = st.substring(st.lastIndexOf(')') + 2).split(" ");
         s += (Long.parseLong(f[11]) + Long.parseLong(f[12])) / 100.0;
       } catch (IOException e) {
-        continue; // the server has ended
+        continue; // the server has exited
       }
     return s;
   }
 
   /**
-   * busy CPU seconds of the whole machine: what is neither ours nor the servers' shows other
-   * people's jobs (and the kernel)
+   * Returns the busy CPU seconds of the whole machine. Subtracting client and server time gives
+   * the usage of unrelated processes and the kernel.
    */
   double systemCpu() {
     try {
@@ -207,7 +207,7 @@ abstract class Phases {
         for (String l : Files.readAllLines(Path.of("/proc/" + p + "/status")))
           if (l.startsWith("VmRSS:")) s += Long.parseLong(l.replaceAll("[^0-9]", ""));
       } catch (IOException e) {
-        continue; // the server has ended
+        continue; // the server has exited
       }
     return s;
   }

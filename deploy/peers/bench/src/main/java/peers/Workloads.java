@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** What is measured. Every phase is bounded in time and in count, and all data read is checked. */
+/** Benchmark workloads. Each phase has a time and operation limit, and reads are verified. */
 abstract class Workloads extends Phases {
   String uri, base;
   boolean fsPerThread = false;
@@ -33,7 +33,7 @@ abstract class Workloads extends Phases {
     return b;
   }
 
-  /** every 4 KiB starts with its own index, so reads are checked and blocks differ */
+  /** Writes an index at the start of each 4 KiB block, making blocks distinct and verifiable. */
   static void stamp(byte[] b, long firstIndex, int len) {
     ByteBuffer bb = ByteBuffer.wrap(b);
     for (int o = 0, k = 0; o + 8 <= len; o += 4096, k++) bb.putLong(o, firstIndex + k);
@@ -47,7 +47,7 @@ abstract class Workloads extends Phases {
   }
 
   void warmup() throws Exception {
-    PrintStream keep = csv;
+    PrintStream savedCsv = csv;
     csv = null;
     String l = label;
     label = l + "-warm";
@@ -58,7 +58,7 @@ abstract class Workloads extends Phases {
       readFile(base + "/warm", 256);
       fs.delete(base + "/warm");
     }
-    csv = keep;
+    csv = savedCsv;
     label = l;
   }
 
@@ -171,18 +171,17 @@ abstract class Workloads extends Phases {
     }
   }
 
-  void small(int T, double s, String tag) throws Exception {
-    String d = base + "/" + tag + T;
+  void small(int threads, double s, String tag) throws Exception {
+    String d = base + "/" + tag + threads;
     fs.mkdirs(d);
-    for (int t = 0; t < T; t++) fs.mkdirs(d + "/t" + t);
-    int[] made = new int[T];
-    int[] gone = new int[T];
+    for (int t = 0; t < threads; t++) fs.mkdirs(d + "/t" + t);
+    int[] created = new int[threads];
     byte[] blk = block(3);
-    int maxPer = Math.max(1, smallMax / T);
+    int maxPer = Math.max(1, smallMax / threads);
     syncDisk();
     phase(
         "small_create4k",
-        T,
+        threads,
         maxPer,
         s,
         4096,
@@ -192,18 +191,18 @@ abstract class Workloads extends Phases {
           try (Fs.Out o = fs(t).create(d + "/t" + t + "/f" + i)) {
             o.write(b, 0, 4096);
           }
-          made[t] = i + 1;
+          created[t] = i + 1;
           return true;
         });
     dropCaches();
     phase(
         "small_read4k",
-        T,
+        threads,
         maxPer,
         s,
         4096,
         (t, i) -> {
-          if (i >= made[t]) return false;
+          if (i >= created[t]) return false;
           byte[] b = new byte[4096];
           try (Fs.In in = fs(t).open(d + "/t" + t + "/f" + i)) {
             int o = 0;
@@ -218,28 +217,27 @@ abstract class Workloads extends Phases {
         });
     phase(
         "small_delete",
-        T,
+        threads,
         maxPer,
         s,
         0,
         (t, i) -> {
-          if (i >= made[t]) return false;
-          gone[t] = i + 1;
+          if (i >= created[t]) return false;
           fs(t).delete(d + "/t" + t + "/f" + i);
           return true;
         });
     fs.deleteTree(d);
   }
 
-  void meta(int T, double s, String tag) throws Exception {
-    String d = base + "/" + tag + T;
-    for (int t = 0; t < T; t++) fs.mkdirs(d + "/t" + t);
-    int[] made = new int[T];
-    int max = Math.max(1, 100000 / T);
+  void meta(int threads, double s, String tag) throws Exception {
+    String d = base + "/" + tag + threads;
+    for (int t = 0; t < threads; t++) fs.mkdirs(d + "/t" + t);
+    int[] created = new int[threads];
+    int max = Math.max(1, 100000 / threads);
     syncDisk();
     phase(
         "mkdir",
-        T,
+        threads,
         max,
         s,
         0,
@@ -249,35 +247,35 @@ abstract class Workloads extends Phases {
         });
     phase(
         "create_empty",
-        T,
+        threads,
         max,
         s,
         0,
         (t, i) -> {
           fs(t).create(d + "/t" + t + "/f" + i).close();
-          made[t] = i + 1;
+          created[t] = i + 1;
           return true;
         });
-    SplittableRandom[] rnd = new SplittableRandom[T];
-    for (int t = 0; t < T; t++) rnd[t] = new SplittableRandom(t);
+    SplittableRandom[] rnd = new SplittableRandom[threads];
+    for (int t = 0; t < threads; t++) rnd[t] = new SplittableRandom(t);
     phase(
         "stat",
-        T,
+        threads,
         Integer.MAX_VALUE,
         s,
         0,
         (t, i) -> {
-          fs(t).stat(d + "/t" + t + "/f" + rnd[t].nextInt(Math.max(1, made[t])));
+          fs(t).stat(d + "/t" + t + "/f" + rnd[t].nextInt(Math.max(1, created[t])));
           return true;
         });
     phase(
         "rename",
-        T,
+        threads,
         max,
         s,
         0,
         (t, i) -> {
-          if (i >= made[t]) return false;
+          if (i >= created[t]) return false;
           fs(t).rename(d + "/t" + t + "/f" + i, d + "/t" + t + "/r" + i);
           return true;
         });
@@ -287,11 +285,11 @@ abstract class Workloads extends Phases {
   void list() throws Exception {
     String d = base + "/list";
     fs.mkdirs(d);
-    int T = 16, per = listEntries / T;
+    int threads = 16, per = listEntries / threads;
     AtomicInteger n = new AtomicInteger();
     phase(
         "list_prepare",
-        T,
+        threads,
         per,
         180,
         0,
@@ -334,19 +332,19 @@ abstract class Workloads extends Phases {
     writeFile(p, seqMiB, false, 5);
     syncDisk();
     for (int size : new int[] {4096, 131072})
-      for (int T : randT)
-        for (String how : new String[] {"cold", "warm"}) {
-          Fs.In[] in = new Fs.In[T];
-          for (int t = 0; t < T; t++) in[t] = fs(t).open(p);
-          byte[][] b = new byte[T][size];
-          SplittableRandom[] rnd = new SplittableRandom[T];
-          for (int t = 0; t < T; t++) rnd[t] = new SplittableRandom(77 + t);
+      for (int threads : randT)
+        for (String cacheState : new String[] {"cold", "warm"}) {
+          Fs.In[] in = new Fs.In[threads];
+          for (int t = 0; t < threads; t++) in[t] = fs(t).open(p);
+          byte[][] b = new byte[threads][size];
+          SplittableRandom[] rnd = new SplittableRandom[threads];
+          for (int t = 0; t < threads; t++) rnd[t] = new SplittableRandom(77 + t);
           long slots = seqMiB * MIB / size;
-          if (how.equals("cold")) dropCaches();
+          if (cacheState.equals("cold")) dropCaches();
           else readFile(p, seqMiB);
           phase(
-              "pread_" + size / 1024 + "k_" + how,
-              T,
+              "pread_" + size / 1024 + "k_" + cacheState,
+              threads,
               Integer.MAX_VALUE,
               secs,
               size,

@@ -22,11 +22,10 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// The architecture of the metadata server as rules: who may know whom, and what the core must not
-/// do.
+/// Enforces the package dependencies of the metadata server and the determinism of its core.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ArchitectureTest {
-  /// Not static: it is large, and later tests need the heap.
+  /// Not static, so that this large object can be garbage collected before later tests run.
   private final JavaClasses imported =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
@@ -47,11 +46,13 @@ class ArchitectureTest {
     "io.skerry.metadata.codec..",
     "io.skerry.metadata.raft.transport..",
     "io.skerry.metadata.membership..",
+    "io.skerry.metadata.leader..",
     "io.skerry.metadata.server.."
   };
 
-  /// Clocks, randomness, environment, and collections without an order.
-  private static final Set<String> NOT_PURE =
+  /// Sources of nondeterminism: clocks, randomness, threads, the environment and unordered
+  /// collections.
+  private static final Set<String> NONDETERMINISTIC_CALLS =
       Set.of(
           "java.lang.System.currentTimeMillis",
           "java.lang.System.nanoTime",
@@ -85,7 +86,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void coreKnowsOnlyItselfAndPlainJava() {
+  void coreDependsOnlyOnItselfAndTheJdk() {
     check(
         classes()
             .that()
@@ -118,12 +119,12 @@ class ArchitectureTest {
                 describe(
                     "clock, randomness, environment or unordered collection",
                     (JavaCall<?> call) ->
-                        NOT_PURE.contains(
+                        NONDETERMINISTIC_CALLS.contains(
                             call.getTargetOwner().getName() + "." + call.getName()))));
   }
 
   @Test
-  void modelAndStateKnowNothingOfCommands() {
+  void modelAndStateDoNotDependOnCommands() {
     check(
         noClasses()
             .that()
@@ -152,7 +153,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void raftLibraryStaysInItsRoom() {
+  void onlyRaftPackageUsesJraft() {
     check(
         noClasses()
             .that()
@@ -163,7 +164,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void databaseStaysInItsRoom() {
+  void onlyStorePackageUsesRocksDb() {
     check(
         noClasses()
             .that()
@@ -188,7 +189,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyTheServerReadsItsSurroundings() {
+  void onlyServerPackageExitsOrReadsEnvironment() {
     check(
         noClasses()
             .that()
@@ -205,12 +206,12 @@ class ArchitectureTest {
   }
 
   @Test
-  void staticsDoNotChange() {
+  void staticFieldsAreFinal() {
     check(fields().that().areStatic().should().beFinal());
   }
 
   @Test
-  void namesSayWhatAThingIs() {
+  void classNamesAvoidGenericSuffixes() {
     check(
         noClasses()
             .should()

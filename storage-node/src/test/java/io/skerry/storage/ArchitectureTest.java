@@ -9,7 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// The rooms of the storage node and what may enter each.
+/// Dependency rules for the storage node.
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -17,7 +17,7 @@ final class ArchitectureTest {
           .importPackages("io.skerry.storage");
 
   @Test
-  void onlyTheStoreKnowsRocksDb() {
+  void onlyStoreDependsOnRocksDb() {
     noClasses()
         .that()
         .resideOutsideOfPackage("..storage.store..")
@@ -28,7 +28,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTheEdgesKnowGrpcAndMessages() {
+  void coreDoesNotDependOnGrpcOrProtobuf() {
     noClasses()
         .that()
         .resideInAnyPackage("..storage.chunk..", "..storage.store..", "..storage.traffic..")
@@ -66,7 +66,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void nobodyButMainKnowsTheWiring() {
+  void nothingDependsOnServerPackage() {
     noClasses()
         .that()
         .resideOutsideOfPackage("..storage.server..")
@@ -77,7 +77,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void namesSayWhatAClassIs() {
+  void classNamesAvoidGenericSuffixes() {
     classes()
         .should()
         .haveNameNotMatching(".*(Util|Utils|Helper|Manager|Impl|Base|Common|Info)$")

@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// What the command line may know.
+/// Dependency rules for the CLI.
 class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -21,7 +21,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void onlyThePublicPartOfTheClientIsUsed() {
+  void usesOnlyPublicClientApi() {
     noClasses()
         .should()
         .dependOnClassesThat()
@@ -35,7 +35,7 @@ class ArchitectureTest {
   }
 
   @Test
-  void theCommandLineHoldsNoServer() {
+  void doesNotDependOnServers() {
     noClasses()
         .should()
         .dependOnClassesThat()

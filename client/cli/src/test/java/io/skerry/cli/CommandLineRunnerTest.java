@@ -25,14 +25,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 
-/// Exit codes, one-line errors and help, without any cluster.
+/// Tests exit codes, one-line errors and help output without a cluster.
 class CommandLineRunnerTest {
   @TempDir Path directory = Path.of("");
 
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-  private CommandContext shell() {
+  private CommandContext context() {
     return new CommandContext(
         new GlobalOptions(),
         new Terminal(out, err, false),
@@ -43,9 +43,9 @@ class CommandLineRunnerTest {
   }
 
   private int run(String... arguments) {
-    CommandContext shell = shell();
-    int exitCode = new CommandLineRunner(shell).run(arguments);
-    shell.terminal().flush();
+    CommandContext context = context();
+    int exitCode = new CommandLineRunner(context).run(arguments);
+    context.terminal().flush();
     return exitCode;
   }
 
@@ -54,7 +54,7 @@ class CommandLineRunnerTest {
   }
 
   static Stream<String> everyCommand() {
-    CommandContext shell =
+    CommandContext context =
         new CommandContext(
             new GlobalOptions(),
             new Terminal(new ByteArrayOutputStream(), new ByteArrayOutputStream(), false),
@@ -63,7 +63,7 @@ class CommandLineRunnerTest {
             Path.of("/"),
             Optional.empty());
     List<String> names = new ArrayList<>();
-    collect(new CommandTable(shell).commandLine(""), "", names);
+    collect(new CommandTable(context).commandLine(""), "", names);
     return names.stream();
   }
 
@@ -72,7 +72,7 @@ class CommandLineRunnerTest {
         .forEach(
             (name, sub) -> {
               if (!name.equals(sub.getCommandName())) {
-                return; // a second name of a command
+                return; // an alias
               }
               names.add(prefix + name);
               collect(sub, prefix + name + ' ', names);
@@ -81,24 +81,24 @@ class CommandLineRunnerTest {
 
   @ParameterizedTest
   @CsvSource({"umount, unmount"})
-  void secondNamesAreTheSameCommand(String second, String name) {
-    assertEquals(ExitCode.DONE, run(second, "--help"));
+  void aliasResolvesToCommand(String alias, String name) {
+    assertEquals(ExitCode.DONE, run(alias, "--help"));
 
     String help = out.toString(StandardCharsets.UTF_8);
     assertTrue(help.contains("Usage: skerry " + name), help);
-    assertTrue(help.contains("  skerry " + second + " "), help);
+    assertTrue(help.contains("  skerry " + alias + " "), help);
     out.reset();
     assertEquals(ExitCode.DONE, run("--help"));
-    assertTrue(out.toString(StandardCharsets.UTF_8).contains(name + ", " + second), out::toString);
+    assertTrue(out.toString(StandardCharsets.UTF_8).contains(name + ", " + alias), out::toString);
   }
 
   @ParameterizedTest
   @MethodSource("everyCommand")
   void helpOfEveryCommandShowsExamples(String command) {
-    List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
-    words.add("--help");
+    List<String> arguments = new ArrayList<>(List.of(command.split(" ", -1)));
+    arguments.add("--help");
 
-    assertEquals(ExitCode.DONE, run(words.toArray(String[]::new)));
+    assertEquals(ExitCode.DONE, run(arguments.toArray(String[]::new)));
 
     String help = out.toString(StandardCharsets.UTF_8);
     assertTrue(help.contains("Usage: skerry " + command), help);
@@ -110,16 +110,16 @@ class CommandLineRunnerTest {
   @ParameterizedTest
   @CsvSource({
     "ls -z, Unknown option: '-z'",
-    "nothing, no such command: nothing",
+    "nothing, unknown command: nothing",
     "put onlyone, SOURCE... TARGET",
     "stat, PATH",
-    "ls relative/path, not a path in a cluster",
+    "ls relative/path, not a cluster path",
     "ls /demo/../etc, '..'",
-    "ls skerry:///x, names no cluster",
+    "ls skerry:///x, missing cluster name",
     "ls http://host/x, unknown scheme",
     "chmod u+q /demo/x, invalid mode",
-    "chown : /demo/x, name an owner",
-    "find /demo -type x, -type is one of",
+    "chown : /demo/x, expected OWNER",
+    "find /demo -type x, -type must be",
     "find /demo -size 12Q, not a size",
     "dev start --storage many, many",
     "dev start --storage 99, between 1 and",
@@ -131,7 +131,7 @@ class CommandLineRunnerTest {
     "bench small --path /, --path must be",
     "bench meta --list -1, --list must not",
     "bench meta --fill 1000 --threads 0, --threads must be",
-    "bench meta --large 250 --hot, are not for",
+    "bench meta --large 250 --hot, cannot be combined with",
     "namespace set demo colour=red, valid keys: replicas",
     "namespace set demo trash, expected KEY=VALUE",
     "namespace set demo trash=1d trash=2d, duplicate key",
@@ -140,37 +140,37 @@ class CommandLineRunnerTest {
     "namespace set demo quota-bytes=7d, not a size",
     "namespace set demo erasure-coding=rs-1-0, invalid scheme",
     "namespace create demo --replicas 0, invalid replica count",
-    "token create console c9, role is",
-    "touch -d yesterday /demo/x, not a time"
+    "token create console c9, role must be",
+    "touch -d yesterday /demo/x, invalid time"
   })
-  void wrongUseIsOneLineAndExitCodeTwo(String line, String expected) {
+  void usageErrorPrintsOneLineAndExitsWithTwo(String line, String expected) {
     assertEquals(ExitCode.USAGE, run(line.split(" ", -1)), line + ": " + error());
     assertOneLine(expected.replace('\'', expected.contains("-z") ? '\'' : '"'));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "ls /demo",
-    "put . /demo",
-    "health",
-    "namespace list",
-    "-C missing ls /demo",
-    "ls -C missing /demo"
+    "ls /demo, no cluster",
+    "put . /demo, no cluster",
+    "health, no cluster",
+    "namespace list, no cluster",
+    "-C missing ls /demo, unknown cluster",
+    "ls -C missing /demo, unknown cluster"
   })
-  void withoutClusterEveryCommandSaysSoAndFails(String line) {
+  void commandsFailWithoutCluster(String line, String expected) {
     assertEquals(ExitCode.FAILED, run(line.split(" ", -1)));
-    assertOneLine("no cluster");
+    assertOneLine(expected);
   }
 
   @Test
-  void withoutClusterTheUserIsToldHowToStartOne() {
+  void missingClusterErrorSuggestsDevStart() {
     run("ls", "/demo");
 
     assertEquals("skerry: no cluster is running here; start one with: skerry dev start\n", error());
   }
 
   @Test
-  void globalOptionsAreUnderstoodBeforeAndAfterTheCommand() {
+  void globalOptionsAreAcceptedBeforeAndAfterCommand() {
     assertEquals(ExitCode.FAILED, run("--as", "bob", "ls", "/demo"));
     assertEquals(ExitCode.FAILED, run("ls", "/demo", "--as", "bob"));
     assertFalse(error().contains("Unknown option"), error());
@@ -178,41 +178,41 @@ class CommandLineRunnerTest {
 
   @ParameterizedTest
   @CsvSource({"wipe", "start"})
-  void devLeavesTheKeysOfARealInstallationAlone(String verb) throws IOException {
+  void devRejectsDirectoryItDidNotCreate(String verb) throws IOException {
     Path key = Files.createDirectories(directory.resolve("etc/keys")).resolve("master.key");
     Files.writeString(key, "the only one");
     assertEquals(ExitCode.FAILED, run("dev", verb, "--dir", "etc"));
-    assertOneLine("was not made by skerry dev");
+    assertOneLine("was not created by skerry dev");
     assertTrue(Files.exists(key));
   }
 
   @Test
-  void namesGiveATerminalNoOrders() {
+  void controlCharactersAreSanitizedOnTerminals() {
     String name = "a\033]52;b\007";
-    Terminal watched = new Terminal(out, err, true);
-    watched.line(name);
-    watched.error(name);
+    Terminal interactive = new Terminal(out, err, true);
+    interactive.line(name);
+    interactive.error(name);
     new Terminal(out, err, false).step(name);
     assertEquals("a?]52;b?\n" + name + '\n', out.toString(StandardCharsets.UTF_8));
     assertOneLine("a?]52;b?");
   }
 
   @Test
-  void aLongPathIsRefusedInOneLine() {
+  void overlongNameFailsWithOneLineError() {
     assertEquals(ExitCode.FAILED, run("ls", "/demo/" + "x".repeat(256)));
     assertOneLine("File name too long");
   }
 
   @Test
-  void completionNamesEveryCommand() {
+  void completionIncludesEveryCommand() {
     assertEquals(ExitCode.DONE, run("completion"));
 
     String script = out.toString(StandardCharsets.UTF_8);
-    everyCommand().forEach(name -> assertTrue(script.contains(function(name)), name));
+    everyCommand().forEach(name -> assertTrue(script.contains(completionFunction(name)), name));
   }
 
-  /// What picocli calls a command's shell function: other characters are left out.
-  private static String function(String command) {
+  /// Returns the name that picocli uses for a command's shell completion function.
+  private static String completionFunction(String command) {
     return command.replace(' ', '_').replaceAll("[^A-Za-z0-9_]", "");
   }
 

@@ -85,7 +85,8 @@ public record CreateOptions(
         failIfRemoved);
   }
 
-  /// Returns options that atomically replace the data of an existing file or create a new one.
+  /// Returns options that replace the data of an existing file or create a new one. The first
+  /// commit replaces the old data atomically; a writer commits on its own after 2,000 extents.
   public CreateOptions overwriting() {
     return with(IfExists.REPLACE);
   }

@@ -18,7 +18,7 @@ import com.tngtech.archunit.lang.ArchCondition;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/// What may know what inside the client.
+/// Enforces the client's package dependency rules.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class ArchitectureTest {
   private static final DescribedPredicate<JavaClass> INTERNAL =
@@ -29,14 +29,14 @@ final class ArchitectureTest {
           "io.netty..",
           "com.google..");
 
-  /// Not static: it is large, and later tests need the heap.
+  /// Not static, so that this large object can be collected before later tests run.
   private final JavaClasses imported =
       new ClassFileImporter()
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.skerry.client");
 
   @Test
-  void somethingIsChecked() {
+  void classesAreImported() {
     assertFalse(imported.isEmpty());
   }
 
@@ -66,7 +66,7 @@ final class ArchitectureTest {
             || member.getModifiers().contains(JavaModifier.PROTECTED));
   }
 
-  /// The exceptions have static methods that need the transport or the path parser.
+  /// `auth` and `spi` are exempt: their static methods need the transport or the path parser.
   @Test
   void publicPackagesDoNotUseInternals() {
     noClasses()
@@ -114,7 +114,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyTransportMakesChannels() {
+  void onlyTransportUsesNetty() {
     noClasses()
         .that()
         .resideOutsideOfPackage("..transport..")

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// The rules of the service, as far as a client can know beforehand.
+/// Tests client-side evaluation of the server's permission rules.
 final class FileAclsTest {
   private static final int READ = 4;
   private static final int WRITE = 2;
@@ -50,17 +50,17 @@ final class FileAclsTest {
         0);
   }
 
-  private static boolean allowed(UserAccount caller, int mode, int wanted) {
-    return allowed(caller, mode, List.of(), wanted);
+  private static boolean allowed(UserAccount caller, int mode, int requested) {
+    return allowed(caller, mode, List.of(), requested);
   }
 
-  private static boolean allowed(UserAccount caller, int mode, List<AclEntry> acl, int wanted) {
-    return new FileAcls(file(mode), acl, List.of()).allows(caller, wanted);
+  private static boolean allowed(UserAccount caller, int mode, List<AclEntry> acl, int requested) {
+    return new FileAcls(file(mode), acl, List.of()).allows(caller, requested);
   }
 
-  /// The bits of a file with a list show its mask, which is not for the group.
+  /// With an ACL, the group bits of the mode hold the mask, not the owning group's permissions.
   @Test
-  void aCopyWithoutTheListGivesTheGroupNoMore() {
+  void droppingAclDoesNotWidenGroupPermissions() {
     List<AclEntry> acl =
         List.of(
             new AclEntry(Tag.OWNER, "", 6),
@@ -73,7 +73,7 @@ final class FileAclsTest {
   }
 
   @Test
-  void theFirstClassThatFitsDecidesAlone() {
+  void firstMatchingClassDecides() {
     assertEquals(true, allowed(ALICE, 0600, READ | WRITE));
     assertEquals(false, allowed(ALICE, 0077, READ));
     assertEquals(true, allowed(BOB, 0640, READ));
@@ -83,14 +83,14 @@ final class FileAclsTest {
   }
 
   @Test
-  void aSuperuserExecutesOnlyWhatSomebodyMay() {
+  void superuserNeedsAtLeastOneExecuteBit() {
     assertEquals(true, allowed(ADMIN, 0000, READ | WRITE));
     assertEquals(false, allowed(ADMIN, 0666, EXECUTE));
     assertEquals(true, allowed(ADMIN, 0100, EXECUTE));
   }
 
   @Test
-  void entriesOfAnAclCountWithinItsMask() {
+  void maskLimitsAclEntries() {
     List<AclEntry> acl =
         List.of(
             new AclEntry(Tag.OWNER, "", 7),

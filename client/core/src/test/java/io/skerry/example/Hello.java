@@ -7,8 +7,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Writes a file, reads it back and lists its directory: `Hello IDENTITY-FOLDER
-/// METADATA-HOST:PORT`.
+/// Writes a file, reads it back and lists its directory.
+///
+/// Usage: `Hello IDENTITY-DIR METADATA-HOST:PORT`.
 public final class Hello {
   public static void main(String[] args) throws Exception {
     var config = ClientConfig.ofIdentity(Path.of(args[0]), List.of(args[1]));
@@ -18,7 +19,7 @@ public final class Hello {
       var options = CreateOptions.defaults().overwriting();
       try (var out = files.create("/demo/hello/world.txt", options)) {
         out.write("Hello, world\n".getBytes(StandardCharsets.UTF_8));
-      } // durable on two nodes, visible to everybody
+      } // now durable and visible to all clients
       try (var in = files.open("/demo/hello/world.txt")) {
         in.stream().transferTo(System.out);
       }

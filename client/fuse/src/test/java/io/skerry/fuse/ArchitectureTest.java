@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// What the parts of the mount may know.
+/// Dependency rules for the FUSE module.
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -21,7 +21,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void onlyThePublicPartOfTheClientIsUsed() {
+  void usesOnlyPublicClientApi() {
     noClasses()
         .should()
         .dependOnClassesThat()
@@ -35,7 +35,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void theProtocolKnowsNoFileSystemAndTheKernelsCallsNoMeaning() {
+  void protocolAndLinuxPackagesDoNotDependOnClient() {
     noClasses()
         .that()
         .resideInAnyPackage("..fuse.protocol..", "..fuse.linux..")

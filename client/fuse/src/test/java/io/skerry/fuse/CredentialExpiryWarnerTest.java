@@ -10,16 +10,16 @@ import org.junit.jupiter.api.Test;
 
 class CredentialExpiryWarnerTest {
   @Test
-  void itSpeaksOnceADayInTheLastTwoWeeksUntilThereIsANewCertificate() {
-    CredentialExpiryWarner reminder = new CredentialExpiryWarner();
-    int joinedAgain = 78 * 24 + 1;
+  void warnsDailyInLastTwoWeeksUntilRenewed() {
+    CredentialExpiryWarner warner = new CredentialExpiryWarner();
+    int renewalHour = 78 * 24 + 1;
 
     List<Integer> hours =
         IntStream.range(0, 100 * 24)
             .filter(
                 hour ->
-                    reminder
-                        .warningIfDue(at(hour), at((hour < joinedAgain ? 90 : 168) * 24))
+                    warner
+                        .warningIfDue(at(hour), at((hour < renewalHour ? 90 : 168) * 24))
                         .isPresent())
             .boxed()
             .toList();

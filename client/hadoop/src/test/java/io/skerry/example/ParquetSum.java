@@ -17,8 +17,8 @@ import org.apache.parquet.hadoop.example.ExampleOutputFormat;
 import org.apache.parquet.schema.MessageType;
 import org.apache.parquet.schema.MessageTypeParser;
 
-/// Writes lines of "word number" as Parquet and sums up the numbers of each word from there:
-/// `ParquetSum INPUT PARQUET OUTPUT`.
+/// Converts "word number" lines to Parquet, then reads them back and sums the numbers per word.
+/// Usage: `ParquetSum INPUT PARQUET OUTPUT`.
 public final class ParquetSum {
   private static final MessageType ROW =
       MessageTypeParser.parseMessageType(
@@ -26,8 +26,8 @@ public final class ParquetSum {
 
   private ParquetSum() {}
 
-  /// A row of each line.
-  public static final class Rows extends Mapper<LongWritable, Text, Void, Group> {
+  /// Converts each line to a row.
+  public static final class RowMapper extends Mapper<LongWritable, Text, Void, Group> {
     @Override
     protected void map(LongWritable position, Text line, Context context)
         throws IOException, InterruptedException {
@@ -39,10 +39,10 @@ public final class ParquetSum {
     }
   }
 
-  /// The number of each row under its word.
-  public static final class Numbers extends Mapper<Void, Group, Text, LongWritable> {
+  /// Emits a (word, number) pair for each row.
+  public static final class NumberMapper extends Mapper<Void, Group, Text, LongWritable> {
     @Override
-    protected void map(Void nothing, Group row, Context context)
+    protected void map(Void unused, Group row, Context context)
         throws IOException, InterruptedException {
       context.write(new Text(row.getString("word", 0)), new LongWritable(row.getLong("number", 0)));
     }
@@ -50,20 +50,20 @@ public final class ParquetSum {
 
   public static void main(String[] arguments) throws Exception {
     Path parquet = new Path(arguments[1]);
-    Job writing = Job.getInstance(new Configuration(), "write Parquet");
-    writing.setMapperClass(Rows.class);
-    writing.setNumReduceTasks(0);
-    writing.setOutputFormatClass(ExampleOutputFormat.class);
-    ExampleOutputFormat.setSchema(writing, ROW);
-    run(writing, new Path(arguments[0]), parquet);
+    Job writeJob = Job.getInstance(new Configuration(), "write Parquet");
+    writeJob.setMapperClass(RowMapper.class);
+    writeJob.setNumReduceTasks(0);
+    writeJob.setOutputFormatClass(ExampleOutputFormat.class);
+    ExampleOutputFormat.setSchema(writeJob, ROW);
+    run(writeJob, new Path(arguments[0]), parquet);
 
-    Job reading = Job.getInstance(new Configuration(), "read Parquet");
-    reading.setInputFormatClass(ExampleInputFormat.class);
-    reading.setMapperClass(Numbers.class);
-    reading.setReducerClass(LongSumReducer.class);
-    reading.setOutputKeyClass(Text.class);
-    reading.setOutputValueClass(LongWritable.class);
-    run(reading, parquet, new Path(arguments[2]));
+    Job readJob = Job.getInstance(new Configuration(), "read Parquet");
+    readJob.setInputFormatClass(ExampleInputFormat.class);
+    readJob.setMapperClass(NumberMapper.class);
+    readJob.setReducerClass(LongSumReducer.class);
+    readJob.setOutputKeyClass(Text.class);
+    readJob.setOutputValueClass(LongWritable.class);
+    run(readJob, parquet, new Path(arguments[2]));
   }
 
   private static void run(Job job, Path input, Path output) throws Exception {

@@ -12,10 +12,10 @@ import org.apache.hadoop.mapreduce.lib.input.FileInputFormat;
 import org.apache.hadoop.mapreduce.lib.output.FileOutputFormat;
 import org.apache.hadoop.mapreduce.lib.reduce.LongSumReducer;
 
-/// Counts words: `WordCount INPUT OUTPUT`, both of any file system that Hadoop finds.
+/// Counts words on any Hadoop file system. Usage: `WordCount INPUT OUTPUT`.
 public final class WordCount {
-  /// One of each word.
-  public static final class Words extends Mapper<LongWritable, Text, Text, LongWritable> {
+  /// Emits (word, 1) for each word.
+  public static final class WordMapper extends Mapper<LongWritable, Text, Text, LongWritable> {
     private final Text word = new Text();
     private final LongWritable one = new LongWritable(1);
 
@@ -33,7 +33,7 @@ public final class WordCount {
   public static void main(String[] args) throws Exception {
     Job job = Job.getInstance(new Configuration(), "word count");
     job.setJarByClass(WordCount.class);
-    job.setMapperClass(Words.class);
+    job.setMapperClass(WordMapper.class);
     job.setCombinerClass(LongSumReducer.class);
     job.setReducerClass(LongSumReducer.class);
     job.setOutputKeyClass(Text.class);

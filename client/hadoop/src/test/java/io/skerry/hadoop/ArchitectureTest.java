@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// A door uses the public library only.
+/// Dependency rules for the Hadoop connector.
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()
@@ -16,7 +16,7 @@ final class ArchitectureTest {
           .importPackages("io.skerry.hadoop");
 
   @Test
-  void theDoorUsesThePublicLibraryOnly() {
+  void usesOnlyPublicClientApi() {
     assertFalse(CLASSES.isEmpty());
     noClasses()
         .should()

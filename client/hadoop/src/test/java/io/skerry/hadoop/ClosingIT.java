@@ -7,14 +7,14 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.junit.jupiter.api.Test;
 
-/// Programs rely on what HDFS does when they end without closing what they write.
+/// Applications that exit without closing their output streams rely on HDFS behavior.
 final class ClosingIT {
   private static FileSystem open() throws IOException {
-    return FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE));
+    return FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI));
   }
 
   @Test
-  void closingTheFileSystemCommitsItsOpenStreamsButReplacesNoFile() throws IOException {
+  void closeCommitsOpenStreamsExceptOverwrites() throws IOException {
     Path file = new Path("/demo/left-open");
     try (FileSystem files = open()) {
       files.create(file).write(new byte[10]);

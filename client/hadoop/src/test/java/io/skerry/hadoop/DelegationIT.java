@@ -23,13 +23,13 @@ import org.apache.hadoop.security.token.SecretManager.InvalidToken;
 import org.apache.hadoop.security.token.Token;
 import org.junit.jupiter.api.Test;
 
-/// Acting for a user by delegation tokens: who has them needs nothing else.
+/// Tests that a delegation token alone is enough to authenticate as a user.
 final class DelegationIT {
-  private static final URI CLUSTER = URI.create(TestCluster.WHOLE);
+  private static final URI CLUSTER = URI.create(TestCluster.CLUSTER_URI);
   private static final Path FILE = new Path("/demo/delegated");
 
-  /// Within which a revoked right is gone everywhere.
-  private static final Duration BOUND = Duration.ofSeconds(60);
+  /// Maximum time for a revocation or a token change to take effect.
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static FileSystem open(Credentials credentials, Configuration configuration)
       throws IOException, InterruptedException {
@@ -41,17 +41,18 @@ final class DelegationIT {
   }
 
   @Test
-  void aTaskActsForItsUserUntilTheTokenIsCancelled() throws Exception {
+  void tokenAuthenticatesTaskUntilCancelled() throws Exception {
     Credentials credentials = new Credentials();
     Configuration bare = new Configuration(false);
     bare.set("fs.skerry.config", "/nowhere/config.yaml");
     Token<?> token;
-    try (FileSystem files = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
+    try (FileSystem files =
+        FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI))) {
       token = files.addDelegationTokens("yarn", credentials)[0];
       assertEquals(0, files.addDelegationTokens("yarn", credentials).length);
     }
     assertEquals("alice", token.decodeIdentifier().getUser().getUserName());
-    assertFalse(token.toString().contains("ska1."), "secrets are in no log");
+    assertFalse(token.toString().contains("ska1."), "toString must not expose the secret");
     assertTrue(token.isManaged());
     assertTrue(
         Instant.ofEpochMilli(token.renew(bare)).isAfter(Instant.now().plus(Duration.ofDays(6))));
@@ -60,43 +61,45 @@ final class DelegationIT {
     try (FileSystem files = open(credentials, bare)) {
       files.create(FILE, true).close();
       assertEquals("alice", files.getFileStatus(FILE).getOwner());
-      Token<?> handedOn = files.getDelegationToken("other");
-      assertArrayEquals(token.getPassword(), handedOn.getPassword());
-      handedOn.cancel(bare);
-      token.renew(bare); // it still lives
+      Token<?> forwarded = files.getDelegationToken("other");
+      assertArrayEquals(token.getPassword(), forwarded.getPassword());
+      forwarded.cancel(bare);
+      token.renew(bare); // the original is still valid
 
       token.cancel(bare);
       token.cancel(bare);
       assertThrows(InvalidToken.class, () -> token.renew(bare));
-      awaitRefusal(files);
+      awaitAccessDenied(files);
     }
     assertThrows(IOException.class, () -> open(credentials, bare));
   }
 
   @Test
-  void aServiceDoesNotHandItsRightsToThoseItActsFor() throws Exception {
+  void proxyUserCannotObtainServiceToken() throws Exception {
     UserGroupInformation bob =
         UserGroupInformation.createProxyUser("bob", UserGroupInformation.getCurrentUser());
-    try (FileSystem files = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
-      PrivilegedExceptionAction<Token<?>> asking = () -> files.getDelegationToken("yarn");
-      assertThrows(AccessControlException.class, () -> bob.doAs(asking));
+    try (FileSystem files =
+        FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI))) {
+      PrivilegedExceptionAction<Token<?>> requestToken = () -> files.getDelegationToken("yarn");
+      assertThrows(AccessControlException.class, () -> bob.doAs(requestToken));
     }
   }
 
   @Test
-  void aLongJobGoesOnWithTheNextToken() throws Exception {
+  void runningJobPicksUpNewToken() throws Exception {
     UserGroupInformation task = UserGroupInformation.createRemoteUser("container");
-    PrivilegedExceptionAction<FileSystem> opening =
+    PrivilegedExceptionAction<FileSystem> openFileSystem =
         () -> FileSystem.newInstance(CLUSTER, new Configuration(false));
-    try (FileSystem own = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
-      task.addToken(own.getDelegationToken("yarn"));
-      try (FileSystem files = task.doAs(opening);
+    try (FileSystem submitter =
+        FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI))) {
+      task.addToken(submitter.getDelegationToken("yarn"));
+      try (FileSystem files = task.doAs(openFileSystem);
           FSDataOutputStream out = files.create(new Path("/demo/of-long-job"))) {
-        Token<?> next = own.getDelegationToken("yarn");
+        Token<?> next = submitter.getDelegationToken("yarn");
         task.addToken(next);
-        Instant deadline = Instant.now().plus(BOUND);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (!Arrays.equals(next.getPassword(), files.getDelegationToken("").getPassword())) {
-          assertTrue(Instant.now().isBefore(deadline), "still the first token");
+          assertTrue(Instant.now().isBefore(deadline), "the new token was not picked up");
           Thread.sleep(100);
         }
         out.write(1);
@@ -104,15 +107,15 @@ final class DelegationIT {
     }
   }
 
-  private static void awaitRefusal(FileSystem files) throws Exception {
-    Instant deadline = Instant.now().plus(BOUND);
+  private static void awaitAccessDenied(FileSystem files) throws Exception {
+    Instant deadline = Instant.now().plus(TIMEOUT);
     while (true) {
       try {
         files.getFileStatus(FILE);
       } catch (AccessControlException e) {
         return;
       }
-      assertTrue(Instant.now().isBefore(deadline), "still served");
+      assertTrue(Instant.now().isBefore(deadline), "the cancelled token is still accepted");
       Thread.sleep(100);
     }
   }

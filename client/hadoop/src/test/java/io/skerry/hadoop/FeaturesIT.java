@@ -52,11 +52,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What Hadoop's contract tests leave out.
+/// Tests features that Hadoop's contract tests do not cover.
 final class FeaturesIT {
   private static final Path DIR = new Path("/demo/features");
 
-  private FileSystem files = open(TestCluster.configuration(TestCluster.WHOLE));
+  private FileSystem files = open(TestCluster.configuration(TestCluster.CLUSTER_URI));
 
   private static FileSystem open(Configuration configuration) {
     try {
@@ -67,7 +67,7 @@ final class FeaturesIT {
   }
 
   @BeforeEach
-  void makeDir() throws IOException {
+  void createDirectory() throws IOException {
     assertEquals("skerry", files.getUri().getScheme());
     files.delete(DIR, true);
     assertTrue(files.mkdirs(DIR));
@@ -108,7 +108,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void placesOfBlocksAreHostsAndSites() throws IOException {
+  void blockLocationsIncludeHostsAndSites() throws IOException {
     byte[] content = new byte[200_000];
     new Random(7).nextBytes(content);
     Path file = write("placed", content);
@@ -123,7 +123,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void everyReadPolicyReadsTheSame() throws Exception {
+  void allReadPoliciesReturnSameData() throws Exception {
     byte[] content = new byte[3_000_000];
     new Random(8).nextBytes(content);
     Path file = write("policies", content);
@@ -132,21 +132,22 @@ final class FeaturesIT {
           files.openFile(file).opt("fs.option.openfile.read.policy", policy).build().get()) {
         Random random = new Random(9);
         for (int i = 0; i < 60; i++) {
-          int at = random.nextInt(content.length - 100_000);
+          int offset = random.nextInt(content.length - 100_000);
           byte[] piece = new byte[1 + random.nextInt(100_000)];
-          in.seek(at);
+          in.seek(offset);
           in.readFully(piece);
-          assertArrayEquals(Arrays.copyOfRange(content, at, at + piece.length), piece, policy);
-          assertEquals(at + piece.length, in.getPos());
+          assertArrayEquals(
+              Arrays.copyOfRange(content, offset, offset + piece.length), piece, policy);
+          assertEquals(offset + piece.length, in.getPos());
         }
       }
     }
   }
 
   @Test
-  void aClosedFileSystemFailsAndSoDoItsStreams() throws IOException {
+  void fileSystemAndStreamsFailAfterClose() throws IOException {
     Path file = write("closed", text("0123456789"));
-    FileSystem other = open(TestCluster.configuration(TestCluster.WHOLE));
+    FileSystem other = open(TestCluster.configuration(TestCluster.CLUSTER_URI));
     FSDataInputStream in = other.open(file);
     other.close();
     assertThrows(IOException.class, () -> other.getFileStatus(file));
@@ -156,7 +157,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void truncateCutsAndRefusesToExtend() throws IOException {
+  void truncateShrinksButCannotExtend() throws IOException {
     Path file = write("cut", text("0123456789"));
     assertTrue(files.truncate(file, 4));
     assertArrayEquals(text("0123"), read(file));
@@ -165,7 +166,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void permissionsOwnersAndTimesAreKept() throws IOException {
+  void permissionsOwnersAndTimesAreStored() throws IOException {
     Path file = write("attributes", text("x"));
     files.setPermission(file, new FsPermission((short) 0640));
     files.setTimes(file, 1_000_000_000_123L, -1);
@@ -177,12 +178,12 @@ final class FeaturesIT {
   }
 
   @Test
-  void whoHasNoRightIsRefused() throws IOException {
+  void permissionsAreEnforced() throws IOException {
     Path file = write("secret", text("x"));
     files.setPermission(file, new FsPermission((short) 0600));
-    Configuration ofBob = TestCluster.configuration(TestCluster.WHOLE);
-    ofBob.set("fs.skerry.identity", "bob");
-    try (FileSystem bob = FileSystem.newInstance(ofBob)) {
+    Configuration bobConfig = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    bobConfig.set("fs.skerry.identity", "bob");
+    try (FileSystem bob = FileSystem.newInstance(bobConfig)) {
       assertThrows(AccessControlException.class, () -> bob.open(file));
       assertThrows(AccessControlException.class, () -> bob.delete(file, false));
       assertThrows(AccessControlException.class, () -> bob.access(file, FsAction.READ));
@@ -194,7 +195,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void accessControlListsAreThoseOfHdfs() throws IOException {
+  void aclsMatchHdfs() throws IOException {
     Path file = write("listed", text("x"));
     files.setPermission(file, new FsPermission((short) 0640));
     files.modifyAclEntries(file, AclEntry.parseAclSpec("user:bob:rw-", true));
@@ -246,7 +247,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void handlesOpenWhatTheyMeantOrFail() throws IOException {
+  void pathHandlesHonorTheirOptions() throws IOException {
     Path file = write("handled", text("one"));
     FileStatus status = files.getFileStatus(file);
     PathHandle exact = files.getPathHandle(status, Options.HandleOpt.exact());
@@ -257,51 +258,51 @@ final class FeaturesIT {
     write("handled", text("two"));
     assertThrows(InvalidPathHandleException.class, () -> files.open(exact));
     files.open(byPath).close();
-    PathHandle anywhere = files.getPathHandle(status, Options.HandleOpt.reference());
+    PathHandle byReference = files.getPathHandle(status, Options.HandleOpt.reference());
     assertTrue(files.rename(file, new Path(DIR, "moved")));
     write("handled", text("another file"));
     assertThrows(InvalidPathHandleException.class, () -> files.open(byPath));
-    try (FSDataInputStream in = files.open(anywhere)) {
+    try (FSDataInputStream in = files.open(byReference)) {
       assertArrayEquals(text("two"), in.readAllBytes());
     }
     files.delete(new Path(DIR, "moved"), false);
-    assertThrows(InvalidPathHandleException.class, () -> files.open(anywhere));
+    assertThrows(InvalidPathHandleException.class, () -> files.open(byReference));
   }
 
   @Test
-  void checksumsAreThoseOfHdfsWhereTheyAreAskedFor() throws IOException {
+  void checksumsMatchHdfsWhenEnabled() throws IOException {
     byte[] content = new byte[1_500_000];
     new Random(5).nextBytes(content);
     Path file = write("summed", content);
     assertNull(files.getFileChecksum(file));
 
     CrcComposer hdfs = CrcComposer.newCrcComposer(DataChecksum.Type.CRC32C, 512);
-    for (int at = 0; at < content.length; at += 512) {
-      int length = Math.min(512, content.length - at);
+    for (int offset = 0; offset < content.length; offset += 512) {
+      int length = Math.min(512, content.length - offset);
       CRC32C crc = new CRC32C();
-      crc.update(content, at, length);
+      crc.update(content, offset, length);
       hdfs.update((int) crc.getValue(), length);
     }
-    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
+    Configuration configuration = TestCluster.configuration(TestCluster.CLUSTER_URI);
     configuration.set("dfs.checksum.combine.mode", "COMPOSITE_CRC");
-    try (FileSystem asked = FileSystem.newInstance(configuration)) {
-      FileChecksum found = asked.getFileChecksum(file);
-      assertEquals("COMPOSITE-CRC32C", found.getAlgorithmName());
-      assertArrayEquals(hdfs.digest(), found.getBytes());
-      assertEquals(found, asked.getFileChecksum(file, content.length));
-      assertNotEquals(found, asked.getFileChecksum(file, 1_000));
+    try (FileSystem withChecksums = FileSystem.newInstance(configuration)) {
+      FileChecksum checksum = withChecksums.getFileChecksum(file);
+      assertEquals("COMPOSITE-CRC32C", checksum.getAlgorithmName());
+      assertArrayEquals(hdfs.digest(), checksum.getBytes());
+      assertEquals(checksum, withChecksums.getFileChecksum(file, content.length));
+      assertNotEquals(checksum, withChecksums.getFileChecksum(file, 1_000));
     }
   }
 
   @Test
-  void namespacesTellTheirQuotas() throws IOException {
+  void reportsNamespaceQuotas() throws IOException {
     Path scratch = new Path("/scratch");
     assertEquals(-1, files.getQuotaUsage(scratch).getQuota());
     try (FileSystem admin = asAdmin()) {
       admin.setQuota(scratch, 1_000_000, 3L << 40);
       QuotaUsage usage = files.getQuotaUsage(scratch);
       assertEquals(1_000_000, usage.getQuota());
-      assertEquals(3L << 40, usage.getSpaceQuota(), "of all copies");
+      assertEquals(3L << 40, usage.getSpaceQuota(), "the space quota includes all replicas");
       assertTrue(usage.getFileAndDirectoryCount() > 0);
       assertEquals(1_000_000, files.getContentSummary(scratch).getQuota());
       admin.setQuota(scratch, -1, -1);
@@ -310,7 +311,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void administratorsLimitDirectories() throws IOException {
+  void administratorCanSetDirectoryQuota() throws IOException {
     Path project = new Path(DIR, "project");
     Path two = new Path(project, "two");
     files.mkdirs(new Path(project, "one"));
@@ -329,14 +330,14 @@ final class FeaturesIT {
   }
 
   private static FileSystem asAdmin() throws IOException {
-    Configuration ofAdmin = TestCluster.configuration(TestCluster.WHOLE);
-    ofAdmin.set("fs.skerry.identity", "admin");
-    return FileSystem.newInstance(URI.create(TestCluster.WHOLE), ofAdmin);
+    Configuration adminConfig = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    adminConfig.set("fs.skerry.identity", "admin");
+    return FileSystem.newInstance(URI.create(TestCluster.CLUSTER_URI), adminConfig);
   }
 
   @Test
-  void trashIsInTheNamespaceOfWhatGoesThere() throws IOException {
-    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
+  void trashRootIsPerNamespace() throws IOException {
+    Configuration configuration = TestCluster.configuration(TestCluster.CLUSTER_URI);
     configuration.set("fs.trash.interval", "60");
     Path file = write("thrown-away", text("x"));
     assertTrue(Trash.moveToAppropriateTrash(files, file, configuration));
@@ -347,13 +348,13 @@ final class FeaturesIT {
   }
 
   @Test
-  void roomOfNamespaceAndClusterIsTold() throws IOException {
+  void reportsCapacityAndFreeSpace() throws IOException {
     assertTrue(files.getStatus(DIR).getCapacity() > 0);
     assertTrue(files.getStatus().getRemaining() > 0);
   }
 
   @Test
-  void theTopHoldsNamespacesAndCannotBeChanged() throws IOException {
+  void rootListsNamespacesAndIsReadOnly() throws IOException {
     assertTrue(
         Arrays.stream(files.listStatus(new Path("/")))
             .anyMatch(status -> status.getPath().getName().equals("demo")));
@@ -363,7 +364,7 @@ final class FeaturesIT {
   }
 
   @Test
-  void namesThatHadoopWouldParseAreListedAndOpened() throws IOException {
+  void supportsNamesWithUriSyntaxCharacters() throws IOException {
     Path odd = new Path("skerry", "test", DIR.toUri().getPath() + "/a:b [c] %41");
     files.create(odd).close();
     FileStatus listed = files.listStatus(DIR)[0];
@@ -372,9 +373,10 @@ final class FeaturesIT {
   }
 
   @Test
-  void fileContextsReplaceInOneStep() throws IOException {
+  void fileContextRenameCanOverwrite() throws IOException {
     FileContext context =
-        FileContext.getFileContext(files.getUri(), TestCluster.configuration(TestCluster.WHOLE));
+        FileContext.getFileContext(
+            files.getUri(), TestCluster.configuration(TestCluster.CLUSTER_URI));
     Path file = new Path(DIR, "made");
     context.create(file, EnumSet.of(CreateFlag.CREATE), Options.CreateOpts.createParent()).close();
     Path target = write("taken", text("x"));
@@ -385,16 +387,19 @@ final class FeaturesIT {
   }
 
   @Test
-  void whatCannotBeUsedIsNamed() {
-    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
-    IOException unknown =
+  void unknownClusterAndIdentityAreReported() {
+    Configuration configuration = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    IOException unknownCluster =
         assertThrows(
             IOException.class,
             () -> FileSystem.newInstance(new Path("skerry://nowhere/").toUri(), configuration));
-    assertTrue(unknown.toString().contains("no cluster \"nowhere\""), unknown.toString());
+    assertTrue(
+        unknownCluster.toString().contains("unknown cluster \"nowhere\""),
+        unknownCluster.toString());
     configuration.set("fs.skerry.identity", "eve");
-    IOException stranger =
+    IOException unknownIdentity =
         assertThrows(IOException.class, () -> FileSystem.newInstance(configuration));
-    assertTrue(stranger.toString().contains("no identity \"eve\""), stranger.toString());
+    assertTrue(
+        unknownIdentity.toString().contains("no identity \"eve\""), unknownIdentity.toString());
   }
 }

@@ -21,90 +21,93 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Listings with places say what Hadoop finds out by asking for each directory and file.
+/// Tests that located listings match the results of querying each directory and file separately.
 final class LocatedListingIT {
-  private static final Path TOP = new Path("/demo/located");
+  private static final Path ROOT = new Path("/demo/located");
 
   private FileSystem files;
 
   @BeforeEach
-  void tree() throws IOException {
-    files = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE));
+  void createTree() throws IOException {
+    files = FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI));
     write("a/empty", 0);
     write("a/deep/inline", 10);
     write("b/stored", 200_000);
     write("joined", 100_000);
-    files.concat(at("joined"), new Path[] {write("x", 10), write("y", 50_000)});
-    files.mkdirs(at("nothing"));
-    files.createSymlink(at("b"), at("to-directory"), false);
-    files.createSymlink(at("joined"), at("to-file"), false);
-    files.createSymlink(at("missing"), at("to-nowhere"), false);
+    files.concat(resolve("joined"), new Path[] {write("x", 10), write("y", 50_000)});
+    files.mkdirs(resolve("nothing"));
+    files.createSymlink(resolve("b"), resolve("to-directory"), false);
+    files.createSymlink(resolve("joined"), resolve("to-file"), false);
+    files.createSymlink(resolve("missing"), resolve("to-nowhere"), false);
   }
 
   @AfterEach
   void close() throws IOException {
-    files.delete(TOP, true);
+    files.delete(ROOT, true);
     files.close();
   }
 
   @Test
-  void filesOfATreeAreThoseOfHadoopsOwnWalk() throws IOException {
-    FileSystem plain = new FilterFileSystem(files); // which does not pass listFiles on
-    assertEquals(6, checked(files.listFiles(TOP, true)).size());
-    for (Path path : List.of(TOP, at("joined"), at("nothing"), at("to-directory"))) {
+  void listFilesMatchesDefaultImplementation() throws IOException {
+    FileSystem plain = new FilterFileSystem(files); // does not delegate listFiles
+    assertEquals(6, verifyLocations(files.listFiles(ROOT, true)).size());
+    for (Path path :
+        List.of(ROOT, resolve("joined"), resolve("nothing"), resolve("to-directory"))) {
       for (boolean recursive : List.of(false, true)) {
         assertEquals(
-            checked(plain.listFiles(path, recursive)), checked(files.listFiles(path, recursive)));
+            verifyLocations(plain.listFiles(path, recursive)),
+            verifyLocations(files.listFiles(path, recursive)));
       }
     }
   }
 
   @Test
-  void entriesAreThoseOfAPlainListing() throws IOException {
+  void listLocatedStatusMatchesListStatus() throws IOException {
     FileContext context = FileContext.getFileContext(files.getUri(), files.getConf());
-    for (Path path : List.of(TOP, new Path("/"))) {
+    for (Path path : List.of(ROOT, new Path("/"))) {
       List<Path> plain = Arrays.stream(files.listStatus(path)).map(it -> it.getPath()).toList();
-      assertEquals(plain, checked(files.listLocatedStatus(path)));
-      assertEquals(plain, checked(context.listLocatedStatus(path)));
+      assertEquals(plain, verifyLocations(files.listLocatedStatus(path)));
+      assertEquals(plain, verifyLocations(context.listLocatedStatus(path)));
     }
   }
 
   @Test
-  void placesComeWithThePageAndNoFileIsOpened() throws IOException {
-    RemoteIterator<LocatedFileStatus> listed = files.listLocatedStatus(at("b"));
-    files.delete(at("b/stored"), false);
+  void locationsAreReturnedWithoutOpeningFiles() throws IOException {
+    RemoteIterator<LocatedFileStatus> listed = files.listLocatedStatus(resolve("b"));
+    files.delete(resolve("b/stored"), false);
     assertEquals(3, listed.next().getBlockLocations()[0].getHosts().length);
   }
 
   @Test
-  void aClosedDirectoryIsNotLeftOutSilently() throws IOException {
-    files.setPermission(at("b"), new FsPermission((short) 0));
+  void unreadableDirectoryFailsListing() throws IOException {
+    files.setPermission(resolve("b"), new FsPermission((short) 0));
     try {
-      assertThrows(AccessControlException.class, () -> checked(files.listFiles(TOP, true)));
+      assertThrows(
+          AccessControlException.class, () -> verifyLocations(files.listFiles(ROOT, true)));
     } finally {
-      files.setPermission(at("b"), FsPermission.getDirDefault());
+      files.setPermission(resolve("b"), FsPermission.getDirDefault());
     }
   }
 
-  private List<Path> checked(RemoteIterator<LocatedFileStatus> listed) throws IOException {
+  private List<Path> verifyLocations(RemoteIterator<LocatedFileStatus> listed) throws IOException {
     List<Path> paths = new ArrayList<>();
     while (listed.hasNext()) {
       LocatedFileStatus status = listed.next();
-      BlockLocation[] opened = files.getFileBlockLocations(status, 0, status.getLen());
-      assertEquals(Arrays.toString(opened), Arrays.toString(status.getBlockLocations()));
+      BlockLocation[] expected = files.getFileBlockLocations(status, 0, status.getLen());
+      assertEquals(Arrays.toString(expected), Arrays.toString(status.getBlockLocations()));
       paths.add(status.getPath());
     }
     return paths;
   }
 
-  private static Path at(String name) {
-    return new Path(TOP, name);
+  private static Path resolve(String name) {
+    return new Path(ROOT, name);
   }
 
   private Path write(String name, int bytes) throws IOException {
-    try (OutputStream out = files.create(at(name))) {
+    try (OutputStream out = files.create(resolve(name))) {
       out.write(new byte[bytes]);
     }
-    return at(name);
+    return resolve(name);
   }
 }

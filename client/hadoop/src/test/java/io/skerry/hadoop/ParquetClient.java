@@ -11,8 +11,8 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.statistics.IOStatisticsSupport;
 import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 
-/// Runs jobs on Parquet and says what came out, and whether the columns were fetched by vectored
-/// reads. `ParquetClient FOLDER`.
+/// Runs the Parquet jobs, then prints their output and whether vectored reads were used. Usage:
+/// `ParquetClient DIR`.
 final class ParquetClient {
   private static final int LINES = 200_000;
 

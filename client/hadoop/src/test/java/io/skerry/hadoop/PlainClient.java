@@ -11,8 +11,8 @@ import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/// A program as users of Hadoop have them, which knows nothing of Skerry but an address: it writes
-/// files, counts their words, and says what came out. `PlainClient FOLDER`.
+/// A typical Hadoop application that refers to Skerry only by URI. Writes files, counts their words
+/// and prints the result. Usage: `PlainClient DIR`.
 final class PlainClient {
   private PlainClient() {}
 
@@ -30,22 +30,22 @@ final class PlainClient {
       System.out.print(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     }
     System.out.println("success file: " + files.exists(new Path(dir, "out/_SUCCESS")));
-    // As PySpark finds methods.
+    // Enumerate methods by reflection, as PySpark does.
     System.out.println(
         "bulk delete: "
-            + Stream.of(files.getClass().getMethods()).anyMatch(PlainClient::ownBulkDelete));
+            + Stream.of(files.getClass().getMethods()).anyMatch(PlainClient::isBulkDeleteOverride));
     System.out.println("native tls: " + nativeTls());
     files.delete(new Path(dir), true);
   }
 
-  /// Whether the relocated Netty found its relocated native library.
+  /// Returns whether the shaded Netty loaded its relocated native library.
   private static Object nativeTls() throws ReflectiveOperationException {
     return Class.forName("io.skerry.hadoop.shaded.io.netty.handler.ssl.OpenSsl")
         .getMethod("isAvailable")
         .invoke(null);
   }
 
-  private static boolean ownBulkDelete(Method method) {
+  private static boolean isBulkDeleteOverride(Method method) {
     return method.getName().equals("createBulkDelete")
         && method.getDeclaringClass() != FileSystem.class;
   }

@@ -38,15 +38,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// The one jar, beside the jars of a plain Hadoop client and nothing else.
+/// Tests the shaded jar on a class path that otherwise contains only a stock Hadoop client.
 final class PlainClientIT {
   private static final Path SHADED = Path.of(System.getProperty("skerry.test.shaded"));
   private static final long DEADLINE_SECONDS = 120;
-  private static final URI CLUSTER = URI.create(TestCluster.WHOLE);
+  private static final URI CLUSTER = URI.create(TestCluster.CLUSTER_URI);
   private static final String DIR = "skerry://test/demo/plain";
 
-  /// What a plain client has, by the names of jars.
-  private static final List<String> PLAIN =
+  /// Jar name prefixes of a stock Hadoop client.
+  private static final List<String> CLIENT_JARS =
       List.of(
           "hadoop-client-api",
           "hadoop-client-runtime",
@@ -58,30 +58,29 @@ final class PlainClientIT {
           "parquet-hadoop-bundle",
           "jts-core");
 
-  private static final String CONFIGURED =
+  private static final String CONFIG_PROPERTY =
       "<property><name>fs.skerry.config</name><value>"
           + TestCluster.config()
           + "</value></property>";
 
-  /// Jars that take the place of Hadoop's client.
+  /// Directory of jars that replace the Hadoop client jars.
   private Optional<Path> otherHadoop = Optional.empty();
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
-  void aJobRunsWithTheOneJarOnTheNewestHadoopAndTheOldest(boolean newest, @TempDir Path dir)
-      throws Exception {
+  void jobRunsOnNewestAndOldestHadoop(boolean newest, @TempDir Path dir) throws Exception {
     otherHadoop = newest ? Optional.empty() : Optional.of(SHADED.resolveSibling("oldest-hadoop"));
     assertEquals(
         "be\t6000\nnot\t3000\nor\t3000\nto\t6000\nsuccess file: true\n"
             + "bulk delete: %s\nnative tls: true\n".formatted(newest),
-        run(dir, CONFIGURED, Map.of(), PlainClient.class, DIR));
+        run(dir, CONFIG_PROPERTY, Map.of(), PlainClient.class, DIR));
   }
 
-  /// Tasks of a cluster have what the job brought them: no configuration file, no certificate.
+  /// Cluster tasks have only the job's credentials, with no configuration file or certificate.
   @Test
-  void jobsOnParquetRunByTheirCredentialsAlone(@TempDir Path dir) throws Exception {
+  void parquetJobsRunWithOnlyDelegationToken(@TempDir Path dir) throws Exception {
     Path tokens = dir.resolve("tokens");
-    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
+    Configuration configuration = TestCluster.configuration(TestCluster.CLUSTER_URI);
     try (FileSystem files = FileSystem.newInstance(configuration)) {
       Credentials credentials = new Credentials();
       assertEquals(1, files.addDelegationTokens("yarn", credentials).length);
@@ -98,10 +97,10 @@ final class PlainClientIT {
     return Map.of("HADOOP_TOKEN_FILE_LOCATION", file.toString());
   }
 
-  /// As somebody copies between clusters: a token by `hadoop dtutil`, then `hadoop distcp`.
+  /// The usual way to copy between clusters: `hadoop dtutil`, then `hadoop distcp`.
   @Test
-  void distCpCopiesATreeByTheTokenThatDtutilGot(@TempDir Path dir) throws Exception {
-    Configuration configuration = TestCluster.configuration(TestCluster.WHOLE);
+  void distCpWorksWithTokenFromDtutil(@TempDir Path dir) throws Exception {
+    Configuration configuration = TestCluster.configuration(TestCluster.CLUSTER_URI);
     String tokens = dir.resolve("tokens").toString();
     String[] get = {"get", "skerry://test", "-renewer", "yarn", tokens};
     assertEquals(0, ToolRunner.run(configuration, new DtUtilShell(), get));
@@ -109,48 +108,49 @@ final class PlainClientIT {
     new Random(3).nextBytes(content);
     try (FileSystem files = FileSystem.newInstance(configuration)) {
       for (String name : List.of("from/a", "from/inner/b")) {
-        try (FSDataOutputStream out = files.create(inDistCp(name), true)) {
+        try (FSDataOutputStream out = files.create(distCpPath(name), true)) {
           out.write(content);
         }
       }
-      String[] trees = {inDistCp("from").toString(), inDistCp("to").toString()};
+      String[] trees = {distCpPath("from").toString(), distCpPath("to").toString()};
       run(dir, "", tokens(Path.of(tokens)), DistCp.class, trees);
       for (String name : List.of("to/a", "to/inner/b")) {
-        try (FSDataInputStream in = files.open(inDistCp(name))) {
+        try (FSDataInputStream in = files.open(distCpPath(name))) {
           assertArrayEquals(content, in.readAllBytes(), name);
         }
       }
-      files.delete(inDistCp("").getParent(), true);
+      files.delete(distCpPath("").getParent(), true);
     }
   }
 
-  private static org.apache.hadoop.fs.Path inDistCp(String name) {
+  private static org.apache.hadoop.fs.Path distCpPath(String name) {
     return new org.apache.hadoop.fs.Path("skerry://test/demo/distcp/tree/" + name);
   }
 
-  /// `hadoop fs` with an access token of bob's, where the configuration says alice.
+  /// Runs `hadoop fs` with an access token for bob while the configuration selects alice.
   @Test
-  void theShellActsForWhoseAccessTokenItHas(@TempDir Path dir) throws Exception {
-    Configuration ofBob = TestCluster.configuration(TestCluster.WHOLE);
-    ofBob.set("fs.skerry.identity", "bob");
+  void accessTokenOverridesConfiguredIdentity(@TempDir Path dir) throws Exception {
+    Configuration bobConfig = TestCluster.configuration(TestCluster.CLUSTER_URI);
+    bobConfig.set("fs.skerry.identity", "bob");
     String token;
-    try (Skerry bob = Skerry.connect(new Settings(CLUSTER, ofBob).clientConfig())) {
+    try (Skerry bob = Skerry.connect(new Settings(CLUSTER, bobConfig).clientConfig())) {
       token = bob.cluster().createAccessToken("", "shell", Duration.ofHours(1)).text();
     }
-    org.apache.hadoop.fs.Path made = new org.apache.hadoop.fs.Path("skerry://test/demo/shell/file");
-    try (FileSystem files = FileSystem.newInstance(TestCluster.configuration(TestCluster.WHOLE))) {
-      files.mkdirs(made.getParent());
-      files.setPermission(made.getParent(), new FsPermission((short) 0777));
+    org.apache.hadoop.fs.Path file = new org.apache.hadoop.fs.Path("skerry://test/demo/shell/file");
+    try (FileSystem files =
+        FileSystem.newInstance(TestCluster.configuration(TestCluster.CLUSTER_URI))) {
+      files.mkdirs(file.getParent());
+      files.setPermission(file.getParent(), new FsPermission((short) 0777));
       Map<String, String> environment = Map.of("SKERRY_TOKEN", token);
-      run(dir, CONFIGURED, environment, FsShell.class, "-touchz", made.toString());
-      assertEquals("bob", files.getFileStatus(made).getOwner());
-      files.delete(made.getParent(), true);
+      run(dir, CONFIG_PROPERTY, environment, FsShell.class, "-touchz", file.toString());
+      assertEquals("bob", files.getFileStatus(file).getOwner());
+      files.delete(file.getParent(), true);
     }
   }
 
-  /// Runs a program in a process of its own and answers what it said.
+  /// Runs a program in a separate JVM and returns its standard output.
   ///
-  /// @param properties more than every user of Hadoop has in his configuration
+  /// @param properties additional XML properties for core-site.xml
   private String run(
       Path dir,
       String properties,
@@ -163,7 +163,7 @@ final class PlainClientIT {
     command.add("-Xmx512m");
     command.add("-Duser.home=" + dir);
     command.add("-cp");
-    command.add(String.join(File.pathSeparator, classPath(configured(dir, properties))));
+    command.add(String.join(File.pathSeparator, classPath(writeConfig(dir, properties))));
     command.add(program.getName());
     command.addAll(List.of(arguments));
     Path output = dir.resolve("output");
@@ -176,11 +176,11 @@ final class PlainClientIT {
     builder.environment().keySet().removeIf(name -> name.startsWith("SKERRY_"));
     builder.environment().putAll(environment);
     Process process = builder.start();
-    boolean ended = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);
+    boolean exited = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);
     process.destroyForcibly();
-    String said = Files.readString(output);
-    assertTrue(ended && process.exitValue() == 0, () -> said + read(errors));
-    return said;
+    String stdout = Files.readString(output);
+    assertTrue(exited && process.exitValue() == 0, () -> stdout + read(errors));
+    return stdout;
   }
 
   private static String read(Path file) {
@@ -191,8 +191,8 @@ final class PlainClientIT {
     }
   }
 
-  /// A folder with the configuration of a user.
-  private static Path configured(Path dir, String properties) throws IOException {
+  /// Writes a Hadoop configuration directory and returns its path.
+  private static Path writeConfig(Path dir, String properties) throws IOException {
     Path conf = Files.createDirectories(dir.resolve("conf"));
     Files.writeString(
         conf.resolve("core-site.xml"),
@@ -216,7 +216,7 @@ final class PlainClientIT {
     String all = System.getProperty("java.class.path");
     for (String entry : Pattern.compile(File.pathSeparator).splitAsStream(all).toList()) {
       String name = Path.of(entry).getFileName().toString();
-      if (name.equals("test-classes") || PLAIN.stream().anyMatch(name::startsWith)) {
+      if (name.equals("test-classes") || CLIENT_JARS.stream().anyMatch(name::startsWith)) {
         entries.add(entry);
       }
     }
@@ -227,23 +227,23 @@ final class PlainClientIT {
     return entries;
   }
 
-  /// But for that of Zstandard, whose native code finds its classes by their names; any version of
-  /// these is as good (ADR 0015).
+  /// Zstandard is exempt because its native code looks up classes by name. Any version of those
+  /// classes works (ADR 0015).
   @Test
-  void theOneJarBringsNoPackageOfOthers() throws IOException {
-    List<String> strange = new ArrayList<>();
+  void shadedJarRelocatesThirdPartyClasses() throws IOException {
+    List<String> unshaded = new ArrayList<>();
     try (JarFile jar = new JarFile(SHADED.toFile())) {
       for (Enumeration<JarEntry> entries = jar.entries(); entries.hasMoreElements(); ) {
         String name = entries.nextElement().getName();
-        String plain = name.replaceFirst("^META-INF/versions/[0-9]+/", "");
+        String unversioned = name.replaceFirst("^META-INF/versions/[0-9]+/", "");
         if (name.endsWith(".class")
-            && !plain.startsWith("io/skerry/")
-            && !plain.startsWith("com/github/luben/zstd/")) {
-          strange.add(name);
+            && !unversioned.startsWith("io/skerry/")
+            && !unversioned.startsWith("com/github/luben/zstd/")) {
+          unshaded.add(name);
         }
       }
       assertFalse(jar.getJarEntry("io/skerry/hadoop/SkerryFileSystem.class") == null);
     }
-    assertEquals(List.of(), strange);
+    assertEquals(List.of(), unshaded);
   }
 }

@@ -14,36 +14,36 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.hadoop.conf.Configuration;
 
-/// The cluster of all tests of this module: a process on Java 25 that ends with this one, whose end
-/// it sees on its standard input. Profile `test` sees the whole cluster, `scratch` one namespace as
-/// "/".
+/// The cluster shared by all tests in this module. It runs in a separate Java 25 process that exits
+/// when its standard input closes. The `test` profile exposes the whole cluster, and `scratch`
+/// exposes one namespace as the root.
 public final class TestCluster {
-  /// A file system that begins at the root of a cluster.
-  public static final String WHOLE = "skerry://test/";
+  /// URI of a file system rooted at the cluster root.
+  public static final String CLUSTER_URI = "skerry://test/";
 
-  /// One whose "/" is a namespace that tests may empty.
-  public static final String SCRATCH = "skerry://scratch/";
+  /// URI of a file system rooted at a namespace that tests may wipe.
+  public static final String SCRATCH_URI = "skerry://scratch/";
 
   private static final String MAIN = "io.skerry.testkit.cluster.ClusterProcess";
-  private static final Duration START_DEADLINE = Duration.ofMinutes(3);
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
   private static final long POLL_MILLIS = 100;
 
-  /// Started for the first test that asks.
-  private static final class Running {
+  /// Starts the cluster on first use.
+  private static final class LazyHolder {
     static final Path CONFIG = start();
 
-    private Running() {}
+    private LazyHolder() {}
   }
 
   private TestCluster() {}
 
-  /// The client's configuration file.
+  /// Returns the path of the client configuration file.
   public static Path config() {
-    return Running.CONFIG;
+    return LazyHolder.CONFIG;
   }
 
-  /// A configuration whose default file system is one of the two; nothing else is reachable without
-  /// saying so.
+  /// Returns a configuration with the given default file system, so that unqualified paths cannot
+  /// reach the local disk.
   public static Configuration configuration(String fileSystem) {
     Configuration configuration = new Configuration();
     configuration.set("fs.defaultFS", fileSystem);
@@ -55,7 +55,7 @@ public final class TestCluster {
 
   private static Path start() {
     try {
-      Path dir = emptied(Path.of("target", "cluster").toAbsolutePath());
+      Path dir = recreate(Path.of("target", "cluster").toAbsolutePath());
       Process process =
           new ProcessBuilder(
                   java25(),
@@ -82,8 +82,8 @@ public final class TestCluster {
     }
   }
 
-  /// What the last run left is kept until here, for whoever wants to see its logs.
-  private static Path emptied(Path dir) throws IOException {
+  /// Deletes the files of the previous run, which were left in place for debugging.
+  private static Path recreate(Path dir) throws IOException {
     if (Files.exists(dir)) {
       try (Stream<Path> files = Files.walk(dir)) {
         for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
@@ -94,10 +94,10 @@ public final class TestCluster {
     return Files.createDirectories(dir);
   }
 
-  /// Waits for the configuration file, which appears when the cluster can be used.
+  /// Waits for the configuration file, which is written once the cluster is ready.
   private static Path awaitReady(Process process, Path dir) throws IOException {
     Path config = dir.resolve("client.yaml");
-    Instant deadline = Instant.now().plus(START_DEADLINE);
+    Instant deadline = Instant.now().plus(START_TIMEOUT);
     try {
       while (!process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS)
           && Instant.now().isBefore(deadline)) {
@@ -109,14 +109,14 @@ public final class TestCluster {
       Thread.currentThread().interrupt();
     }
     process.destroy();
-    throw new IOException("no cluster: " + Files.readString(log(dir)));
+    throw new IOException("the cluster failed to start: " + Files.readString(log(dir)));
   }
 
   private static Path log(Path dir) {
     return dir.resolve("cluster.log");
   }
 
-  /// The program of a JDK 25, as the launchers of the distribution find it.
+  /// Locates the JDK 25 `java` executable in the same way as the launcher scripts.
   private static String java25() throws IOException {
     String script = System.getProperty("skerry.test.findJava");
     Process process =

@@ -36,7 +36,7 @@ class LocalPlanTest {
   }
 
   @Test
-  void descriptionIsReadAsItWasWritten() throws IOException {
+  void descriptionRoundTrips() throws IOException {
     LocalLayout layout = new LocalLayout(dir);
     Description written = new Description("skerry-1", new LocalPlan(1, 2, 1, 1).nodes(), true);
 
@@ -46,7 +46,7 @@ class LocalPlanTest {
   }
 
   @Test
-  void deletingTouchesOnlyWhatDevMade() throws IOException {
+  void deletePreservesUnrelatedFiles() throws IOException {
     Files.writeString(dir.resolve("mine.txt"), "keep");
     LocalLayout layout = new LocalLayout(dir);
     layout.beginCreation();
@@ -59,7 +59,7 @@ class LocalPlanTest {
   }
 
   @Test
-  void impossibleNumbersAreRefused() {
+  void rejectsOutOfRangeCounts() {
     assertThrows(LocalClusterException.class, () -> new LocalPlan(0, 3, 1, 1));
     assertThrows(LocalClusterException.class, () -> new LocalPlan(3, 27, 1, 1));
     assertThrows(LocalClusterException.class, () -> new LocalPlan(3, 3, 1, 0));

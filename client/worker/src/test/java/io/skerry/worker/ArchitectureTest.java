@@ -8,7 +8,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.Test;
 
-/// What may know what inside the worker.
+/// Dependency rules for the worker.
 final class ArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

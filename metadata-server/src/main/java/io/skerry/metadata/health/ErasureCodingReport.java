@@ -99,14 +99,14 @@ public final class ErasureCodingReport {
     if (!closed.isEmpty()) {
       lines.add(
           ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are"
-               + " deleted or transcoded (skerry namespace transcode): %s")
+                  + " deleted or transcoded (skerry namespace transcode): %s")
               .formatted(closed.size(), formatStripes(closed)));
     }
     List<Integer> vulnerable = ids(stripes.stream().filter(this::isVulnerableToSiteLoss));
     if (!vulnerable.isEmpty()) {
       lines.add(
           ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two sites,"
-               + " rs-4-2 for three): %s")
+                  + " rs-4-2 for three): %s")
               .formatted(vulnerable.size(), formatStripes(vulnerable)));
     }
     return lines;

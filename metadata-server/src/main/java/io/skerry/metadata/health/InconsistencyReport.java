@@ -87,7 +87,7 @@ final class InconsistencyReport {
               !stuck || isRestorePending()
                   ? ""
                   : "automatic repair has not converged; restart the node, and if that does not"
-                        + " help, drain it: skerry node drain "
+                      + " help, drain it: skerry node drain "
                       + node));
     }
     List<Inconsistency> unverified =
@@ -114,7 +114,7 @@ final class InconsistencyReport {
               isRestorePending()
                   ? "verify the restored files, then run: skerry backup finalize-restore"
                   : "if the chunks are not needed, drain the node and rejoin it with an empty data"
-                        + " directory"));
+                      + " directory"));
     }
   }
 

@@ -16,10 +16,11 @@ import java.util.TreeMap;
 record PauseReport(Map<Job, Duration> remaining) {
   private static final Map<Job, String> IMPACT =
       Map.of(
-          Job.REPAIR, "missing replicas are not restored",
+          Job.REPAIR,
+          "missing replicas are not restored",
           Job.ANTI_ENTROPY,
-              "replica loss goes undetected, and moved replicas are not deleted from their old"
-                  + " nodes");
+          "replica loss goes undetected, and moved replicas are not deleted from their old"
+              + " nodes");
 
   static PauseReport of(RootGroupCache rootCache) {
     Map<Job, Duration> remaining = new TreeMap<>();

@@ -318,7 +318,7 @@ final class RepairReport {
             .summaryStatistics();
     return Optional.of(
         ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks: %d"
-             + " of %d placement groups, %d replica(s) left to copy")
+                + " of %d placement groups, %d replica(s) left to copy")
             .formatted(
                 used.getMin(),
                 used.getMax(),
@@ -338,13 +338,13 @@ final class RepairReport {
     if (!replicas.isEmpty()) {
       lines.add(
           ("%d placement group(s) span fewer sites or racks than possible; waiting for rebalancing"
-               + " to find free space: %s")
+                  + " to find free space: %s")
               .formatted(replicas.size(), formatGroups(replicas)));
     }
     if (!shards.isEmpty()) {
       lines.add(
           ("%d stripe(s) have more shards in one site or rack than necessary; waiting for"
-               + " rebalancing to find free space: %s")
+                  + " rebalancing to find free space: %s")
               .formatted(Stripes.of(shards).size(), formatGroups(shards)));
     }
     return lines;

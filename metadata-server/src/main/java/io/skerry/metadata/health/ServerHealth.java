@@ -118,8 +118,8 @@ final class ServerHealth {
               "chunk index is corrupt: " + corruption,
               "the node serves the chunks it can read, but they are no longer verified or scrubbed",
               ("run skerry node drain %s; when the drain completes, stop the node, empty that"
-                   + " directory, start the node and run skerry node resume %s. Check the disk"
-                   + " (smartctl)")
+                      + " directory, start the node and run skerry node resume %s. Check the disk"
+                      + " (smartctl)")
                   .formatted(name, name)));
     }
   }

@@ -115,7 +115,7 @@ public final class LeaderEligibility {
             .log(
                 selfIneligible
                     ? "transferring leadership: this server is leaving, or has a full or corrupt"
-                          + " disk, clock skew or a failed network link"
+                        + " disk, clock skew or a failed network link"
                     : "transferring leadership to the preferred leader site");
         var _ = replica.leadership().transferTo(target.get());
       }

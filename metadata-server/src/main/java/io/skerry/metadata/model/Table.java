@@ -2,8 +2,8 @@ package io.skerry.metadata.model;
 
 import java.util.List;
 
-/// The metadata tables. The numbers are persisted and never reused. See docs/internals/formats.md for the key
-/// layouts.
+/// The metadata tables. The numbers are persisted and never reused. See docs/internals/formats.md
+/// for the key layouts.
 public enum Table {
   INODE(1),
   DENTRY(2),

@@ -64,7 +64,7 @@ final class ClusterInit {
     } catch (KeyServiceException e) {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (IOException | GeneralSecurityException e) {
-      throw new StartRefusedException("init failed: " + e, e);
+      throw new StartRefusedException("cannot create the cluster: " + e, e);
     }
   }
 

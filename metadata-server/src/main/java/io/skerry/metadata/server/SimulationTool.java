@@ -112,7 +112,7 @@ final class SimulationTool {
     if (after.undrained() > 0) {
       throw new StartRefusedException(
           ("cannot drain %d of the nodes: the remaining nodes are too few or too full for %s; add"
-               + " nodes")
+                  + " nodes")
               .formatted(
                   after.undrained(),
                   rules.sites().isUnconstrained()

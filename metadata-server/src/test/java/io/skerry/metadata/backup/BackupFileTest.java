@@ -34,33 +34,32 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What was written comes back, row for row, and nothing else ever does: no byte can be changed and
-/// no part left out.
+/// Tests that a backup file round-trips every row and that corruption and truncation are detected.
 class BackupFileTest {
   private static final String CLUSTER = "test";
   private static final long INCARNATION = 0xabcdef012345L;
   private static final int LARGE_VALUES = 70;
-  private static final int HEAD_BYTES = 160;
+  private static final int HEADER_BYTES = 160;
   private static final int STRIDE = 37;
   private static final int MANY_CHUNKS = 10_000;
 
-  private final KeyStore master = store();
+  private final KeyStore master = newKeyStore();
   private final byte[] key = KeyWrap.newKey(new SecureRandom());
   private final MemoryStore root = new MemoryStore();
   private final MemoryStore data = new MemoryStore();
 
   @TempDir Path directory;
 
-  /// The rows of a store, for as long as they are wanted.
-  private record StoreSight(MemoryStore rows) implements View {
+  /// A view of an in-memory store that remains usable after it is closed.
+  private record MemoryView(MemoryStore rows) implements View {
     @Override
     public long index() {
       return rows.appliedIndex();
     }
 
     @Override
-    public <R extends Row> Optional<R> get(RowKey<R> of) {
-      return rows.get(of);
+    public <R extends Row> Optional<R> get(RowKey<R> rowKey) {
+      return rows.get(rowKey);
     }
 
     @Override
@@ -72,23 +71,24 @@ class BackupFileTest {
     public void close() {}
   }
 
-  private static KeyStore store() {
+  private static KeyStore newKeyStore() {
     byte[] key = KeyWrap.newKey(new SecureRandom());
     return new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(key))));
   }
 
   private Path write(String name) throws IOException {
     Path file = directory.resolve(name);
-    BackupHeader head = new BackupHeader(7, CLUSTER, INCARNATION, 1, 5, master.newest().wrap(key));
+    BackupHeader header =
+        new BackupHeader(7, CLUSTER, INCARNATION, 1, 5, master.newest().wrap(key));
     List<BackupScan.Source> sources =
         List.of(
-            new BackupScan.Source(identity(1), new StoreSight(data)),
-            new BackupScan.Source(identity(0), new StoreSight(root)));
-    try (BackupScan reading = new BackupScan(head, key, sources);
+            new BackupScan.Source(identity(1), new MemoryView(data)),
+            new BackupScan.Source(identity(0), new MemoryView(root)));
+    try (BackupScan scan = new BackupScan(header, key, sources);
         DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
-      while (!reading.isFinished()) {
-        byte[] part = reading.next();
-        assertTrue(part.length < 3 << 20, "a part of " + part.length + " bytes");
+      while (!scan.isFinished()) {
+        byte[] part = scan.next();
+        assertTrue(part.length < 3 << 20, "oversized part: " + part.length + " bytes");
         out.writeInt(part.length);
         out.write(part);
       }
@@ -122,7 +122,7 @@ class BackupFileTest {
   }
 
   @Test
-  void allRowsOfAllGroupsComeBack() throws IOException {
+  void allRowsOfAllGroupsRoundTrip() throws IOException {
     root.commit(1, puts(SampleRows.ALL));
     List<Row> many = new ArrayList<>();
     for (int i = 1; i <= MANY_CHUNKS; i++) {
@@ -138,42 +138,42 @@ class BackupFileTest {
   }
 
   @Test
-  void whatIsDamagedOrCutIsRefused() throws IOException {
+  void corruptOrTruncatedFileIsRejected() throws IOException {
     root.commit(1, puts(SampleRows.ALL));
     byte[] good = Files.readAllBytes(write("good"));
-    for (int at = 0; at < good.length; at += at < HEAD_BYTES ? 1 : STRIDE) {
-      byte[] damaged = good.clone();
-      damaged[at] ^= 0x10;
-      refused(damaged, "byte " + at);
-      refused(Arrays.copyOf(good, at), "cut at " + at);
+    for (int offset = 0; offset < good.length; offset += offset < HEADER_BYTES ? 1 : STRIDE) {
+      byte[] corrupt = good.clone();
+      corrupt[offset] ^= 0x10;
+      assertRejected(corrupt, "byte " + offset);
+      assertRejected(Arrays.copyOf(good, offset), "truncated at " + offset);
     }
-    refused(Arrays.copyOf(good, good.length + 1), "one byte more");
+    assertRejected(Arrays.copyOf(good, good.length + 1), "trailing byte");
   }
 
-  private void refused(byte[] bytes, String what) throws IOException {
+  private void assertRejected(byte[] bytes, String description) throws IOException {
     Path file = directory.resolve("bad");
     Files.write(file, bytes);
-    IOException refusal = assertThrows(IOException.class, () -> read(file, 0), what);
-    String message = String.valueOf(refusal.getMessage());
+    IOException failure = assertThrows(IOException.class, () -> read(file, 0), description);
+    String message = String.valueOf(failure.getMessage());
     assertTrue(message.startsWith("backup " + file) && message.lines().count() == 1, message);
   }
 
   @Test
-  void anotherMasterKeyOpensNothing() throws IOException {
+  void wrongMasterKeyIsRejected() throws IOException {
     root.commit(1, puts(SampleRows.ALL));
-    Path file = write("sealed");
-    KeyStore other = store();
-    IOException refusal = assertThrows(IOException.class, () -> BackupFile.open(file, other));
-    assertTrue(String.valueOf(refusal.getMessage()).contains("another master key"));
+    Path file = write("encrypted");
+    KeyStore other = newKeyStore();
+    IOException failure = assertThrows(IOException.class, () -> BackupFile.open(file, other));
+    assertTrue(String.valueOf(failure.getMessage()).contains("different master key"));
   }
 
   @Test
-  void aPreReleaseBackupIsRefused() throws IOException {
+  void preReleaseBackupIsRejected() throws IOException {
     Path file = write("old");
     byte[] bytes = Files.readAllBytes(file);
     bytes[15] = 1; // the last byte of the version, after the part length and the magic number
     Files.write(file, bytes);
-    IOException refusal = assertThrows(IOException.class, () -> read(file, 0));
-    assertTrue(refusal.toString().contains("incompatible version"), refusal::toString);
+    IOException failure = assertThrows(IOException.class, () -> read(file, 0));
+    assertTrue(failure.toString().contains("incompatible version"), failure::toString);
   }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.MapVersion;
@@ -18,14 +18,15 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Group 0 learns from data groups that have seen a later state of it, and from no others.
+/// Tests that quorum-loss recovery updates the root group only from data groups that imported a
+/// newer state.
 class RecoveredRowsTest {
-  private final Overlay data = new Overlay(new Scene().store());
+  private final Overlay data = new Overlay(new MetadataFixture().store());
   private final Overlay root = new Overlay(new MemoryStore());
   private final Namespace namespace = data.scan(Namespace.all(), 1).getFirst();
 
   @Test
-  void nodesPlacesAndKeysThatFilesRestOnComeBack() {
+  void recoversNodesPlacementGroupsAndKeysFromDataGroups() {
     Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
     root.put(namespace);
     data.put(rotated);
@@ -43,7 +44,7 @@ class RecoveredRowsTest {
   }
 
   @Test
-  void anErasedKeyDoesNotComeBackFromAGroupThatIsBehind() {
+  void laggingGroupDoesNotRestoreErasedKey() {
     root.put(new MapVersion(data.get(MapVersion.singletonKey()).orElseThrow().version() + 1));
     root.put(namespace.withKey(new byte[0], namespace.keyVersion()));
 
@@ -53,7 +54,7 @@ class RecoveredRowsTest {
   }
 
   @Test
-  void nobodyWaitsForAKeyThatIsGone() {
+  void missingKeyVersionsAreMarkedDestroyed() {
     Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
     assertTrue(RecoveredRows.markMissingKeysDestroyed(root, data, rotated));
     assertFalse(RewrapFileKeys.hasMissingVersions(root, data, rotated));

@@ -24,23 +24,24 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// A restored cluster has every name and every byte, and no promise of its former life.
+/// Tests that a restore preserves names and data but invalidates the sessions and capabilities of
+/// the previous incarnation.
 class RestoredRowsTest {
   private static final long INCARNATION = 0xabcdef999999L;
 
-  private static final long UNTIL = 1_800_000_000_000L;
+  private static final long EXPIRES_AT_MILLIS = 1_800_000_000_000L;
 
-  private final RestoredRows rule = new RestoredRows(INCARNATION, 7, UNTIL);
+  private final RestoredRows transformer = new RestoredRows(INCARNATION, 7, EXPIRES_AT_MILLIS);
 
   private <R extends Row> List<Row> restored(Class<R> type) {
     return SampleRows.ALL.stream()
         .filter(type::isInstance)
-        .flatMap(row -> rule.transform(row).stream())
+        .flatMap(row -> transformer.transform(row).stream())
         .toList();
   }
 
   @Test
-  void namesAndExtentsStay() {
+  void dentriesAndExtentsArePreserved() {
     assertEquals(
         SampleRows.ALL.stream().filter(Dentry.class::isInstance).toList(), restored(Dentry.class));
     assertEquals(
@@ -48,14 +49,14 @@ class RestoredRowsTest {
   }
 
   @Test
-  void theClusterIsTheSameInAnotherLife() {
+  void clusterKeepsItsNameWithNewIncarnation() {
     ClusterIdentity cluster = (ClusterIdentity) restored(ClusterIdentity.class).get(0);
     assertEquals(INCARNATION, cluster.incarnation());
     assertEquals("skerry-test", cluster.cluster());
   }
 
   @Test
-  void versionsOfFilesThatWereSeenSinceNeverComeAgain() {
+  void fileVersionsIssuedAfterBackupAreNotReused() {
     for (Row row : restored(Inode.class)) {
       Inode inode = (Inode) row;
       boolean file = inode.id().equals(new InodeId(17));
@@ -65,48 +66,48 @@ class RestoredRowsTest {
   }
 
   @Test
-  void numbersGoOnFarBehindThoseGivenOutSince() {
+  void sessionCounterSkipsAheadButUidCounterDoesNot() {
     Row sessions = new Counter(Counter.Kind.SESSION, 0, 5);
     Row users = new Counter(Counter.Kind.UID, 0, 1_001);
     assertEquals(
         Optional.of(new Counter(Counter.Kind.SESSION, 0, RestoredRows.GAP + 5)),
-        rule.transform(sessions));
-    assertEquals(Optional.of(users), rule.transform(users));
+        transformer.transform(sessions));
+    assertEquals(Optional.of(users), transformer.transform(users));
   }
 
   @Test
-  void sessionsAreNobodysAndTheirChunksNobodysGarbage() {
+  void sessionOwnersChunkAllocationsAndGarbageAreDropped() {
     assertTrue(
         restored(Session.class).stream().allMatch(row -> ((Session) row).principal().isEmpty()));
     assertEquals(List.of(), restored(Allocation.class));
     assertEquals(List.of(), restored(Garbage.class));
-    Row right = Allocation.handle(7, 3, new InodeId(17));
-    assertEquals(Optional.of(right), rule.transform(right));
+    Row handle = Allocation.handle(7, 3, new InodeId(17));
+    assertEquals(Optional.of(handle), transformer.transform(handle));
     Row chunk = new Allocation(7, ChunkId.of(1, 1, 1), 3, 1, 1);
-    assertEquals(Optional.empty(), rule.transform(chunk));
+    assertEquals(Optional.empty(), transformer.transform(chunk));
   }
 
   @Test
-  void itsOwnBackupIsHeldOn() {
+  void restoredBackupIsRetained() {
     Backup backup = (Backup) restored(Backup.class).get(0);
-    assertEquals(UNTIL, backup.expiresAtMillis());
+    assertEquals(EXPIRES_AT_MILLIS, backup.expiresAtMillis());
     assertTrue(backup.complete());
   }
 
   @Test
-  void whatWasDeadThenIsForgotten() {
+  void deadChunksAreDropped() {
     assertEquals(List.of(), restored(RetainedChunk.class));
-    assertEquals(Optional.empty(), rule.transform(SampleRows.CHUNK_ROW.withLiveBytes(0)));
-    assertEquals(Optional.of(SampleRows.CHUNK_ROW), rule.transform(SampleRows.CHUNK_ROW));
+    assertEquals(Optional.empty(), transformer.transform(SampleRows.CHUNK_ROW.withLiveBytes(0)));
+    assertEquals(Optional.of(SampleRows.CHUNK_ROW), transformer.transform(SampleRows.CHUNK_ROW));
   }
 
   @Test
-  void noCapabilityOfBeforeCounts() {
+  void capabilitySecretsAreDropped() {
     assertEquals(List.of(), restored(Secret.class));
   }
 
   @Test
-  void everyMemberHasToShowWhatItHolds() {
+  void allMembersAreMarkedBackfilling() {
     for (Row row : restored(PlacementGroup.class)) {
       PlacementGroup group = (PlacementGroup) row;
       for (PlacementGroup.Member member : group.members()) {

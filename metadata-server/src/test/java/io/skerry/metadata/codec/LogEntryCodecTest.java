@@ -15,12 +15,12 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Log entries keep their form and carry whose they are.
+/// Tests that the log entry encoding is stable and includes the identity of the metadata group.
 final class LogEntryCodecTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("c1", 2, 3);
 
   @Test
-  void changesAreReadBackAsTheyWereWritten() {
+  void changesRoundTrip() {
     List<Change> changes = SampleRows.ALL.stream().<Change>map(Change.Put::new).toList();
     LogEntryCodec.Entry entry = decode(LogEntryCodec.encode(IDENTITY, changes));
     assertEquals(IDENTITY, entry.identity());
@@ -33,16 +33,16 @@ final class LogEntryCodecTest {
   }
 
   @Test
-  void theLeadersOwnEntryIsWhatFollowersDecode() {
+  void leaderEntryEqualsDecodedEntry() {
     List<Change> changes = new ArrayList<>();
     changes.add(new Change.DeleteRange(UserGroup.key("a"), UserGroup.key("b")));
     SampleRows.ALL.forEach(row -> changes.add(new Change.Put(row)));
     SampleRows.ALL.forEach(row -> changes.add(new Change.Delete(row.key())));
-    LoggedRows.assertSame(changes);
+    LoggedRows.assertRoundTrip(changes);
   }
 
   @Test
-  void bytesOfAnEntryNeverChange() {
+  void entryEncodingIsStable() {
     byte[] entry =
         LogEntryCodec.encode(
             IDENTITY,
@@ -66,16 +66,16 @@ final class LogEntryCodecTest {
   }
 
   @Test
-  void entryOfAnotherFormatIsRefused() {
+  void unsupportedFormatIsRejected() {
     byte[] entry = LogEntryCodec.encode(IDENTITY, List.of());
     entry[1] = 9;
-    CodecException refused = assertThrows(CodecException.class, () -> decode(entry));
-    String message = String.valueOf(refused.getMessage());
+    CodecException error = assertThrows(CodecException.class, () -> decode(entry));
+    String message = String.valueOf(error.getMessage());
     assertTrue(message.contains("format 9"), message);
   }
 
   @Test
-  void bytesThatAreNoEntryAreRefused() {
+  void malformedEntryIsRejected() {
     assertThrows(CodecException.class, () -> decode(new byte[] {-1, -1, -1}));
   }
 

@@ -12,11 +12,10 @@ import java.util.HexFormat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// What is stored can be read back, stays as it is from version to version, and anything else is
-/// refused.
+/// Tests that rows round-trip, that their encoding is stable and that invalid input is rejected.
 final class RowCodecTest {
   @Test
-  void everyRowIsReadBackAsItWasWritten() {
+  void everyRowTypeRoundTrips() {
     Set<Table> seen = EnumSet.noneOf(Table.class);
     for (Row row : SampleRows.ALL) {
       Table table = row.key().table();
@@ -29,7 +28,7 @@ final class RowCodecTest {
   }
 
   @Test
-  void bytesOfAnInodeNeverChange() {
+  void inodeEncodingIsStable() {
     assertGolden(
         "08031011180120a00328e80730e907388080808080a0014001"
             + "4801508280d0e2c6bfce972f588480d0e2c6bfce972f6009780c",
@@ -37,47 +36,48 @@ final class RowCodecTest {
   }
 
   @Test
-  void bytesOfAnExtentNeverChange() {
+  void extentEncodingIsStable() {
     assertGolden(
         "0803101118808080802021feff452301efcdab29feffffffffffffff308080043880808008",
         SampleRows.EXTENT);
   }
 
   @Test
-  void bytesOfAChunkNeverChange() {
+  void chunkEncodingIsStable() {
     assertGolden(
         "09feff452301efcdab11feffffffffffffff1815200c" + "288080800835efbeadde38ffffff0740034802",
         SampleRows.CHUNK_ROW);
   }
 
   @Test
-  void bytesOfContentsNeverChange() {
+  void inlineDataEncodingIsStable() {
     assertGolden(
         "09feff452301efcdab" + "11feffffffffffffff" + "1a0300ff05", SampleRows.INLINE_BYTES);
   }
 
   @Test
-  void bytesOfAPlacementGroupNeverChange() {
+  void placementGroupEncodingIsStable() {
     assertGolden(
-        "08161007" + "1a0404050607" + "2002" + "2a0400020103" + "320401060607", SampleRows.MOVING);
+        "08161007" + "1a0404050607" + "2002" + "2a0400020103" + "320401060607",
+        SampleRows.BACKFILLING_PG);
   }
 
   @Test
-  void bytesOfANodeNeverChange() {
+  void nodeEncodingIsStable() {
     assertGolden(
         "08051202733518022201612a027231320e3132372e302e302e313a3930303138014080"
             + "80808080800848808080808080045001",
-        SampleRows.DRAINED);
+        SampleRows.DRAINING_NODE);
   }
 
   @Test
-  void bytesOfASweepNeverChange() {
+  void sweepEncodingIsStable() {
     assertGolden(
         "081610061806" + "21feff452301efcdab" + "29feffffffffffffff" + "3001", SampleRows.SWEEP);
   }
 
   @Test
-  void bytesOfAMetadataServerNeverChange() {
+  void peerEncodingIsStable() {
     assertGolden(
         "0a026d34"
             + "120162"
@@ -97,22 +97,22 @@ final class RowCodecTest {
   }
 
   @Test
-  void valueOfAnotherVersionIsRefused() {
+  void unsupportedVersionIsRejected() {
     byte[] stored = RowCodec.encodeStored(1, RowCodec.encode(SampleRows.INODE));
     stored[0] = 2;
-    CodecException refused =
+    CodecException error =
         assertThrows(CodecException.class, () -> RowCodec.decodeStored(Table.INODE, stored));
-    String message = String.valueOf(refused.getMessage());
+    String message = String.valueOf(error.getMessage());
     assertTrue(message.contains("version 2"), message);
   }
 
   @Test
-  void unknownTableIsRefused() {
+  void unknownTableIsRejected() {
     assertThrows(CodecException.class, () -> RowCodec.table(99));
   }
 
   @Test
-  void damagedValuesAreRefused() {
+  void corruptValuesAreRejected() {
     assertThrows(
         CodecException.class, () -> RowCodec.decodeStored(Table.INODE, new byte[] {1, 0, 0}));
     assertThrows(

@@ -64,7 +64,7 @@ import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
 
-/// One row of every kind, with values at the edges of what is stored.
+/// Sample rows of every type, with boundary values.
 public final class SampleRows {
   static final ChunkId CHUNK = ChunkId.of(0xabcdef012345L, 0xfffe, -2);
   static final Inode INODE =
@@ -84,7 +84,7 @@ public final class SampleRows {
   static final Extent EXTENT = new Extent(3, new InodeId(17), 1L << 33, CHUNK, 65_536, 16 << 20);
   public static final Chunk CHUNK_ROW =
       new Chunk(CHUNK, 3, 21, 2, 12, 16 << 20, 0xdeadbeef, (16 << 20) - 1);
-  static final Chunk CODED =
+  static final Chunk ERASURE_CODED_CHUNK =
       CHUNK_ROW.withShards(
           new Chunk.ShardSet(new ErasureScheme(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
           /* copies= */ false);
@@ -102,7 +102,7 @@ public final class SampleRows {
           Optional.empty(),
           Optional.of(CHUNK));
   static final InlineBytes INLINE_BYTES = new InlineBytes(CHUNK, new byte[] {0, -1, 5});
-  static final PlacementGroup MOVING =
+  static final PlacementGroup BACKFILLING_PG =
       new PlacementGroup(
           22,
           7,
@@ -112,7 +112,7 @@ public final class SampleRows {
               new PlacementGroup.Member(5, PlacementGroup.State.LEAVING, 6),
               new PlacementGroup.Member(6, PlacementGroup.State.BACKFILLING, 6),
               new PlacementGroup.Member(7, PlacementGroup.State.SURPLUS, 7)));
-  static final Node DRAINED =
+  static final Node DRAINING_NODE =
       new Node(
               5,
               "s5",
@@ -210,7 +210,7 @@ public final class SampleRows {
           TRASHED,
           EXTENT,
           CHUNK_ROW,
-          CODED,
+          ERASURE_CODED_CHUNK,
           SHARD,
           new Allocation(77, CHUNK, 3, 21, 2),
           new MissingReplica(4, 21, CHUNK),
@@ -312,7 +312,7 @@ public final class SampleRows {
                       .withUser(1002, NamespaceRole.OWNER)
                       .withGroup(27, NamespaceRole.READER)),
           new PlacementGroup(21, 2, List.of(4, 5, 6)),
-          MOVING,
+          BACKFILLING_PG,
           new PlacementGroup(24, 1, List.of(5)).in(23),
           new PlacementGroup(25, 1, List.of(4, 5, 6)).constrainedTo(SiteReplicas.parse("a=2,b=1")),
           new PlacementGroup(27, 1, List.of(5))
@@ -322,7 +322,7 @@ public final class SampleRows {
                   new SiteErasureCoding(new ErasureScheme(2, 3), SiteReplicas.parse("a=2,b=1"))),
           new PlacementGroup(28, 1, List.of(5)).in(28).withClosed(true),
           new PlacementGroup(29, 1, List.of(5)).in(28).asTombstone(),
-          DRAINED,
+          DRAINING_NODE,
           SWEEP,
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),
           new User("gateway", 1002, 1002, List.of())

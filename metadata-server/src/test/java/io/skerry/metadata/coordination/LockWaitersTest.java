@@ -2,7 +2,7 @@ package io.skerry.metadata.coordination;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.coordination.LockWaiters.File;
@@ -16,115 +16,124 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Who waits for locks over the real rows: in which order they are told, and who would wait for
-/// ever.
+/// Tests wake-up order and deadlock detection of lock waiters against real lock rows.
 final class LockWaitersTest {
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(Scene.ALICE);
-  private final Inode file = fixture.file(Scene.ALICE, "/f", 0600);
-  private final LockWaiters waits = new LockWaiters();
-  private final List<String> told = new ArrayList<>();
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(MetadataFixture.ALICE);
+  private final Inode file = fixture.createFile(MetadataFixture.ALICE, "/f", 0600);
+  private final LockWaiters waiters = new LockWaiters();
+  private final List<String> results = new ArrayList<>();
 
-  private LockRequest wish(long owner, long first, long last, boolean exclusive) {
-    Lock.Owner who = new Lock.Owner(session, Lock.Kind.RANGE, owner);
-    return new LockRequest(who, new Lock.Range(first, last), exclusive, 0);
+  private LockRequest request(long owner, long first, long last, boolean exclusive) {
+    Lock.Owner lockOwner = new Lock.Owner(session, Lock.Kind.RANGE, owner);
+    return new LockRequest(lockOwner, new Lock.Range(first, last), exclusive, 0);
   }
 
-  private void take(LockRequest wish) {
-    FileTarget target = Scene.at("/f");
-    fixture.done(new AcquireLock(Scene.ALICE, target, wish));
+  private void acquire(LockRequest request) {
+    FileTarget target = MetadataFixture.at("/f");
+    fixture.runOk(new AcquireLock(MetadataFixture.ALICE, target, request));
   }
 
-  private void release(LockRequest wish) {
-    fixture.done(
-        new ReleaseLocks(Scene.ALICE, Scene.NAMESPACE, file.id(), wish.owner(), wish.range()));
-    waits.onLocksChanged(List.of(new File(Scene.NAMESPACE, file.id())), fixture.store());
+  private void release(LockRequest request) {
+    fixture.runOk(
+        new ReleaseLocks(
+            MetadataFixture.ALICE,
+            MetadataFixture.NAMESPACE,
+            file.id(),
+            request.owner(),
+            request.range()));
+    waiters.onLocksChanged(
+        List.of(new File(MetadataFixture.NAMESPACE, file.id())), fixture.store());
   }
 
-  private Wait await(LockRequest wish, long place) {
-    long owner = wish.owner().number();
+  private Wait await(LockRequest request, long position) {
+    long owner = request.owner().number();
     Wait wait =
-        waits.add(
-            Scene.NAMESPACE, file.id(), wish, place, response -> told.add(owner + " " + response));
-    waits.check(wait, fixture.store());
+        waiters.add(
+            MetadataFixture.NAMESPACE,
+            file.id(),
+            request,
+            position,
+            response -> results.add(owner + " " + response));
+    waiters.check(wait, fixture.store());
     return wait;
   }
 
   @Test
-  void whoNeedsNotWaitIsToldAtOnce() {
-    await(wish(1, 0, 9, true), 0);
-    assertEquals(List.of("1 FREE"), told);
-    assertEquals(0, waits.count());
+  void uncontendedWaitCompletesImmediately() {
+    await(request(1, 0, 9, true), 0);
+    assertEquals(List.of("1 FREE"), results);
+    assertEquals(0, waiters.count());
   }
 
   @Test
-  void firstComeIsFirstServedAndOnlyThoseThatFitTogether() {
-    LockRequest held = wish(1, 0, 99, true);
-    take(held);
-    await(wish(2, 0, 9, true), 0);
-    await(wish(3, 5, 9, false), 0);
-    await(wish(4, 50, 59, true), 0);
-    assertEquals(List.of(), told);
+  void compatibleWaitersWakeInFifoOrder() {
+    LockRequest held = request(1, 0, 99, true);
+    acquire(held);
+    await(request(2, 0, 9, true), 0);
+    await(request(3, 5, 9, false), 0);
+    await(request(4, 50, 59, true), 0);
+    assertEquals(List.of(), results);
     release(held);
-    assertEquals(List.of("2 FREE", "4 FREE"), told);
-    take(wish(2, 0, 9, true));
-    release(wish(2, 0, 9, true));
-    assertEquals(List.of("2 FREE", "4 FREE", "3 FREE"), told);
-    assertEquals(0, waits.count());
+    assertEquals(List.of("2 FREE", "4 FREE"), results);
+    acquire(request(2, 0, 9, true));
+    release(request(2, 0, 9, true));
+    assertEquals(List.of("2 FREE", "4 FREE", "3 FREE"), results);
+    assertEquals(0, waiters.count());
   }
 
   @Test
-  void whoComesBackHasItsPlace() {
-    LockRequest held = wish(1, 0, 9, true);
-    take(held);
-    Wait first = await(wish(2, 0, 9, true), 0);
-    await(wish(3, 0, 9, true), 0);
-    waits.cancel(first);
-    waits.cancel(first);
-    await(wish(2, 0, 9, true), first.position());
+  void retryKeepsQueuePosition() {
+    LockRequest held = request(1, 0, 9, true);
+    acquire(held);
+    Wait first = await(request(2, 0, 9, true), 0);
+    await(request(3, 0, 9, true), 0);
+    waiters.cancel(first);
+    waiters.cancel(first);
+    await(request(2, 0, 9, true), first.position());
     release(held);
-    assertEquals(List.of("2 HELD", "2 FREE"), told);
+    assertEquals(List.of("2 HELD", "2 FREE"), results);
   }
 
   @Test
-  void whoClosesACircleIsToldHoweverLongItIs() {
+  void longCycleIsDetectedAsDeadlock() {
     for (int owner = 0; owner < 5; owner++) {
-      take(wish(owner, owner, owner, true));
+      acquire(request(owner, owner, owner, true));
     }
     for (int owner = 0; owner < 5; owner++) {
       int next = (owner + 1) % 5;
-      await(wish(owner, next, next, false), 0);
-      assertEquals(owner < 4 ? List.of() : List.of("4 DEADLOCK"), told);
+      await(request(owner, next, next, false), 0);
+      assertEquals(owner < 4 ? List.of() : List.of("4 DEADLOCK"), results);
     }
   }
 
   @Test
-  void aQueueWithoutACircleIsNone() {
-    take(wish(0, 0, 0, true));
+  void queueWithoutCycleIsNotDeadlock() {
+    acquire(request(0, 0, 0, true));
     for (int owner = 1; owner < 5; owner++) {
-      await(wish(owner, 0, 0, true), 0);
+      await(request(owner, 0, 0, true), 0);
     }
-    assertEquals(List.of(), told);
+    assertEquals(List.of(), results);
   }
 
   @Test
-  void everybodyIsToldWhenTheLeaderLeadsNoLonger() {
-    take(wish(1, 0, 9, true));
-    await(wish(2, 0, 9, true), 0);
-    await(wish(3, 0, 9, true), 0);
-    waits.onLeaderStop();
-    assertEquals(List.of("2 HELD", "3 HELD"), told);
-    assertEquals(0, waits.count());
+  void allWaitsCompleteWhenLeadershipIsLost() {
+    acquire(request(1, 0, 9, true));
+    await(request(2, 0, 9, true), 0);
+    await(request(3, 0, 9, true), 0);
+    waiters.onLeaderStop();
+    assertEquals(List.of("2 HELD", "3 HELD"), results);
+    assertEquals(0, waiters.count());
   }
 
   @Test
-  void tooManyAreSentAway() {
-    take(wish(0, 0, 0, true));
+  void fullQueueRejectsWaiters() {
+    acquire(request(0, 0, 0, true));
     for (int i = 0; i < LockWaiters.MAX_WAITS; i++) {
-      waits.add(Scene.NAMESPACE, file.id(), wish(1, 0, 0, true), 0, response -> {});
+      waiters.add(MetadataFixture.NAMESPACE, file.id(), request(1, 0, 0, true), 0, response -> {});
     }
-    await(wish(2, 0, 0, true), 0);
-    assertEquals(List.of("2 " + Result.QUEUE_FULL), told);
-    assertEquals(LockWaiters.MAX_WAITS, waits.count());
+    await(request(2, 0, 0, true), 0);
+    assertEquals(List.of("2 " + Result.QUEUE_FULL), results);
+    assertEquals(LockWaiters.MAX_WAITS, waiters.count());
   }
 }

@@ -11,146 +11,146 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OpenFileTableTest {
-  private static final Duration LIFE = Duration.ofSeconds(10);
+  private static final Duration TTL = Duration.ofSeconds(10);
   private static final InodeId FILE = new InodeId(5);
   private static final ChunkId CHUNK = ChunkId.of(1, 1, 9);
 
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
-  private final OpenFileTable book = new OpenFileTable(LIFE, () -> now);
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
+  private final OpenFileTable table = new OpenFileTable(TTL, () -> now);
 
-  private void pass(long seconds) {
+  private void advanceSeconds(long seconds) {
     now += Duration.ofSeconds(seconds).toNanos();
   }
 
   @Test
-  void aHoldLastsUntilItIsNotStatedAgain() {
-    assertFalse(book.isLeased(1, FILE));
-    book.recordOpen(1, FILE, 77);
-    pass(9);
-    assertTrue(book.isLeased(1, FILE));
-    book.recordOpen(1, FILE, 77);
-    pass(9);
-    assertTrue(book.isLeased(1, FILE));
-    assertFalse(book.isLeased(2, FILE));
-    assertFalse(book.isLeased(1, new InodeId(6)));
+  void leaseExpiresUnlessRenewed() {
+    assertFalse(table.isLeased(1, FILE));
+    table.recordOpen(1, FILE, 77);
+    advanceSeconds(9);
+    assertTrue(table.isLeased(1, FILE));
+    table.recordOpen(1, FILE, 77);
+    advanceSeconds(9);
+    assertTrue(table.isLeased(1, FILE));
+    assertFalse(table.isLeased(2, FILE));
+    assertFalse(table.isLeased(1, new InodeId(6)));
 
-    pass(1);
-    assertFalse(book.isLeased(1, FILE));
+    advanceSeconds(1);
+    assertFalse(table.isLeased(1, FILE));
   }
 
   @Test
-  void wordOfAnEarlierCloseDoesNotEndALaterOpen() {
-    book.recordOpen(1, FILE, 77);
-    book.renew(1, FILE, 77);
-    book.closed(1, FILE, 77);
-    assertFalse(book.isLeased(1, FILE));
-    book.recordOpen(1, FILE, 77);
-    book.recordOpen(1, FILE, 77);
-    book.closed(1, FILE, 77);
-    assertTrue(book.isLeased(1, FILE));
-    pass(10);
-    assertFalse(book.isLeased(1, FILE));
+  void earlierCloseDoesNotEndLaterOpen() {
+    table.recordOpen(1, FILE, 77);
+    table.renew(1, FILE, 77);
+    table.closed(1, FILE, 77);
+    assertFalse(table.isLeased(1, FILE));
+    table.recordOpen(1, FILE, 77);
+    table.recordOpen(1, FILE, 77);
+    table.closed(1, FILE, 77);
+    assertTrue(table.isLeased(1, FILE));
+    advanceSeconds(10);
+    assertFalse(table.isLeased(1, FILE));
   }
 
   @Test
-  void aFileIsSharedFromItsSecondOpenOnButNotByACreationThatWasTriedTwice() {
-    book.recordCreate(1, FILE, 78);
-    book.recordCreate(1, FILE, 77);
-    book.recordCreate(1, FILE, 77);
-    assertFalse(book.isShared(1, FILE));
-    book.recordOpen(1, FILE, 78);
-    assertTrue(book.isShared(1, FILE));
+  void secondOpenMarksFileSharedButRetriedCreateDoesNot() {
+    table.recordCreate(1, FILE, 78);
+    table.recordCreate(1, FILE, 77);
+    table.recordCreate(1, FILE, 77);
+    assertFalse(table.isShared(1, FILE));
+    table.recordOpen(1, FILE, 78);
+    assertTrue(table.isShared(1, FILE));
   }
 
   @Test
-  void aFileIsHeldUntilTheLastSessionHasClosedIt() {
-    book.recordOpen(1, FILE, 77);
-    book.recordOpen(1, FILE, 78);
-    book.closed(1, FILE, 79);
-    book.closed(1, FILE, 77);
-    assertTrue(book.isLeased(1, FILE));
+  void fileIsLeasedUntilLastSessionClosesIt() {
+    table.recordOpen(1, FILE, 77);
+    table.recordOpen(1, FILE, 78);
+    table.closed(1, FILE, 79);
+    table.closed(1, FILE, 77);
+    assertTrue(table.isLeased(1, FILE));
 
-    book.closed(1, FILE, 78);
-    assertFalse(book.isLeased(1, FILE));
-    book.closed(1, FILE, 78);
+    table.closed(1, FILE, 78);
+    assertFalse(table.isLeased(1, FILE));
+    table.closed(1, FILE, 78);
   }
 
   @Test
-  void everyHolderTakesRoomUntilHisOwnHoldIsOver() {
+  void eachSessionCountsTowardsLimitUntilItsLeaseExpires() {
     int files = OpenFileTable.MAX_FILES / 4;
     for (long session = 1; session <= 4; session++) {
       for (int i = 0; i < files; i++) {
-        book.recordOpen(1, new InodeId(1_000 + i), session);
+        table.recordOpen(1, new InodeId(1_000 + i), session);
       }
-      pass(1);
+      advanceSeconds(1);
     }
-    book.recordOpen(1, new InodeId(1_000), 5);
-    assertTrue(book.isInGracePeriod());
+    table.recordOpen(1, new InodeId(1_000), 5);
+    assertTrue(table.isInGracePeriod());
 
-    pass(5);
+    advanceSeconds(5);
     for (int i = 0; i < files; i++) {
-      book.recordOpen(1, new InodeId(1_000 + i), 4);
+      table.recordOpen(1, new InodeId(1_000 + i), 4);
     }
-    pass(5);
-    book.sweep();
-    book.recordOpen(1, FILE, 5);
+    advanceSeconds(5);
+    table.sweep();
+    table.recordOpen(1, FILE, 5);
 
-    assertFalse(book.isInGracePeriod());
-    assertTrue(book.isLeased(1, new InodeId(1_000)));
+    assertFalse(table.isInGracePeriod());
+    assertTrue(table.isLeased(1, new InodeId(1_000)));
   }
 
   @Test
-  void chunksAreKeptLikewise() {
-    assertFalse(book.isChunkLeased(CHUNK));
-    book.renewChunks(List.of(CHUNK));
-    pass(9);
-    assertTrue(book.isChunkLeased(CHUNK));
-    book.sweep();
-    assertTrue(book.isChunkLeased(CHUNK));
+  void chunkLeasesExpire() {
+    assertFalse(table.isChunkLeased(CHUNK));
+    table.renewChunks(List.of(CHUNK));
+    advanceSeconds(9);
+    assertTrue(table.isChunkLeased(CHUNK));
+    table.sweep();
+    assertTrue(table.isChunkLeased(CHUNK));
 
-    pass(1);
-    assertFalse(book.isChunkLeased(CHUNK));
-    book.sweep();
-    assertFalse(book.isChunkLeased(CHUNK));
+    advanceSeconds(1);
+    assertFalse(table.isChunkLeased(CHUNK));
+    table.sweep();
+    assertFalse(table.isChunkLeased(CHUNK));
   }
 
   @Test
-  void aNewLeaderTakesEverythingAsHeldUntilEverybodyWasHeard() {
-    book.recordOpen(1, FILE, 77);
-    book.onLeaderStart(/* sessions= */ true);
+  void newLeaderTreatsEverythingAsLeasedDuringGracePeriod() {
+    table.recordOpen(1, FILE, 77);
+    table.onLeaderStart(/* sessions= */ true);
     InodeId other = new InodeId(6);
-    assertTrue(book.isInGracePeriod() && book.isLeased(1, other) && book.isChunkLeased(CHUNK));
-    pass(5);
-    book.recordOpen(1, FILE, 77);
+    assertTrue(table.isInGracePeriod() && table.isLeased(1, other) && table.isChunkLeased(CHUNK));
+    advanceSeconds(5);
+    table.recordOpen(1, FILE, 77);
 
-    pass(5);
-    assertFalse(book.isInGracePeriod() || book.isLeased(1, other) || book.isChunkLeased(CHUNK));
-    assertTrue(book.isLeased(1, FILE));
+    advanceSeconds(5);
+    assertFalse(table.isInGracePeriod() || table.isLeased(1, other) || table.isChunkLeased(CHUNK));
+    assertTrue(table.isLeased(1, FILE));
   }
 
   @Test
-  void whereThereIsNoSessionNobodyHasAnythingOpen() {
-    book.recordOpen(1, FILE, 77);
-    book.onLeaderStart(/* sessions= */ false);
+  void gracePeriodIsSkippedWithoutSessions() {
+    table.recordOpen(1, FILE, 77);
+    table.onLeaderStart(/* sessions= */ false);
 
-    assertFalse(book.isInGracePeriod() || book.isLeased(1, FILE));
+    assertFalse(table.isInGracePeriod() || table.isLeased(1, FILE));
   }
 
   @Test
-  void whatIsTooMuchToRememberIsTakenAsHeld() {
+  void overflowStartsGracePeriod() {
     for (int i = 0; i < OpenFileTable.MAX_FILES; i++) {
-      book.recordOpen(1, new InodeId(1_000 + i), 77);
+      table.recordOpen(1, new InodeId(1_000 + i), 77);
     }
-    assertFalse(book.isLeased(1, FILE));
+    assertFalse(table.isLeased(1, FILE));
 
-    book.recordOpen(1, FILE, 77);
-    assertTrue(book.isInGracePeriod() && book.isLeased(2, FILE));
+    table.recordOpen(1, FILE, 77);
+    assertTrue(table.isInGracePeriod() && table.isLeased(2, FILE));
 
-    pass(10);
-    book.sweep();
-    assertFalse(book.isInGracePeriod());
-    book.recordOpen(1, FILE, 77);
-    assertTrue(book.isLeased(1, FILE));
-    assertEquals(LIFE.toMillis(), book.ttlMillis());
+    advanceSeconds(10);
+    table.sweep();
+    assertFalse(table.isInGracePeriod());
+    table.recordOpen(1, FILE, 77);
+    assertTrue(table.isLeased(1, FILE));
+    assertEquals(TTL.toMillis(), table.ttlMillis());
   }
 }

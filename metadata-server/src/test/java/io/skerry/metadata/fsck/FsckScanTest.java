@@ -1,12 +1,12 @@
 package io.skerry.metadata.fsck;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.backup.ImportBackups;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.DeleteTree;
@@ -33,10 +33,11 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A sound state has no findings, and no row of it can be missing unnoticed.
+/// Tests that fsck reports nothing for a consistent state and detects the loss of any referenced
+/// row.
 class FsckScanTest {
-  /// Tables whose rows nothing else in the group vouches for.
-  private static final Set<Table> ALONE =
+  /// Tables whose rows fsck cannot cross-check against other rows of the metadata group.
+  private static final Set<Table> UNCHECKED_TABLES =
       EnumSet.of(
           Table.ALLOCATION,
           Table.BACKUP_PINS,
@@ -48,21 +49,23 @@ class FsckScanTest {
           Table.NODE,
           Table.SESSION);
 
-  private final Scene fixture = new Scene(500);
-  private final long session = fixture.session(ALICE);
+  private final MetadataFixture fixture = new MetadataFixture(500);
+  private final long session = fixture.openSession(ALICE);
 
   @BeforeEach
-  void aTreeWithSomethingOfEverything() {
-    fixture.directory(ALICE, "d", 0755);
-    fixture.directory(ALICE, "d/e", 0755);
-    fixture.done(new SetDirectoryQuota(Scene.ADMIN, at("d/e"), new Namespace.Quota(1 << 20, 0)));
-    fixture.directory(ALICE, "d/e/f", 0755);
-    fixture.done(new SetDirectoryQuota(Scene.ADMIN, at("d/e/f"), new Namespace.Quota(0, 100)));
+  void createSampleTree() {
+    fixture.mkdir(ALICE, "d", 0755);
+    fixture.mkdir(ALICE, "d/e", 0755);
+    fixture.runOk(
+        new SetDirectoryQuota(MetadataFixture.ADMIN, at("d/e"), new Namespace.Quota(1 << 20, 0)));
+    fixture.mkdir(ALICE, "d/e/f", 0755);
+    fixture.runOk(
+        new SetDirectoryQuota(MetadataFixture.ADMIN, at("d/e/f"), new Namespace.Quota(0, 100)));
     write("d/e/f/counted", 300);
     write("d/large", 2_000);
     write("d/small", 100);
-    fixture.done(new MakeLink(fixture.tick(), ALICE, at("d/large"), at("again")));
-    fixture.done(
+    fixture.runOk(new MakeLink(fixture.tick(), ALICE, at("d/large"), at("again")));
+    fixture.runOk(
         new SetExtendedAttribute(
             fixture.tick(),
             ALICE,
@@ -77,33 +80,33 @@ class FsckScanTest {
             new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 5),
             new Acl.Entry(Acl.Tag.MASK, 0, 7),
             new Acl.Entry(Acl.Tag.OTHER, 0, 0));
-    fixture.done(new SetAcl(fixture.tick(), ALICE, at("d/e"), /* byDefault= */ true, entries));
-    fixture.done(new ImportBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
-    write("d/large", 1_000); // what was there is held for the backup
-    fixture.directory(ALICE, "gone", 0755);
-    fixture.file(ALICE, "gone/too", 0644);
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("gone")));
+    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at("d/e"), /* byDefault= */ true, entries));
+    fixture.runOk(new ImportBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
+    write("d/large", 1_000); // the old chunk is retained for the backup
+    fixture.mkdir(ALICE, "gone", 0755);
+    fixture.createFile(ALICE, "gone/too", 0644);
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("gone")));
   }
 
   private void write(String path, int length) {
-    Inode file = fixture.exists(path) ? fixture.stat(path) : fixture.file(ALICE, path, 0644);
-    ChunkId chunk = fixture.chunks(ALICE, session, 1).getFirst();
+    Inode file = fixture.exists(path) ? fixture.stat(path) : fixture.createFile(ALICE, path, 0644);
+    ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).getFirst();
     CommitFile commit =
         fixture.commit(
             ALICE,
             session,
             file,
             length <= 500
-                ? Scene.inline(chunk, 0, length)
-                : fixture.written(session, chunk, 0, length, 3));
-    fixture.done(Scene.replacing(commit));
+                ? MetadataFixture.inline(chunk, 0, length)
+                : fixture.writtenChunk(session, chunk, 0, length, 3));
+    fixture.runOk(MetadataFixture.replacing(commit));
   }
 
-  private static List<FsckFinding> examine(MemoryStore store, int rows) {
-    FsckScan examination = new FsckScan(store);
+  private static List<FsckFinding> fsck(MemoryStore store, int rows) {
+    FsckScan scan = new FsckScan(store);
     List<FsckFinding> findings = new ArrayList<>();
-    while (!examination.isFinished()) {
-      findings.addAll(examination.step(rows));
+    while (!scan.isFinished()) {
+      findings.addAll(scan.step(rows));
     }
     return findings;
   }
@@ -121,16 +124,16 @@ class FsckScanTest {
   }
 
   @Test
-  void aSoundStateHasNoFindings() {
-    assertEquals(List.of(), examine(fixture.store(), 1));
-    assertEquals(List.of(), examine(fixture.store(), 1_000_000));
+  void consistentStateHasNoFindings() {
+    assertEquals(List.of(), fsck(fixture.store(), 1));
+    assertEquals(List.of(), fsck(fixture.store(), 1_000_000));
   }
 
   @Test
-  void everyMissingRowIsNoticed() {
+  void everyMissingRowIsDetected() {
     Set<Table> seen = EnumSet.noneOf(Table.class);
     for (Row row : fixture.store().rows()) {
-      boolean number =
+      boolean uncheckedCounter =
           row instanceof Counter counter
               && !EnumSet.of(
                       Counter.Kind.INODES_LIVE,
@@ -138,10 +141,10 @@ class FsckScanTest {
                       Counter.Kind.INLINE_BYTES,
                       Counter.Kind.RETAINED_BYTES)
                   .contains(counter.kind());
-      boolean unused = row instanceof PlacementGroup group && !used(group);
-      if (!number && !unused && !ALONE.contains(row.key().table())) {
+      boolean unused = row instanceof PlacementGroup group && !isUsed(group);
+      if (!uncheckedCounter && !unused && !UNCHECKED_TABLES.contains(row.key().table())) {
         seen.add(row.key().table());
-        assertFalse(examine(without(row), 10).isEmpty(), () -> "nobody misses " + row);
+        assertFalse(fsck(without(row), 10).isEmpty(), () -> "undetected loss of " + row);
       }
     }
     assertTrue(
@@ -163,12 +166,12 @@ class FsckScanTest {
         seen::toString);
   }
 
-  private boolean used(PlacementGroup group) {
+  private boolean isUsed(PlacementGroup group) {
     return fixture.store().all(Chunk.class).stream().anyMatch(chunk -> chunk.pg() == group.id());
   }
 
   @Test
-  void whatIsCountedWrongIsNamed() {
+  void wrongLiveByteCountIsReported() {
     Chunk chunk =
         fixture.store().all(Chunk.class).stream()
             .filter(row -> row.liveBytes() == 1_000)
@@ -179,32 +182,33 @@ class FsckScanTest {
     assertEquals(
         List.of(
             new FsckFinding(
-                "chunk " + chunk.id(),
-                "says that files refer to 1001 of its bytes; they refer to 1000")),
-        examine(store, 10));
+                "chunk " + chunk.id(), "records 1001 live bytes, but extents reference 1000")),
+        fsck(store, 10));
   }
 
   @Test
-  void aNameTooManyIsNoticed() {
+  void wrongLinkCountIsReported() {
     MemoryStore store = copy();
     store.commit(2, List.of(new Change.Put(fixture.stat("d/large").withLinks(3))));
-    assertEquals(List.of(new FsckFinding("/demo/d/large", "counts 3 names")), examine(store, 10));
+    assertEquals(
+        List.of(new FsckFinding("/demo/d/large", "has an incorrect count of 3 links")),
+        fsck(store, 10));
   }
 
   @Test
-  void aFileThatLostItsChunkIsNamedByItsPath() {
+  void fileWithMissingChunkIsReportedByPath() {
     Chunk chunk =
         fixture.store().all(Chunk.class).stream()
             .filter(row -> row.liveBytes() == 1_000)
             .findFirst()
             .orElseThrow();
-    List<FsckFinding> findings = examine(without(chunk), 10);
+    List<FsckFinding> findings = fsck(without(chunk), 10);
     assertTrue(
         findings.stream()
             .anyMatch(
                 finding ->
                     finding.subject().equals("/demo/d/large")
-                        && finding.description().startsWith("has lost 1000 bytes at 0")),
+                        && finding.description().startsWith("is missing 1000 bytes at offset 0")),
         findings::toString);
   }
 }

@@ -20,10 +20,10 @@ import io.skerry.proto.types.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Rows of group 0 that others rest on cannot be missing unnoticed.
+/// Tests that fsck detects the loss of referenced rows in the root group.
 class RootChecksTest {
   private static final Namespace.Policy POLICY = new Namespace.Policy(3, 2, 65_536, 16 << 20);
-  private static final List<Row> SOUND =
+  private static final List<Row> CONSISTENT_ROWS =
       List.of(
           new ClusterIdentity("home", 7, FormatLevel.NEWEST, 1),
           new Counter(Counter.Kind.NODE, 0, 2),
@@ -42,19 +42,19 @@ class RootChecksTest {
           new User("alice", 1000, 1000, List.of(1001)));
 
   private static Node node(int id) {
-    Node.Location place = new Node.Location("a", "r1");
-    return new Node(id, "s" + id, Role.STORAGE, place, "h:1", true, new Node.Space(0, 0));
+    Node.Location location = new Node.Location("a", "r1");
+    return new Node(id, "s" + id, Role.STORAGE, location, "h:1", true, new Node.Space(0, 0));
   }
 
   private static List<String> subjectsWithout(RowKey<?> lost) {
     MemoryStore store = new MemoryStore();
-    store.commit(1, SOUND.stream().<Change>map(Change.Put::new).toList());
+    store.commit(1, CONSISTENT_ROWS.stream().<Change>map(Change.Put::new).toList());
     store.commit(2, List.of(new Change.Delete(lost)));
     return FsckScan.ofRoot(store).step(100).stream().map(FsckFinding::subject).toList();
   }
 
   @Test
-  void whoeverNamesAMissingRowIsFound() {
+  void danglingReferencesAreReported() {
     assertEquals(List.of(), subjectsWithout(User.key("nobody")));
     assertEquals(List.of("placement group 2"), subjectsWithout(Node.key(2)));
     assertEquals(List.of("placement group 2"), subjectsWithout(PlacementGroup.key(1)));

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// When sessions end. A lease lasts 20 s.
+/// Tests session expiry with a 20 s lease.
 final class SessionLeasesTest {
   private static final Session PLAIN = new Session(1, "user/alice", 0, 0);
   private static final Session LOCKING = PLAIN.withLocks(1);
@@ -30,7 +30,7 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void oneThatIsAtWorkEndsAfterALeaseAndForGood() {
+  void activeSessionExpiresPermanentlyAfterOneLease() {
     commit(PLAIN);
     assertTrue(leases.renew(PLAIN.id()));
     assertFalse(expiredAfter(20));
@@ -40,7 +40,7 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void oneThatIsDismissedIsNotRenewedAndKeepsItsLastLease() {
+  void revokedSessionLastsUntilItsLeaseExpires() {
     commit(LOCKING);
     assertTrue(leases.renew(LOCKING.id()));
     assertTrue(leases.revoke(LOCKING.id()));
@@ -53,16 +53,16 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void aNewLeaderWaitsForOneThatMayRest() {
+  void newLeaderAssumesSessionsMayBeIdle() {
     commit(PLAIN);
     assertFalse(expiredAfter(leases.idleRenewalMillis() / 1_000 + 20));
     assertTrue(expiredAfter(81));
     assertTrue(leases.renewIdle(PLAIN.id()));
-    assertFalse(leases.tryExpire(PLAIN), "it has come back in time");
+    assertFalse(leases.tryExpire(PLAIN), "renewed before it was removed");
   }
 
   @Test
-  void aLockEndsARestWithAFullLease() {
+  void lockEndsIdlePeriodAndStartsFullLease() {
     commit(PLAIN);
     assertFalse(expiredAfter(100));
     commit(LOCKING);
@@ -71,7 +71,7 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void aUserHasOnlySoManyWhateverHisTokensMayDo() {
+  void sessionLimitIsPerUserAcrossTokenScopes() {
     commit(new Session(2, "user/alice (read)", 0, 0));
     for (int i = 1; i < SessionLeases.MAX_SESSIONS; i++) {
       assertTrue(leases.admit("user/alice"));
@@ -79,11 +79,11 @@ final class SessionLeasesTest {
     assertFalse(leases.admit("user/alice"));
     assertTrue(leases.admit("user/bob"));
     assertFalse(expiredAfter(1));
-    assertTrue(leases.admit("user/alice"), "those that are not there count no more");
+    assertTrue(leases.admit("user/alice"), "sessions that were never committed no longer count");
   }
 
   @Test
-  void oneWithoutLocksLastsWhileItsClientWaits() {
+  void requestTimeoutExtendsSessionWithoutLocks() {
     commit(PLAIN);
     leases.extendByRequestTimeout(PLAIN.id(), Duration.ofSeconds(30));
     assertTrue(leases.renew(PLAIN.id()));
@@ -98,7 +98,7 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void patienceKeepsNoLock() {
+  void requestTimeoutDoesNotExtendSessionWithLocks() {
     commit(LOCKING);
     leases.extendByRequestTimeout(LOCKING.id(), Duration.ofSeconds(30));
     assertTrue(expiredAfter(21));

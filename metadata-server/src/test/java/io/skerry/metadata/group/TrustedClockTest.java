@@ -13,29 +13,29 @@ class TrustedClockTest {
   private static final Instant START = Instant.parse("2030-01-01T00:00:00Z");
 
   private long seconds;
-  private Duration jumped = Duration.ZERO;
+  private Duration offset = Duration.ZERO;
   private final TrustedClock clock =
       new TrustedClock(
-          () -> START.plusSeconds(seconds).plus(jumped), () -> TimeUnit.SECONDS.toNanos(seconds));
+          () -> START.plusSeconds(seconds).plus(offset), () -> TimeUnit.SECONDS.toNanos(seconds));
 
-  private Optional<Instant> after(long more, long term) {
-    seconds += more;
+  private Optional<Instant> after(long elapsedSeconds, long term) {
+    seconds += elapsedSeconds;
     return clock.now(term);
   }
 
   @Test
-  void aClockIsBelievedWhenItHasGoneEvenlyForHalfAMinute() {
+  void clockIsTrustedAfterThirtySecondsWithoutJumps() {
     assertEquals(Optional.empty(), after(0, TERM));
     assertEquals(Optional.empty(), after(29, TERM));
     assertEquals(Optional.of(START.plusSeconds(30)), after(1, TERM));
 
-    jumped = Duration.ofDays(100);
+    offset = Duration.ofDays(100);
     assertEquals(Optional.empty(), after(1, TERM));
     assertEquals(Optional.empty(), after(29, TERM));
-    jumped = Duration.ZERO; // somebody has set it right
+    offset = Duration.ZERO; // the clock is corrected
     assertEquals(Optional.empty(), after(1, TERM));
     assertEquals(Optional.of(START.plusSeconds(91)), after(30, TERM));
 
-    assertEquals(Optional.empty(), after(1, TERM + 1), "another term, perhaps another leader");
+    assertEquals(Optional.empty(), after(1, TERM + 1), "a new term restarts the waiting period");
   }
 }

@@ -1,12 +1,12 @@
 package io.skerry.metadata.health;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
@@ -16,46 +16,45 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What `health` says of a trash that keeps things for an hour.
+/// Tests the health activities of a namespace with a trash retention of one hour.
 class NamespaceActivityReportTest {
   private static final long HOUR = 3_600;
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private long removedNanos;
-  private long number;
+  private long trashId;
 
   @BeforeEach
-  void remove() {
-    fixture.done(NamespaceUpdates.trash(ADMIN, "demo", HOUR));
-    fixture.file(ALICE, "a", 0644);
+  void moveFileToTrash() {
+    fixture.runOk(NamespaceUpdates.trash(ADMIN, "demo", HOUR));
+    fixture.createFile(ALICE, "a", 0644);
     removedNanos = fixture.tick();
-    number = fixture.done(new DeleteTree(removedNanos, ALICE, at("a"))).ids().get(1);
+    trashId = fixture.runOk(new DeleteTree(removedNanos, ALICE, at("a"))).ids().get(1);
   }
 
-  private List<String> saidAfter(long seconds) {
-    NamespaceActivityReport work =
+  private List<String> activitiesAfter(long seconds) {
+    NamespaceActivityReport report =
         new NamespaceActivityReport(Instant.ofEpochSecond(seconds, removedNanos));
-    work.add(fixture.store(), fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow());
-    return work.activities();
+    report.add(fixture.store(), fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow());
+    return report.activities();
   }
 
   @Test
-  void aNamespaceIsNamedOnceSomethingIsDue() {
+  void reportsNamespaceOnceTrashEntryExpires() {
+    assertEquals(List.of("unexpired trash entries in 1 namespace"), activitiesAfter(HOUR));
     assertEquals(
-        List.of("the trash of 1 namespace holds things whose time is not over"), saidAfter(HOUR));
-    assertEquals(
-        List.of("/demo lets go of old things in its trash; one was due 90 s ago"),
-        saidAfter(HOUR + 90));
+        List.of("/demo is purging expired trash entries; the oldest expired 90 s ago"),
+        activitiesAfter(HOUR + 90));
   }
 
   @Test
-  void aFullQuotaIsNamedAsLongAsTheTrashCanMakeRoom() {
-    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 1)));
+  void reportsLowQuotaUntilTrashIsEmpty() {
+    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 1)));
     assertEquals(
-        List.of("/demo is short of quota: the oldest things leave its trash before their time"),
-        saidAfter(0));
+        List.of("/demo is low on quota; evicting the oldest trash entries early"),
+        activitiesAfter(0));
 
-    fixture.done(new EmptyTrash(fixture.tick(), ALICE, NAMESPACE, List.of(number)));
-    assertEquals(List.of(), saidAfter(0));
+    fixture.runOk(new EmptyTrash(fixture.tick(), ALICE, NAMESPACE, List.of(trashId)));
+    assertEquals(List.of(), activitiesAfter(0));
   }
 }

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class PeerHealthTest {
-  private static String advice(Peer.State... states) {
+  private static String operatorAction(Peer.State... states) {
     List<Peer> peers = new ArrayList<>();
     for (Peer.State state : states) {
       String name = "m" + peers.size();
@@ -27,9 +27,9 @@ class PeerHealthTest {
   }
 
   @Test
-  void aVoteThatIsMissingIsTakenFromALearnerIfThereIsOne() {
-    assertEquals("", advice(SERVING, SERVING, SERVING, LEARNING));
-    assertTrue(advice(SERVING, SERVING, REMOVED).contains("skerry join"));
-    assertTrue(advice(SERVING, SERVING, LEARNING).contains("skerry node voter"));
+  void suggestsPromotingLearnerWhenVoterIsMissing() {
+    assertEquals("", operatorAction(SERVING, SERVING, SERVING, LEARNING));
+    assertTrue(operatorAction(SERVING, SERVING, REMOVED).contains("skerry join"));
+    assertTrue(operatorAction(SERVING, SERVING, LEARNING).contains("skerry node voter"));
   }
 }

@@ -22,8 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What rots in the tables of a metadata server, or in the contents beside them, is found by
-/// itself.
+/// Tests that the scrubber detects corruption in the SST and blob files of a metadata store.
 class MetadataScrubberTest {
   private static final int ROWS = 3_000;
   private static final int CONTENT_BYTES = 3_000;
@@ -32,14 +31,14 @@ class MetadataScrubberTest {
   private final AtomicBoolean paused = new AtomicBoolean();
 
   @Test
-  void damageIsNamedWithItsGroup() throws IOException {
-    for (String kind : List.of("sst", "blob")) {
-      fill(kind + 1);
-      fill(kind + 2);
-      flipOneByte(kind, directory.resolve(kind + 2));
-      try (MetadataStore good = open(kind + 1);
-          MetadataStore bad = open(kind + 2)) {
-        MetadataScrubber scrub =
+  void reportsCorruptionWithItsMetadataGroup() throws IOException {
+    for (String extension : List.of("sst", "blob")) {
+      fill(extension + 1);
+      fill(extension + 2);
+      flipOneByte(extension, directory.resolve(extension + 2));
+      try (MetadataStore good = open(extension + 1);
+          MetadataStore bad = open(extension + 2)) {
+        MetadataScrubber scrubber =
             new MetadataScrubber(
                 () ->
                     List.of(
@@ -47,19 +46,19 @@ class MetadataScrubberTest {
                         new MetadataScrubber.Target(2, bad::verify)),
                 paused::get);
         paused.set(true);
-        steps(scrub);
-        assertEquals("", scrub.corruption());
+        runSteps(scrubber);
+        assertEquals("", scrubber.corruption());
         paused.set(false);
-        steps(scrub);
-        assertTrue(scrub.corruption().startsWith("group 2: "), scrub.corruption());
+        runSteps(scrubber);
+        assertTrue(scrubber.corruption().startsWith("group 2: "), scrubber.corruption());
       }
     }
   }
 
-  /// More than two passes need.
-  private static void steps(MetadataScrubber scrub) {
+  /// Runs enough steps for two full passes.
+  private static void runSteps(MetadataScrubber scrubber) {
     for (int i = 0; i < 20; i++) {
-      scrub.step();
+      scrubber.step();
     }
   }
 
@@ -86,12 +85,13 @@ class MetadataScrubberTest {
     return new EncodedChange(row.key().table(), row.key().bytes(), RowCodec.encode(row), false);
   }
 
-  /// In the midst of the largest file of a kind. The first block is read when the server starts.
-  private static void flipOneByte(String kind, Path state) throws IOException {
+  /// Corrupts the middle of the largest file with the given extension. Corruption in the first
+  /// block would already be detected when the store opens.
+  private static void flipOneByte(String extension, Path state) throws IOException {
     try (Stream<Path> files = Files.walk(state)) {
       Path file =
           files
-              .filter(it -> it.toString().endsWith('.' + kind))
+              .filter(it -> it.toString().endsWith('.' + extension))
               .max((one, other) -> Long.compare(one.toFile().length(), other.toFile().length()))
               .orElseThrow();
       byte[] bytes = Files.readAllBytes(file);

@@ -12,84 +12,85 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// When background steps run.
+/// Tests the scheduling of periodic and triggered background tasks.
 class PeriodicTaskRunnerTest {
-  private final PeriodicTaskRunner housekeeping = new PeriodicTaskRunner();
+  private final PeriodicTaskRunner runner = new PeriodicTaskRunner();
 
   @AfterEach
   void close() {
-    housekeeping.close();
+    runner.close();
   }
 
   @Test
-  void stepsRunAgainAndAgainThoughTheyFail() throws InterruptedException {
+  void periodicTaskKeepsRunningAfterFailures() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(3);
-    housekeeping.every(
+    runner.every(
         Duration.ofMillis(20),
         "failing",
         () -> {
           runs.countDown();
-          throw new IllegalStateException("on purpose");
+          throw new IllegalStateException("injected failure");
         });
     assertTrue(runs.await(20, TimeUnit.SECONDS));
   }
 
   @Test
-  void newsIsFollowedAtOnce() throws InterruptedException {
+  void triggeredTaskRunsImmediately() throws InterruptedException {
     Semaphore runs = new Semaphore(0);
-    Runnable tell = housekeeping.onTrigger("following", runs::release);
-    long began = System.nanoTime();
+    Runnable trigger = runner.onTrigger("triggered", runs::release);
+    long startNanos = System.nanoTime();
     for (int round = 0; round < 20; round++) {
       runs.drainPermits();
-      tell.run();
+      trigger.run();
       assertTrue(runs.tryAcquire(20, TimeUnit.SECONDS));
     }
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - began);
-    assertTrue(seconds < 10, "it waits for its usual time: " + seconds + " s");
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+    assertTrue(seconds < 10, "triggered runs waited for the regular interval: " + seconds + " s");
   }
 
-  /// News that comes while the step runs may be too late for this run.
+  /// A trigger during a run must cause another run, because the current one may have missed the
+  /// change.
   @Test
-  void newsIsNeverMissedNorFollowedTwiceAtATime() throws InterruptedException {
-    AtomicInteger news = new AtomicInteger();
+  void triggersAreNotLostAndRunsDoNotOverlap() throws InterruptedException {
+    AtomicInteger version = new AtomicInteger();
     AtomicInteger seen = new AtomicInteger();
-    AtomicInteger atOnce = new AtomicInteger();
-    AtomicInteger maxAtOnce = new AtomicInteger();
+    AtomicInteger concurrent = new AtomicInteger();
+    AtomicInteger maxConcurrent = new AtomicInteger();
     Semaphore entered = new Semaphore(0);
     Semaphore leave = new Semaphore(0);
-    Runnable tell =
-        housekeeping.onTrigger(
-            "following",
+    Runnable trigger =
+        runner.onTrigger(
+            "triggered",
             () -> {
-              maxAtOnce.accumulateAndGet(atOnce.incrementAndGet(), Math::max);
-              int now = news.get();
+              maxConcurrent.accumulateAndGet(concurrent.incrementAndGet(), Math::max);
+              int now = version.get();
               entered.release();
               leave.acquire();
               seen.set(now);
-              atOnce.decrementAndGet();
+              concurrent.decrementAndGet();
             });
     entered.acquire();
     for (int i = 0; i < 50; i++) {
-      news.incrementAndGet();
-      tell.run();
+      version.incrementAndGet();
+      trigger.run();
     }
     leave.release();
     leave.release(1_000);
     await().atMost(Duration.ofSeconds(20)).until(() -> seen.get() == 50);
-    assertEquals(1, maxAtOnce.get());
+    assertEquals(1, maxConcurrent.get());
   }
 
   @Test
-  void whatCouldNotFollowNewsTriesAgainSoon() throws InterruptedException {
+  void failedTriggeredTaskIsRetriedQuickly() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(8);
-    Runnable tell =
-        housekeeping.onTrigger(
+    Runnable trigger =
+        runner.onTrigger(
             "failing",
             () -> {
               runs.countDown();
-              throw new IllegalStateException("on purpose");
+              throw new IllegalStateException("injected failure");
             });
-    tell.run();
-    assertTrue(runs.await(5, TimeUnit.SECONDS), "it waits a second after each failure");
+    trigger.run();
+    assertTrue(runs.await(5, TimeUnit.SECONDS), "retries waited for the regular interval");
   }
 }

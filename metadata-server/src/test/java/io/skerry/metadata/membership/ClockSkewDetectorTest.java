@@ -13,27 +13,27 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Which clock is the wrong one, and who should not lead.
+/// Tests the choice of the reference clock and the resulting leader eligibility.
 class ClockSkewDetectorTest {
   private static final long HOUR = Duration.ofHours(1).toMillis();
-  private static final Node.Space ROOM = new Node.Space(100, 10);
-  private static final Node.Space NO_ROOM = new Node.Space(100, 0);
+  private static final Node.Space HAS_SPACE = new Node.Space(100, 10);
+  private static final Node.Space FULL = new Node.Space(100, 0);
 
   @Test
-  void oneThatDiffersFromTheLeaderAndTheOthersIsWrong() {
+  void singleOutlierIsSkewed() {
     assertEquals(40, ClockSkewDetector.referenceSkewMillis(List.of(0L, 40L, HOUR), 3));
     assertEquals(-30, ClockSkewDetector.referenceSkewMillis(List.of(0L, -HOUR, -30L), 3));
   }
 
   @Test
-  void theLeaderIsWrongIfMostAgreeOnAnotherTime() {
+  void leaderIsSkewedIfMajorityAgreesOnAnotherTime() {
     assertEquals(HOUR, ClockSkewDetector.referenceSkewMillis(List.of(0L, HOUR + 20, HOUR), 3));
     assertEquals(
         -HOUR, ClockSkewDetector.referenceSkewMillis(List.of(0L, -HOUR, -HOUR, -HOUR, 0L), 5));
   }
 
   @Test
-  void theLeaderIsBelievedWhileTooFewAreKnownToOutvoteIt() {
+  void leaderIsTheReferenceWithoutOpposingMajority() {
     assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(0L), 3));
     assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(0L, HOUR), 3));
     assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(-HOUR, 0L), 2));
@@ -41,19 +41,25 @@ class ClockSkewDetectorTest {
   }
 
   @Test
-  void whoShouldNotLead() {
-    assertEquals(Set.of("a:1"), unfit(voter("a", ROOM, 0), voter("b", ROOM, HOUR), of("c", HOUR)));
-    assertEquals(Set.of("c:1"), unfit(voter("a", ROOM, 0), voter("b", ROOM, 5), of("c", HOUR)));
-    assertEquals(Set.of("b:1"), unfit(voter("a", ROOM, 0), voter("b", NO_ROOM, 0), unknown("c")));
-    assertEquals(Set.of(), unfit(voter("a", ROOM, 0), of("b", 25_000), unknown("c")));
-    HeartbeatTracker.Report damaged =
+  void skewedFullOrCorruptServersAreIneligible() {
+    assertEquals(
+        Set.of("a:1"),
+        ineligible(voter("a", HAS_SPACE, 0), voter("b", HAS_SPACE, HOUR), skewed("c", HOUR)));
+    assertEquals(
+        Set.of("c:1"),
+        ineligible(voter("a", HAS_SPACE, 0), voter("b", HAS_SPACE, 5), skewed("c", HOUR)));
+    assertEquals(
+        Set.of("b:1"), ineligible(voter("a", HAS_SPACE, 0), voter("b", FULL, 0), unknown("c")));
+    assertEquals(Set.of(), ineligible(voter("a", HAS_SPACE, 0), skewed("b", 25_000), unknown("c")));
+    HeartbeatTracker.Report corrupt =
         new HeartbeatTracker.Report(
-            ROOM, 0, Optional.empty(), AvailableMasterKeys.UNKNOWN, "group 1: rotten", "", 1);
-    assertEquals(Set.of("a:1"), unfit(voter("a", Optional.of(damaged)), voter("b", ROOM, 0)));
+            HAS_SPACE, 0, Optional.empty(), AvailableMasterKeys.UNKNOWN, "group 1: corrupt", "", 1);
+    assertEquals(
+        Set.of("a:1"), ineligible(voter("a", Optional.of(corrupt)), voter("b", HAS_SPACE, 0)));
   }
 
   @Test
-  void amountsAreWordsForAPerson() {
+  void formatsSkewAndAppliesWarningThreshold() {
     assertEquals("12 s ahead", ClockSkewDetector.format(12_900));
     assertEquals("90 s behind", ClockSkewDetector.format(-90_000));
     assertEquals("5 min 3 s ahead", ClockSkewDetector.format(303_000));
@@ -63,12 +69,12 @@ class ClockSkewDetectorTest {
     assertFalse(ClockSkewDetector.exceeds(ClockSkewDetector.WARNING_SKEW, 10_000));
   }
 
-  private static Set<String> unfit(HeartbeatTracker.Voter... voters) {
+  private static Set<String> ineligible(HeartbeatTracker.Voter... voters) {
     return LeaderEligibility.ineligible(List.of(voters));
   }
 
-  private static HeartbeatTracker.Voter of(String name, long skewMillis) {
-    return voter(name, ROOM, skewMillis);
+  private static HeartbeatTracker.Voter skewed(String name, long skewMillis) {
+    return voter(name, HAS_SPACE, skewMillis);
   }
 
   private static HeartbeatTracker.Voter voter(String name, Node.Space space, long skewMillis) {

@@ -8,28 +8,29 @@ import org.junit.jupiter.api.Test;
 
 final class DuplicateIdentityDetectorTest {
   private long seconds;
-  private final DuplicateIdentityDetector twins =
+  private final DuplicateIdentityDetector detector =
       new DuplicateIdentityDetector(() -> TimeUnit.SECONDS.toNanos(seconds));
 
-  private List<String> after(long... processes) {
+  private List<String> problemsAfter(long... processes) {
     for (long process : processes) {
       seconds++;
-      twins.recordHeartbeat("storage/s1", process, "/10.0.0." + process);
+      detector.recordHeartbeat("storage/s1", process, "/10.0.0." + process);
     }
-    return twins.problems().stream().map(HealthProblem::description).toList();
+    return detector.problems().stream().map(HealthProblem::description).toList();
   }
 
   @Test
-  void restartsAndALateHeartbeatAreNoTwins() {
-    assertEquals(List.of(), after(1, 1, 2, 3, 4, 5, 6, 5, 6, 6, 6, 6));
+  void restartsAndDelayedHeartbeatAreNotDuplicates() {
+    assertEquals(List.of(), problemsAfter(1, 1, 2, 3, 4, 5, 6, 5, 6, 6, 6, 6));
   }
 
   @Test
-  void thoseThatTakeTurnsAreNamedUntilOneIsStopped() {
+  void alternatingProcessesAreReportedUntilOneStops() {
     assertEquals(
-        List.of("it runs twice, and calls from 10.0.0.2 and 10.0.0.3"),
-        after(1, 2, 3, 1, 2, 3, 1, 2, 3));
+        List.of(
+            "duplicate identity: two processes are sending heartbeats, from 10.0.0.2 and 10.0.0.3"),
+        problemsAfter(1, 2, 3, 1, 2, 3, 1, 2, 3));
     seconds += 15;
-    assertEquals(List.of(), after(3));
+    assertEquals(List.of(), problemsAfter(3));
   }
 }

@@ -10,25 +10,28 @@ import org.junit.jupiter.api.Test;
 
 final class LinkHealthTest {
   private static final List<String> ALL = List.of("a", "b", "c");
-  private static final PeerReachability MISSES_B = new PeerReachability(Set.of("c"), Set.of("b"));
+  private static final PeerReachability B_UNREACHABLE =
+      new PeerReachability(Set.of("c"), Set.of("b"));
   private static final LinkHealth BROKEN =
-      new LinkHealth(Map.of("a", MISSES_B, "c", new PeerReachability(Set.of("a", "b"), Set.of())));
+      new LinkHealth(
+          Map.of("a", B_UNREACHABLE, "c", new PeerReachability(Set.of("a", "b"), Set.of())));
 
   @Test
-  void neitherEndOfABrokenLineLeads() {
+  void bothEndsOfFailedLinkAreIneligible() {
     assertEquals(List.of("b"), BROKEN.unreachableFrom("a"));
     assertEquals(List.of("a", "b"), BROKEN.badlyConnected(ALL, ALL));
   }
 
   @Test
-  void unlessTheThirdCannot() {
+  void oneEndStaysEligibleIfThirdServerIsNot() {
     assertEquals(List.of("b"), BROKEN.badlyConnected(ALL, List.of("a", "b")));
   }
 
   @Test
-  void aDeadServerIsNotHeldAgainstWhoMissesItFirst() {
-    LinkHealth survey =
-        new LinkHealth(Map.of("a", MISSES_B, "c", new PeerReachability(Set.of("a"), Set.of())));
-    assertEquals(List.of("b"), survey.badlyConnected(ALL, ALL));
+  void firstServerToDetectDeadPeerStaysEligible() {
+    LinkHealth health =
+        new LinkHealth(
+            Map.of("a", B_UNREACHABLE, "c", new PeerReachability(Set.of("a"), Set.of())));
+    assertEquals(List.of("b"), health.badlyConnected(ALL, ALL));
   }
 }

@@ -17,7 +17,7 @@ final class NodeProbesTest {
   private long seconds;
   private final NodeProbes probes = new NodeProbes(() -> TimeUnit.SECONDS.toNanos(seconds));
   private final List<Node> nodes = Arrays.asList(node(0, true), node(1, true), node(2, true));
-  private int made;
+  private int probeCount;
 
   private static Node node(int id, boolean up) {
     return new Node(
@@ -30,9 +30,10 @@ final class NodeProbesTest {
         new Node.Space(0, 0));
   }
 
-  /// Everything that is said while all nodes report for so long.
-  private List<String> during(int duration, BiPredicate<Integer, Integer> reaches) {
-    Set<String> said = new TreeSet<>();
+  /// Simulates heartbeats from all nodes for `duration` seconds and returns the distinct problems
+  /// reported.
+  private List<String> problemsDuring(int duration, BiPredicate<Integer, Integer> reaches) {
+    Set<String> problems = new TreeSet<>();
     for (int i = 0; i < duration; i++) {
       seconds++;
       for (Node from : nodes) {
@@ -40,41 +41,41 @@ final class NodeProbesTest {
             .next(from.name(), nodes)
             .ifPresent(
                 to -> {
-                  made++;
+                  probeCount++;
                   probes.recordResult(from.name(), to.id(), reaches.test(from.id(), to.id()));
                 });
-        probes.problem(from).ifPresent(it -> said.add(it.description()));
+        probes.problem(from).ifPresent(it -> problems.add(it.description()));
       }
     }
-    return List.copyOf(said);
+    return List.copyOf(problems);
   }
 
   @Test
-  void aNodeThatIsReachedIsProbedRarely() {
-    assertEquals(List.of(), during(600, (from, to) -> true));
-    assertEquals(6, made);
+  void reachableNodeIsProbedRarely() {
+    assertEquals(List.of(), problemsDuring(600, (from, to) -> true));
+    assertEquals(6, probeCount);
   }
 
   @Test
-  void oneThatNobodyReachesIsNamedUntilSomebodyDoes() {
+  void unreachableNodeIsReportedUntilProbeSucceeds() {
     assertEquals(
-        List.of("it reports, but s0, s2 cannot connect to it at h:1"),
-        during(30, (from, to) -> to != 1));
-    during(10, (from, to) -> true);
-    assertEquals(List.of(), during(1, (from, to) -> true));
+        List.of("sends heartbeats, but s0, s2 cannot connect to it at h:1"),
+        problemsDuring(30, (from, to) -> to != 1));
+    problemsDuring(10, (from, to) -> true);
+    assertEquals(List.of(), problemsDuring(1, (from, to) -> true));
   }
 
   @Test
-  void whatWasMissedBeforeItWentDownIsForgotten() {
-    during(30, (from, to) -> to != 1);
+  void failedProbesAreClearedWhenNodeGoesDown() {
+    problemsDuring(30, (from, to) -> to != 1);
     nodes.set(1, node(1, false));
-    assertEquals(List.of(), during(60, (from, to) -> to != 1));
+    assertEquals(List.of(), problemsDuring(60, (from, to) -> to != 1));
   }
 
   @Test
-  void oneThatReachesNobodyOrLiesBlamesNobody() {
-    assertEquals(List.of(), during(900, (from, to) -> from != 0));
+  void singleFaultyProberCausesNoReport() {
+    assertEquals(List.of(), problemsDuring(900, (from, to) -> from != 0));
     IntStream.range(0, 9).forEach(i -> probes.recordResult("s2", 1, false));
-    assertEquals(List.of(), during(1, (from, to) -> true));
+    assertEquals(List.of(), problemsDuring(1, (from, to) -> true));
   }
 }

@@ -10,13 +10,14 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class PreferredLeaderSitesTest {
-  private static Namespace namespace(int group, String home) {
+  private static Namespace namespace(int group, String leaderSite) {
     Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 1 << 24);
-    return new Namespace(1, "demo", 0, 0, 0, group, policy, new byte[] {1}, 1).withLeaderSite(home);
+    return new Namespace(1, "demo", 0, 0, 0, group, policy, new byte[] {1}, 1)
+        .withLeaderSite(leaderSite);
   }
 
   @Test
-  void aGroupIsAtHomeWhereMostOfItsNamespacesAre() {
+  void groupPrefersLeaderSiteOfMostNamespaces() {
     List<Namespace> all =
         List.of(
             namespace(1, ""),
@@ -34,7 +35,7 @@ class PreferredLeaderSitesTest {
   }
 
   @Test
-  void aServerThatCannotTakeOverIsAskedLessAndLess() {
+  void failedTransfersBackOffExponentially() {
     assertEquals(Duration.ofSeconds(20), LeaderEligibility.preferredSiteBackoff(1));
     assertEquals(Duration.ofSeconds(80), LeaderEligibility.preferredSiteBackoff(3));
     assertEquals(Duration.ofMinutes(10), LeaderEligibility.preferredSiteBackoff(6));
@@ -42,7 +43,7 @@ class PreferredLeaderSitesTest {
   }
 
   @Test
-  void leadershipGoesHomeButNeverToAServerThatShouldNotLead() {
+  void leadershipMovesToPreferredSiteOnlyIfServerIsEligible() {
     List<String> all = List.of("a:1", "b:1", "c:1");
     assertEquals(Optional.empty(), LeaderEligibility.successor("a:1", all, Set.of(), Set.of()));
     assertEquals(
@@ -54,7 +55,7 @@ class PreferredLeaderSitesTest {
     assertEquals(
         Optional.empty(),
         LeaderEligibility.successor("a:1", List.of("a:1", "b:1"), Set.of(), Set.of("c:1")));
-    // Who should not lead gives it to anybody who may, at home if that can be.
+    // An ineligible leader transfers to any eligible server, at the preferred site if possible.
     assertEquals(
         Optional.of("c:1"), LeaderEligibility.successor("a:1", all, Set.of("a:1"), Set.of("c:1")));
     assertEquals(

@@ -3,7 +3,7 @@ package io.skerry.metadata.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.MissingReplica;
@@ -18,75 +18,76 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Which sweep goes on. Two placement groups of one copy, on nodes 1 and 2, have 20 chunks each;
-/// node 4 comes or goes, and a step sees five chunks of each.
+/// Tests the scheduling of concurrent sweeps. Two single-replica placement groups, on nodes 1 and
+/// 2, have 20 chunks each. Node 4 joins or leaves them, and one step scans five chunks of each.
 final class SweepOrderTest {
-  private final Overlay state = new Overlay(new Scene().store());
+  private final Overlay state = new Overlay(new MetadataFixture().store());
 
   @BeforeEach
-  void chunks() {
+  void createChunks() {
     for (int i = 0; i < 40; i++) {
-      state.put(LoneChunks.of(i + 1, 1 + i % 2, 100));
+      state.put(TestChunks.of(i + 1, 1 + i % 2, 100));
     }
   }
 
   @Test
-  void missingCopiesDoNotWaitForSurplusOnesOfWhichNoneIsSkipped() {
-    member(1, State.BACKFILLING);
-    steps(2);
-    member(2, State.SURPLUS);
-    steps(2);
+  void backfillTakesPriorityAndNoSurplusReplicaIsSkipped() {
+    addMember(1, State.BACKFILLING);
+    runSteps(2);
+    addMember(2, State.SURPLUS);
+    runSteps(2);
     assertEquals(20, state.scan(MissingReplica.of(4), 100).size());
-    steps(6);
-    assertEquals(20, garbage());
+    runSteps(6);
+    assertEquals(20, garbageCount());
   }
 
   @Test
-  void sweepsThatAreEquallyFarShareAPass() {
-    member(1, State.BACKFILLING);
-    member(2, State.SURPLUS);
-    steps(4);
-    assertEquals(20, garbage());
+  void sweepsAtSameCursorShareOnePass() {
+    addMember(1, State.BACKFILLING);
+    addMember(2, State.SURPLUS);
+    runSteps(4);
+    assertEquals(20, garbageCount());
   }
 
   @Test
-  void aSweepThatCanFreeNothingLetsOthersPassAndIsInNoHurry() {
-    member(1, State.SURPLUS);
-    steps(2);
-    up(2, false);
-    member(2, State.SURPLUS);
-    assertEquals(1, steps(2));
-    assertEquals(20, garbage());
-    assertEquals(0, steps(2));
+  void blockedSweepYieldsAndIsNotUrgent() {
+    addMember(1, State.SURPLUS);
+    runSteps(2);
+    setNodeUp(2, false);
+    addMember(2, State.SURPLUS);
+    assertEquals(1, runSteps(2));
+    assertEquals(20, garbageCount());
+    assertEquals(0, runSteps(2));
 
-    up(2, true);
+    setNodeUp(2, true);
 
-    assertEquals(1, steps(1));
-    steps(8);
-    assertEquals(40, garbage());
+    assertEquals(1, runSteps(1));
+    runSteps(8);
+    assertEquals(40, garbageCount());
   }
 
   @Test
-  void p7ItEndsAllTheSameIfItsGroupHasNoChunks() {
-    up(3, false);
-    member(3, State.SURPLUS);
-    steps(5);
+  void p7BlockedSweepOfEmptyGroupCompletes() {
+    setNodeUp(3, false);
+    addMember(3, State.SURPLUS);
+    runSteps(5);
     assertTrue(state.get(Sweep.key(3, 4)).orElseThrow().done());
   }
 
-  private void member(int pg, State now) {
+  private void addMember(int pg, State memberState) {
     state.put(
         new PlacementGroup(
-            pg, 2, 1, List.of(new Member(pg, State.FULL, 1), new Member(4, now, 2))));
+            pg, 2, 1, List.of(new Member(pg, State.FULL, 1), new Member(4, memberState, 2))));
   }
 
-  private void up(int id, boolean up) {
+  private void setNodeUp(int id, boolean up) {
     Node node = state.get(Node.key(id)).orElseThrow();
     state.put(node.withState(up, node.address(), node.space()));
   }
 
-  /// @return the outcome of the last
-  private long steps(int count) {
+  /// Runs `count` steps and returns the result of the last: 1 if another step should follow
+  /// immediately, otherwise 0.
+  private long runSteps(int count) {
     long more = 0;
     for (int i = 0; i < count; i++) {
       more = ((Outcome.Done) new SweepStep(0, 10, List.of()).execute(state)).ids().getFirst();
@@ -94,7 +95,7 @@ final class SweepOrderTest {
     return more;
   }
 
-  private int garbage() {
+  private int garbageCount() {
     return state.scan(Garbage.all(), 100).size();
   }
 }

@@ -15,86 +15,92 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The voters of a group come to what is wanted, one at a time, and never through a configuration
-/// in which too few answer.
+/// Tests that the voters of a metadata group converge to the desired set one change at a time,
+/// without losing quorum.
 class VoterPlanTest {
   private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
 
   private static VoterPlan plan(
-      String self, List<String> voters, List<String> reachable, Set<String> wanted) {
-    return plan(self, voters, reachable, wanted, Set.of());
+      String self, List<String> voters, List<String> reachable, Set<String> desiredVoters) {
+    return plan(self, voters, reachable, desiredVoters, Set.of());
   }
 
   private static VoterPlan plan(
       String self,
       List<String> voters,
       List<String> reachable,
-      Set<String> wanted,
+      Set<String> desiredVoters,
       Set<String> paused) {
     return new VoterPlan(
-        self, members(voters, reachable), voting(wanted), wanted, Set.of(), paused);
+        self, members(voters, reachable), voting(desiredVoters), desiredVoters, Set.of(), paused);
   }
 
   private static Members members(List<String> voters, List<String> reachable) {
     return new Members(voters, List.of(), reachable);
   }
 
-  private static Desired voting(Set<String> wanted) {
-    return new Desired(wanted, Set.of());
+  private static Desired voting(Set<String> desiredVoters) {
+    return new Desired(desiredVoters, Set.of());
   }
 
   @Test
-  void restsWhenEverybodyIsWhereHeShouldBe() {
+  void noStepWhenMembershipMatches() {
     assertInstanceOf(Step.None.class, plan("a:1", THREE, THREE, Set.copyOf(THREE)).next());
   }
 
   @Test
-  void addsBeforeItRemoves() {
-    Set<String> wanted = Set.of("b:1", "c:1", "d:1");
-    assertEquals(new Step.AddVoter("d:1"), plan("b:1", THREE, THREE, wanted).next());
+  void addsBeforeRemoving() {
+    Set<String> desiredVoters = Set.of("b:1", "c:1", "d:1");
+    assertEquals(new Step.AddVoter("d:1"), plan("b:1", THREE, THREE, desiredVoters).next());
     List<String> four = List.of("a:1", "b:1", "c:1", "d:1");
-    assertEquals(new Step.RemoveVoter("a:1"), plan("b:1", four, four, wanted).next());
+    assertEquals(new Step.RemoveVoter("a:1"), plan("b:1", four, four, desiredVoters).next());
   }
 
   @Test
-  void aNewOneThatDoesNotCatchUpDoesNotHoldUpTheRest() {
-    Set<String> wanted = Set.of("b:1", "c:1", "d:1");
-    VoterPlan paused = plan("b:1", THREE, THREE, wanted, Set.of("d:1"));
+  void laggingNewVoterDoesNotBlockRemoval() {
+    Set<String> desiredVoters = Set.of("b:1", "c:1", "d:1");
+    VoterPlan paused = plan("b:1", THREE, THREE, desiredVoters, Set.of("d:1"));
     assertEquals(new Step.RemoveVoter("a:1"), paused.next());
   }
 
   @Test
-  void aLeaderThatGoesHandsOverLast() {
-    Set<String> wanted = Set.of("c:1");
-    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, THREE, wanted).next());
+  void leavingLeaderTransfersLeadershipLast() {
+    Set<String> desiredVoters = Set.of("c:1");
+    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, THREE, desiredVoters).next());
     List<String> two = List.of("a:1", "c:1");
-    assertEquals(new Step.TransferLeadership("c:1"), plan("a:1", two, two, wanted).next());
-    assertInstanceOf(Step.Wait.class, plan("a:1", two, List.of("a:1"), wanted).next());
+    assertEquals(new Step.TransferLeadership("c:1"), plan("a:1", two, two, desiredVoters).next());
+    assertInstanceOf(Step.Wait.class, plan("a:1", two, List.of("a:1"), desiredVoters).next());
   }
 
   @Test
-  void waitsWhileTheRestCouldNotDecide() {
-    Set<String> wanted = Set.of("b:1", "c:1");
-    Step step = plan("b:1", THREE, List.of("a:1", "b:1"), wanted).next();
-    assertTrue(assertInstanceOf(Step.Wait.class, step).reason().contains("2 of 2"));
+  void removalWaitsForQuorumOfRemainingVoters() {
+    Set<String> desiredVoters = Set.of("b:1", "c:1");
+    Step step = plan("b:1", THREE, List.of("a:1", "b:1"), desiredVoters).next();
+    assertTrue(assertInstanceOf(Step.Wait.class, step).reason().contains("2 of the remaining 2"));
     assertEquals(
-        new Step.RemoveVoter("a:1"), plan("b:1", THREE, List.of("b:1", "c:1"), wanted).next());
+        new Step.RemoveVoter("a:1"),
+        plan("b:1", THREE, List.of("b:1", "c:1"), desiredVoters).next());
   }
 
-  /// Two leave, and one of them is dead: without the living one too few would answer.
+  /// Two voters are leaving and one of them is down. Removing the live one first would lose quorum.
   @Test
-  void whoIsDeadGoesFirst() {
-    List<String> answering = List.of("a:1", "c:1");
-    assertEquals(new Step.RemoveVoter("b:1"), plan("c:1", THREE, answering, Set.of("c:1")).next());
-    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, answering, Set.of("c:1")).next());
+  void unreachableVoterIsRemovedFirst() {
+    List<String> reachable = List.of("a:1", "c:1");
+    assertEquals(new Step.RemoveVoter("b:1"), plan("c:1", THREE, reachable, Set.of("c:1")).next());
+    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, reachable, Set.of("c:1")).next());
   }
 
   @Test
-  void aDataGroupTakesOnlyWhoVotesInGroupZeroAndGroupZeroKeepsWhoVotesInADataGroup() {
-    Set<String> wanted = Set.of("a:1", "b:1", "c:1", "d:1");
+  void serverJoinsRootGroupFirstAndLeavesItLast() {
+    Set<String> desiredVoters = Set.of("a:1", "b:1", "c:1", "d:1");
     VoterPlan data =
         new VoterPlan(
-            "a:1", members(THREE, THREE), voting(wanted), Set.copyOf(THREE), Set.of(), Set.of());
+            "a:1",
+            members(THREE, THREE),
+            voting(desiredVoters),
+            Set.copyOf(THREE),
+            Set.of(),
+            Set.of());
     assertInstanceOf(Step.None.class, data.next());
     VoterPlan root =
         new VoterPlan(
@@ -108,136 +114,139 @@ class VoterPlanTest {
   }
 
   @Test
-  void aLearnerIsTaughtAndDismissedBeforeItVotes() {
+  void learnerIsRemovedBeforePromotion() {
     Members four = new Members(THREE, List.of("d:1"), THREE);
     Set<String> all = Set.of("a:1", "b:1", "c:1", "d:1");
-    Desired follows = new Desired(Set.copyOf(THREE), Set.of("d:1"));
-    assertEquals(new Step.AddLearner("d:1"), plan(members(THREE, THREE), follows, all).next());
-    assertInstanceOf(Step.None.class, plan(members(THREE, THREE), follows, Set.of()).next());
-    assertInstanceOf(Step.None.class, plan(four, follows, all).next());
+    Desired withLearner = new Desired(Set.copyOf(THREE), Set.of("d:1"));
+    assertEquals(new Step.AddLearner("d:1"), plan(members(THREE, THREE), withLearner, all).next());
+    assertInstanceOf(Step.None.class, plan(members(THREE, THREE), withLearner, Set.of()).next());
+    assertInstanceOf(Step.None.class, plan(four, withLearner, all).next());
     assertEquals(new Step.RemoveLearner("d:1"), plan(four, voting(all), all).next());
     assertEquals(new Step.AddVoter("d:1"), plan(members(THREE, THREE), voting(all), all).next());
     assertEquals(new Step.RemoveLearner("d:1"), plan(four, voting(Set.copyOf(THREE)), all).next());
   }
 
   @Test
-  void aVoterGivesItsVoteBackBeforeItLearns() {
-    Desired wish = new Desired(Set.of("a:1", "b:1"), Set.of("c:1"));
+  void voterIsRemovedBeforeBecomingLearner() {
+    Desired desired = new Desired(Set.of("a:1", "b:1"), Set.of("c:1"));
     Set<String> all = Set.copyOf(THREE);
-    assertEquals(new Step.RemoveVoter("c:1"), plan(members(THREE, THREE), wish, all).next());
+    assertEquals(new Step.RemoveVoter("c:1"), plan(members(THREE, THREE), desired, all).next());
     List<String> two = List.of("a:1", "b:1");
-    assertEquals(new Step.AddLearner("c:1"), plan(members(two, two), wish, all).next());
+    assertEquals(new Step.AddLearner("c:1"), plan(members(two, two), desired, all).next());
   }
 
-  private static VoterPlan plan(Members now, Desired wish, Set<String> admitted) {
-    return new VoterPlan("a:1", now, wish, admitted, Set.of(), Set.of());
+  private static VoterPlan plan(Members current, Desired desired, Set<String> admitted) {
+    return new VoterPlan("a:1", current, desired, admitted, Set.of(), Set.of());
   }
 
-  /// Servers come, go, crash and return while leaders plan; the wish to remove one is taken only as
-  /// the command takes it.
+  /// Servers randomly join, leave, crash and restart. A removal is requested only if the real
+  /// command would accept it.
   @Test
-  void everyRandomWishIsReachedWithoutStoppingTheGroup() {
+  void randomChangesConvergeWithoutLosingQuorum() {
     long first = Long.getLong("seed", System.nanoTime());
     for (int run = 0; run < 300; run++) {
       long seed = first + run;
-      assertDoesNotThrow(new World(new Random(seed))::run, "-Dseed=" + seed);
+      assertDoesNotThrow(new Simulation(new Random(seed))::run, "-Dseed=" + seed);
     }
   }
 
-  /// One group, as simple as it can be.
-  private static final class World {
+  /// A minimal model of one Raft group.
+  private static final class Simulation {
     private final Random random;
     private final Set<String> voters = new TreeSet<>(THREE);
     private final Set<String> learners = new TreeSet<>();
-    private final Set<String> wanted = new TreeSet<>(THREE);
-    private final Set<String> following = new TreeSet<>();
+    private final Set<String> desiredVoters = new TreeSet<>(THREE);
+    private final Set<String> desiredLearners = new TreeSet<>();
     private final Set<String> up = new TreeSet<>(THREE);
-    private int named = 3;
+    private int lastServerId = 3;
 
-    World(Random random) {
+    Simulation(Random random) {
       this.random = random;
     }
 
     void run() {
       for (int i = 0; i < 200; i++) {
-        disturb();
+        injectEvent();
         step();
       }
       up.addAll(voters);
-      up.addAll(wanted);
-      for (int i = 0; i < 100 && !(voters.equals(wanted) && learners.equals(following)); i++) {
+      up.addAll(desiredVoters);
+      for (int i = 0;
+          i < 100 && !(voters.equals(desiredVoters) && learners.equals(desiredLearners));
+          i++) {
         step();
       }
-      assertEquals(wanted, voters);
-      assertEquals(following, learners);
+      assertEquals(desiredVoters, voters);
+      assertEquals(desiredLearners, learners);
     }
 
-    private void disturb() {
+    private void injectEvent() {
       switch (random.nextInt(7)) {
         case 0 -> {
-          if (wanted.size() < 7) {
-            String fresh = "n" + ++named + ":1";
-            wanted.add(fresh);
+          if (desiredVoters.size() < 7) {
+            String fresh = "n" + ++lastServerId + ":1";
+            desiredVoters.add(fresh);
             up.add(fresh);
           }
         }
         case 1 -> {
-          String victim = any(wanted);
-          Set<String> rest = new HashSet<>(wanted);
+          String victim = pickRandom(desiredVoters);
+          Set<String> rest = new HashSet<>(desiredVoters);
           rest.remove(victim);
-          long answering = rest.stream().filter(up::contains).filter(voters::contains).count();
-          if (!rest.isEmpty() && answering >= rest.size() / 2 + 1) {
-            wanted.remove(victim);
+          long reachable = rest.stream().filter(up::contains).filter(voters::contains).count();
+          if (!rest.isEmpty() && reachable >= rest.size() / 2 + 1) {
+            desiredVoters.remove(victim);
             if (random.nextBoolean()) {
-              following.add(victim);
+              desiredLearners.add(victim);
             }
           }
         }
         case 3 -> {
-          if (!following.isEmpty()) {
-            String promoted = any(following);
-            following.remove(promoted);
-            wanted.add(promoted);
+          if (!desiredLearners.isEmpty()) {
+            String promoted = pickRandom(desiredLearners);
+            desiredLearners.remove(promoted);
+            desiredVoters.add(promoted);
           }
         }
         case 2 -> {
-          String victim = any(voters);
+          String victim = pickRandom(voters);
           Set<String> left = new HashSet<>(up);
           left.remove(victim);
-          if (majority(left)) {
+          if (hasQuorum(left)) {
             up.remove(victim);
           }
         }
-        default -> up.add(any(voters));
+        default -> up.add(pickRandom(voters));
       }
     }
 
     private void step() {
-      if (!majority(up)) {
-        return; // nobody leads
+      if (!hasQuorum(up)) {
+        return; // no leader
       }
-      List<String> able = voters.stream().filter(up::contains).toList();
-      String leader = able.get(random.nextInt(able.size()));
+      List<String> candidates = voters.stream().filter(up::contains).toList();
+      String leader = candidates.get(random.nextInt(candidates.size()));
       List<String> reachable = voters.stream().filter(up::contains).toList();
-      Set<String> all = new TreeSet<>(wanted);
-      all.addAll(following);
-      Members now = new Members(List.copyOf(voters), List.copyOf(learners), reachable);
-      Desired wish = new Desired(wanted, following);
-      Step step = new VoterPlan(leader, now, wish, all, Set.of(), Set.of()).next();
+      Set<String> all = new TreeSet<>(desiredVoters);
+      all.addAll(desiredLearners);
+      Members current = new Members(List.copyOf(voters), List.copyOf(learners), reachable);
+      Desired desired = new Desired(desiredVoters, desiredLearners);
+      Step step = new VoterPlan(leader, current, desired, all, Set.of(), Set.of()).next();
       switch (step) {
         case Step.AddVoter add -> {
-          assertTrue(wanted.contains(add.address()) && !voters.contains(add.address()));
+          assertTrue(desiredVoters.contains(add.address()) && !voters.contains(add.address()));
           assertTrue(!learners.contains(add.address()));
           if (up.contains(add.address())) {
             voters.add(add.address());
-            assertTrue(majority(up), "voters " + voters + ", up " + up);
+            assertTrue(hasQuorum(up), "voters " + voters + ", up " + up);
           }
         }
         case Step.RemoveVoter remove -> {
-          assertTrue(voters.contains(remove.address()) && !wanted.contains(remove.address()));
+          assertTrue(
+              voters.contains(remove.address()) && !desiredVoters.contains(remove.address()));
           assertTrue(!remove.address().equals(leader));
           voters.remove(remove.address());
-          assertTrue(majority(up), "voters " + voters + ", up " + up);
+          assertTrue(hasQuorum(up), "voters " + voters + ", up " + up);
         }
         case Step.AddLearner(String address) -> {
           assertTrue(!voters.contains(address));
@@ -249,29 +258,30 @@ class VoterPlanTest {
       }
     }
 
-    private boolean majority(Set<String> of) {
-      return voters.stream().filter(of::contains).count() >= voters.size() / 2 + 1;
+    private boolean hasQuorum(Set<String> servers) {
+      return voters.stream().filter(servers::contains).count() >= voters.size() / 2 + 1;
     }
 
-    private String any(Set<String> from) {
+    private String pickRandom(Set<String> from) {
       return List.copyOf(from).get(random.nextInt(from.size()));
     }
   }
 
   @Test
-  void aGroupDoesNotShrinkWhileItsVotersMove() {
-    Desired wish = new Desired(Set.of("b:1", "c:1", "d:1"), Set.of("a:1"));
+  void groupDoesNotShrinkWhileVotersAreReplaced() {
+    Desired desired = new Desired(Set.of("b:1", "c:1", "d:1"), Set.of("a:1"));
     VoterPlan plan =
-        new VoterPlan("b:1", members(THREE, THREE), wish, wish.voters(), Set.of(), Set.of("d:1"));
+        new VoterPlan(
+            "b:1", members(THREE, THREE), desired, desired.voters(), Set.of(), Set.of("d:1"));
     assertInstanceOf(Step.Wait.class, plan.next());
   }
 
   @Test
-  void aLearnerWhoStillVotesElsewhereGoesOnLearning() {
-    Members now = new Members(THREE, List.of("d:1"), THREE);
-    Desired wish = voting(Set.copyOf(THREE));
+  void learnerIsRetainedWhileVoterInAnotherGroup() {
+    Members current = new Members(THREE, List.of("d:1"), THREE);
+    Desired desired = voting(Set.copyOf(THREE));
     assertInstanceOf(
         Step.None.class,
-        new VoterPlan("a:1", now, wish, wish.voters(), Set.of("d:1"), Set.of()).next());
+        new VoterPlan("a:1", current, desired, desired.voters(), Set.of("d:1"), Set.of()).next());
   }
 }

@@ -65,7 +65,7 @@ class PlacementTest {
   }
 
   @Test
-  void aNewNodeGetsNewGroupsAndOldOnesStay() {
+  void newNodeGetsNewGroupsAndExistingGroupsRemain() {
     List<List<Integer>> first = PlacementGroupPlanner.plan(twoSites(4), List.of(), 3, 16);
     List<List<Integer>> more = PlacementGroupPlanner.plan(twoSites(5), groups(first), 3, 16);
 
@@ -74,11 +74,13 @@ class PlacementTest {
     List<List<Integer>> all = new ArrayList<>(first);
     all.addAll(more);
     assertEquals(
-        List.of(), PlacementGroupPlanner.plan(twoSites(5), groups(all), 3, 16), "then enough");
+        List.of(),
+        PlacementGroupPlanner.plan(twoSites(5), groups(all), 3, 16),
+        "no further groups are needed");
   }
 
   @Test
-  void whoHasMovedOutOfSomeGroupsGetsNoNewOnes() {
+  void nodeWithHalfItsTargetGetsNoNewGroups() {
     List<Integer> some = List.of(1, 2, 3);
     List<PlacementGroup> groups = groups(List.of(some, some, some, some, List.of(4, 2, 3)));
     groups.add(new PlacementGroup(6, 1, List.of(4, 2, 3)));
@@ -96,7 +98,7 @@ class PlacementTest {
   }
 
   @Test
-  void smallNodesAreNoPartnersBeyondTheirShare() {
+  void smallNodesAreNotChosenBeyondTheirShare() {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= 12; id++) {
       long bytes = id <= 9 ? 10L << 40 : 1L << 40;
@@ -107,7 +109,7 @@ class PlacementTest {
   }
 
   @Test
-  void tooFewNodesMakeNoGroups() {
+  void noGroupsAreCreatedWithTooFewNodes() {
     assertEquals(List.of(), PlacementGroupPlanner.plan(twoSites(2), List.of(), 3, 16));
     List<Node> oneDown = new ArrayList<>(twoSites(2));
     oneDown.add(node(3, "a", "r3", false));
@@ -133,7 +135,7 @@ class PlacementTest {
   }
 
   @Test
-  void wholeGroupsComeFirstThenThoseWithEnoughMembers() {
+  void fullyAvailableGroupsArePreferred() {
     List<Node> nodes = new ArrayList<>(twoSites(3));
     nodes.add(node(4, "b", "r1", false));
     List<PlacementGroup> groups = groups(List.of(List.of(1, 2, 4), List.of(1, 2, 3)));
@@ -141,11 +143,11 @@ class PlacementTest {
     for (long seed = 0; seed < 20; seed++) {
       assertEquals(2, id(Placement.choose(map, POLICY, seed, List.of())));
     }
-    assertEquals(2, id(Placement.choose(map, POLICY, 1, List.of(1, 2))), "nothing else is left");
+    assertEquals(2, id(Placement.choose(map, POLICY, 1, List.of(1, 2))), "no alternative exists");
   }
 
   @Test
-  void nodesToAvoidAreAvoidedWhileOthersAreLeft() {
+  void excludedNodesAreAvoidedWhenPossible() {
     List<PlacementGroup> groups = groups(List.of(List.of(1, 2, 3), List.of(1, 2, 4)));
     ClusterMap map = new ClusterMap(twoSites(4), groups);
     for (int seed = 0; seed < 20; seed++) {
@@ -155,7 +157,7 @@ class PlacementTest {
   }
 
   @Test
-  void groupsOverMoreSitesWin() {
+  void groupsSpanningMoreSitesArePreferred() {
     List<PlacementGroup> groups = groups(List.of(List.of(1, 3, 5), List.of(1, 2, 3)));
     ClusterMap map = new ClusterMap(twoSites(5), groups);
     for (long seed = 0; seed < 20; seed++) {
@@ -164,7 +166,7 @@ class PlacementTest {
   }
 
   @Test
-  void noGroupWithEnoughMembersIsNoChoice() {
+  void noGroupIsChosenWithoutEnoughMembersUp() {
     List<Node> nodes = List.of(node(1, "a", "r", true), node(2, "a", "r", false));
     ClusterMap map = new ClusterMap(nodes, groups(List.of(List.of(1, 2, 3))));
 

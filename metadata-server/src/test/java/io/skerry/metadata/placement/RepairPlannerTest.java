@@ -22,8 +22,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Memberships are written as words: `1 2 3:filling 4:leaving 5:surplus`; members without a word
-/// are full.
+/// Tests membership transitions. A membership is written as `1 2 3:backfilling 4:leaving
+/// 5:surplus`; members without a state are full.
 class RepairPlannerTest {
   private final List<Node> nodes = new ArrayList<>();
   private final Set<Integer> out = new TreeSet<>();
@@ -31,10 +31,10 @@ class RepairPlannerTest {
   private boolean settled;
   private boolean awaited;
 
-  private static Node node(int id, String site, boolean up, Node.AdminState duty) {
+  private static Node node(int id, String site, boolean up, Node.AdminState adminState) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
     return new Node(id, "s" + id, Role.STORAGE, new Node.Location(site, "r1"), "h:" + id, up, space)
-        .withAdminState(duty);
+        .withAdminState(adminState);
   }
 
   private void up(int... ids) {
@@ -50,10 +50,10 @@ class RepairPlannerTest {
     nodes.add(node(id, "a", true, Node.AdminState.DRAINING));
   }
 
-  private static PlacementGroup group(int replicas, String words) {
+  private static PlacementGroup group(int replicas, String membership) {
     List<Member> members = new ArrayList<>();
-    for (String word : words.split(" ", -1)) {
-      String[] parts = word.split(":", -1);
+    for (String token : membership.split(" ", -1)) {
+      String[] parts = token.split(":", -1);
       State state =
           parts.length == 1 ? State.FULL : State.valueOf(parts[1].toUpperCase(Locale.ROOT));
       members.add(new Member(Integer.parseInt(parts[0]), state, 1));
@@ -61,7 +61,7 @@ class RepairPlannerTest {
     return new PlacementGroup(1, 1, replicas, members);
   }
 
-  private static String words(PlacementGroup group) {
+  private static String format(PlacementGroup group) {
     return group.members().stream()
         .map(
             member ->
@@ -71,81 +71,88 @@ class RepairPlannerTest {
         .collect(Collectors.joining(" "));
   }
 
-  /// The next membership, or the same if nothing changes.
-  private String next(String words) {
-    PlacementGroup now = group(3, words);
-    List<PlacementGroup> changed = RepairPlanner.plan(nodes, List.of(now), sight());
+  /// Returns the membership after one planning round, which may be unchanged.
+  private String next(String membership) {
+    PlacementGroup now = group(3, membership);
+    List<PlacementGroup> changed = RepairPlanner.plan(nodes, List.of(now), inputs());
     assertTrue(changed.size() <= 1);
-    assertTrue(changed.isEmpty() || !atRest(now), "nobody would look for this change");
+    assertTrue(changed.isEmpty() || !isStable(now), "a group reported as stable must not change");
     return changed.stream()
         .peek(next -> assertEquals(2, next.epoch()))
-        .map(RepairPlannerTest::words)
+        .map(RepairPlannerTest::format)
         .findFirst()
-        .orElse(words);
+        .orElse(membership);
   }
 
-  private boolean atRest(PlacementGroup group) {
+  private boolean isStable(PlacementGroup group) {
     return RepairPlanner.isStable(nodes, List.of(group), out::contains);
   }
 
-  private RepairPlanner.Inputs sight() {
+  private RepairPlanner.Inputs inputs() {
     return new RepairPlanner.Inputs(
         out::contains, (group, member) -> swept, group -> settled, group -> awaited);
   }
 
   @Test
-  void aWholeGroupStaysAsItIs() {
+  void healthyGroupIsUnchanged() {
     up(1, 2, 3, 4);
     nodes.set(2, node(3, "a", false, Node.AdminState.SERVING));
-    assertEquals("1 2 3", next("1 2 3"), "a node that is only just down is waited for");
-    assertTrue(atRest(group(3, "1 2 3")));
+    assertEquals("1 2 3", next("1 2 3"), "a node is not replaced until it is marked out");
+    assertTrue(isStable(group(3, "1 2 3")));
     lost(5);
-    assertTrue(atRest(group(3, "1 2 3")));
-    assertFalse(atRest(group(3, "1 2 5")));
-    assertFalse(atRest(group(3, "1 2")));
-    assertFalse(atRest(group(3, "1 2 3:filling")));
+    assertTrue(isStable(group(3, "1 2 3")));
+    assertFalse(isStable(group(3, "1 2 5")));
+    assertFalse(isStable(group(3, "1 2")));
+    assertFalse(isStable(group(3, "1 2 3:backfilling")));
   }
 
   @Test
-  void aLostNodeIsReplaced() {
+  void lostNodeIsReplaced() {
     up(1, 2, 4);
     lost(3);
-    assertEquals("1 2 3:leaving 4:filling", next("1 2 3"));
-    assertEquals("1 2 3:leaving 4:filling", next("1 2 3:leaving 4:filling"));
+    assertEquals("1 2 3:leaving 4:backfilling", next("1 2 3"));
+    assertEquals("1 2 3:leaving 4:backfilling", next("1 2 3:leaving 4:backfilling"));
     swept = true;
-    assertEquals("1 2 3:leaving 4", next("1 2 3:leaving 4:filling"));
+    assertEquals("1 2 3:leaving 4", next("1 2 3:leaving 4:backfilling"));
     swept = false;
     settled = true;
     assertEquals("1 2 3:surplus 4", next("1 2 3:leaving 4"));
     assertEquals("1 2 3:surplus 4", next("1 2 3:surplus 4"));
     swept = true;
-    assertEquals("1 2 3:surplus 4", next("1 2 3:surplus 4"), "it cannot have deleted anything");
+    assertEquals(
+        "1 2 3:surplus 4",
+        next("1 2 3:surplus 4"),
+        "a node that is down cannot have deleted its replicas");
     nodes.set(3, node(3, "a", true, Node.AdminState.SERVING));
     assertEquals("1 2 4", next("1 2 3:surplus 4"));
   }
 
   @Test
-  void aDrainedNodeIsReplacedAndServesMeanwhile() {
+  void drainingNodeServesUntilReplaced() {
     up(1, 2, 4);
     draining(3);
-    assertEquals("1 2 3:leaving 4:filling", next("1 2 3"));
+    assertEquals("1 2 3:leaving 4:backfilling", next("1 2 3"));
   }
 
   @Test
-  void aMemberThatMovesIsGivenUpOnceTheNewOneIsFull() {
+  void movingMemberBecomesSurplusAfterBackfill() {
     up(1, 2, 3, 4);
-    assertEquals("1 2 3:moving 4:filling", next("1 2 3:moving 4:filling"), "it is not taken back");
+    assertEquals(
+        "1 2 3:moving 4:backfilling",
+        next("1 2 3:moving 4:backfilling"),
+        "the moving member is not reinstated");
     settled = true;
-    assertEquals("1 2 3:moving 4:filling", next("1 2 3:moving 4:filling"));
+    assertEquals("1 2 3:moving 4:backfilling", next("1 2 3:moving 4:backfilling"));
     settled = false;
     swept = true;
-    assertEquals("1 2 3:moving 4", next("1 2 3:moving 4:filling"), "writers of before come first");
+    assertEquals(
+        "1 2 3:moving 4", next("1 2 3:moving 4:backfilling"), "earlier writes must finish first");
     settled = true;
     assertEquals("1 2 3:surplus 4", next("1 2 3:moving 4"));
   }
 
   @Test
-  void membersThatAWriterNeedsStayUnlessTheyAreLost() {
+  void membersNeededByWriterStayUnlessLost() {
     up(1, 4, 5);
     draining(2);
     lost(3);
@@ -157,46 +164,48 @@ class RepairPlannerTest {
   }
 
   @Test
-  void whatIsSurplusOfAnEarlierMoveIsNotFilledAgainForTheNext() {
+  void surplusMemberIsNotReinstatedDuringNextMove() {
     up(1, 2, 3, 4, 5);
-    assertEquals("1 2 3:moving 4:filling 5:surplus", next("1 2 3:moving 4:filling 5:surplus"));
+    assertEquals(
+        "1 2 3:moving 4:backfilling 5:surplus", next("1 2 3:moving 4:backfilling 5:surplus"));
   }
 
   @Test
-  void aMemberThatMovesIsTakenBackWhenTheGroupNeedsIt() {
+  void movingMemberIsReinstatedWhenAnotherIsLost() {
     up(1, 2, 3);
     lost(4);
-    assertEquals("1 2 3:filling 4:leaving", next("1 2 3:moving 4:filling"));
+    assertEquals("1 2 3:backfilling 4:leaving", next("1 2 3:moving 4:backfilling"));
     nodes.clear();
     out.clear();
     up(1, 3, 4);
     lost(2);
-    assertEquals("1 2:leaving 3:filling 4:filling", next("1 2 3:moving 4:filling"));
+    assertEquals("1 2:leaving 3:backfilling 4:backfilling", next("1 2 3:moving 4:backfilling"));
   }
 
   @Test
-  void aMemberThatMovesIsTakenBackWhenTheNewOneHasFilledUp() {
+  void movingMemberIsReinstatedWhenTargetRunsOutOfSpace() {
     up(1, 2, 3);
     Node.Space full = new Node.Space(1L << 40, 0);
     nodes.add(node(4, "a", true, Node.AdminState.SERVING).withState(true, "h:4", full));
-    assertEquals("1 2 3:moving 4:leaving", next("1 2 3:moving 4:filling"));
-    assertEquals("1 2 3:filling 4:leaving", next("1 2 3:moving 4:leaving"));
+    assertEquals("1 2 3:moving 4:leaving", next("1 2 3:moving 4:backfilling"));
+    assertEquals("1 2 3:backfilling 4:leaving", next("1 2 3:moving 4:leaving"));
     nodes.set(2, nodes.get(2).withState(true, "h:3", full));
-    assertEquals("1 2 3:moving 4:leaving", next("1 2 3:moving 4:leaving"), "all are full");
+    assertEquals(
+        "1 2 3:moving 4:leaving", next("1 2 3:moving 4:leaving"), "no candidate has free space");
     up(5);
-    assertEquals("1 2 3:moving 4:leaving 5:filling", next("1 2 3:moving 4:leaving"));
-    assertEquals("1 2 3 4:leaving", next("1 2 3 4:filling"));
+    assertEquals("1 2 3:moving 4:leaving 5:backfilling", next("1 2 3:moving 4:leaving"));
+    assertEquals("1 2 3 4:leaving", next("1 2 3 4:backfilling"));
   }
 
   @Test
-  void aMemberThatMovesMayBeDrained() {
+  void movingMemberCanBeDrained() {
     up(1, 2, 4);
     draining(3);
-    assertEquals("1 2 3:moving 4:filling", next("1 2 3:moving 4:filling"));
+    assertEquals("1 2 3:moving 4:backfilling", next("1 2 3:moving 4:backfilling"));
   }
 
   @Test
-  void withoutAnotherNodeAMemberStays() {
+  void memberStaysWithoutReplacement() {
     up(1, 2);
     lost(3);
     assertEquals("1 2 3", next("1 2 3"));
@@ -207,7 +216,7 @@ class RepairPlannerTest {
   }
 
   @Test
-  void aNodeWithoutRoomIsNotFilled() {
+  void nodeWithoutFreeSpaceIsNotBackfilled() {
     up(1, 2);
     lost(3);
     Node.Space full = new Node.Space(1L << 40, 1L << 30);
@@ -216,48 +225,49 @@ class RepairPlannerTest {
   }
 
   @Test
-  void theFarthestNodeReplacesALostOne() {
+  void replacementMaximizesSiteSpread() {
     nodes.add(node(1, "a", true, Node.AdminState.SERVING));
     nodes.add(node(2, "b", true, Node.AdminState.SERVING));
     nodes.add(node(4, "a", true, Node.AdminState.SERVING));
     nodes.add(node(5, "c", true, Node.AdminState.SERVING));
     lost(3);
-    assertEquals("1 2 3:leaving 5:filling", next("1 2 3"));
+    assertEquals("1 2 3:leaving 5:backfilling", next("1 2 3"));
   }
 
   @Test
-  void aNodeThatReturnsGoesOnBesideItsReplacement() {
+  void returningNodeBackfillsAlongsideReplacement() {
     up(1, 2, 3, 4);
-    assertEquals("1 2 3:filling 4:filling", next("1 2 3:leaving 4:filling"));
-    assertEquals("1 2 3 4:leaving", next("1 2 3 4:filling"), "the first to be full stays");
+    assertEquals("1 2 3:backfilling 4:backfilling", next("1 2 3:leaving 4:backfilling"));
+    assertEquals(
+        "1 2 3 4:leaving", next("1 2 3 4:backfilling"), "the member that completes first stays");
   }
 
   @Test
-  void aDrainThatIsTakenBackEndsWhereItWas() {
+  void cancelledDrainDoesNotUndoCompletedReplacement() {
     up(1, 2, 3, 4);
     settled = true;
-    assertEquals("1 2 3:surplus 4", next("1 2 3:leaving 4"), "it was too late");
+    assertEquals("1 2 3:surplus 4", next("1 2 3:leaving 4"), "the replacement is already complete");
     swept = true;
     assertEquals("1 2 4", next("1 2 3:surplus 4"));
   }
 
   @Test
-  void whatIsSurplusIsTakenBackWhenAnotherIsLost() {
+  void surplusMemberIsReinstatedWhenAnotherIsLost() {
     up(1, 2, 3);
     lost(4);
-    assertEquals("1 2 3:filling 4:leaving", next("1 2 3:surplus 4"));
+    assertEquals("1 2 3:backfilling 4:leaving", next("1 2 3:surplus 4"));
   }
 
   @Test
-  void aReplacementThatIsLostIsReplaced() {
+  void lostReplacementIsReplaced() {
     up(1, 2, 5);
     lost(3);
     lost(4);
-    assertEquals("1 2 3:leaving 4:leaving 5:filling", next("1 2 3:leaving 4:filling"));
+    assertEquals("1 2 3:leaving 4:leaving 5:backfilling", next("1 2 3:leaving 4:backfilling"));
   }
 
   @Test
-  void whatLeavesIsKeptUntilAllFullMembersAreUp() {
+  void leavingMemberStaysUntilAllFullMembersAreUp() {
     up(1, 2, 3);
     draining(4);
     settled = true;
@@ -266,26 +276,26 @@ class RepairPlannerTest {
   }
 
   @Test
-  void aRemovedMemberIsMadeUpFor() {
+  void removedMemberIsReplaced() {
     up(1, 2, 4);
-    assertEquals("1 2 4:filling", next("1 2"));
+    assertEquals("1 2 4:backfilling", next("1 2"));
   }
 
   @Test
-  void theGroupWithFewestFullMembersComesFirst() {
+  void groupWithFewestFullMembersIsRepairedFirst() {
     up(1, 2, 4);
     lost(3);
     PlacementGroup one = new PlacementGroup(1, 1, 3, group(3, "1 2 3").members());
     PlacementGroup two = new PlacementGroup(2, 1, 3, group(3, "1 3").members());
     assertEquals(
         List.of(2, 1),
-        RepairPlanner.plan(nodes, List.of(one, two), sight()).stream()
+        RepairPlanner.plan(nodes, List.of(one, two), inputs()).stream()
             .map(PlacementGroup::id)
             .toList());
   }
 
   @Test
-  void fillingIsBoundedForEachNode() {
+  void backfillsPerNodeAreLimited() {
     up(1, 2, 4);
     lost(3);
     List<PlacementGroup> groups = new ArrayList<>();
@@ -294,88 +304,92 @@ class RepairPlannerTest {
       groups.add(new PlacementGroup(id, 1, 3, group.members()));
     }
     assertEquals(
-        RepairPlanner.MAX_BACKFILLS_PER_NODE, RepairPlanner.plan(nodes, groups, sight()).size());
+        RepairPlanner.MAX_BACKFILLS_PER_NODE, RepairPlanner.plan(nodes, groups, inputs()).size());
   }
 
   @Test
-  void aGroupAtRiskDoesNotWaitForADrain() {
+  void atRiskGroupDoesNotWaitForDrain() {
     up(1, 2, 4);
     draining(3);
     lost(5);
     List<PlacementGroup> groups = new ArrayList<>();
     for (int id = 1; id <= RepairPlanner.MAX_BACKFILLS_PER_NODE; id++) {
-      groups.add(new PlacementGroup(id, 1, 3, group(3, "1 2 3:leaving 4:filling").members()));
+      groups.add(new PlacementGroup(id, 1, 3, group(3, "1 2 3:leaving 4:backfilling").members()));
     }
     groups.add(new PlacementGroup(20, 1, 3, group(3, "1 2 5").members()));
-    groups.add(new PlacementGroup(21, 1, 3, group(3, "1 2:filling 5").members()));
+    groups.add(new PlacementGroup(21, 1, 3, group(3, "1 2:backfilling 5").members()));
     assertEquals(
-        List.of("1 2:filling 5:leaving 4:filling"),
-        RepairPlanner.plan(nodes, groups, sight()).stream().map(RepairPlannerTest::words).toList());
+        List.of("1 2:backfilling 5:leaving 4:backfilling"),
+        RepairPlanner.plan(nodes, groups, inputs()).stream()
+            .map(RepairPlannerTest::format)
+            .toList());
   }
 
-  static Stream<Arguments> quiet() {
+  static Stream<Arguments> stableMemberships() {
     return Stream.of("1 2 3", "1 2 3 9:surplus", "4 5 6").map(Arguments::of);
   }
 
   @ParameterizedTest
-  @MethodSource("quiet")
-  void nothingIsMovedForItsOwnSake(String words) {
+  @MethodSource("stableMemberships")
+  void noUnnecessaryMoves(String membership) {
     up(1, 2, 3, 4, 5, 6, 9);
-    assertEquals(words, next(words));
+    assertEquals(membership, next(membership));
   }
 
   @Test
-  void stripesThatHaveLostTooMuchKeepNobodyWaiting() {
+  void unrecoverableStripesDoNotBlockOtherRepairs() {
     up(1, 2, 4);
     lost(3);
     List<PlacementGroup> groups = new ArrayList<>(List.of(group(3, "1 2 3")));
     for (int id = 10; id < 10 + 2 * RepairPlanner.MAX_BACKFILLS_PER_NODE; id++) {
       List<Member> members =
-          group(1, id % 2 == 0 ? "3:leaving 4:filling" : "3:leaving 2:filling").members();
+          group(1, id % 2 == 0 ? "3:leaving 4:backfilling" : "3:leaving 2:backfilling").members();
       groups.add(new PlacementGroup(id, 1, 1, members).in(id - id % 2));
     }
     assertEquals(
-        List.of("1 2 3:leaving 4:filling"),
-        RepairPlanner.plan(nodes, groups, sight()).stream().map(RepairPlannerTest::words).toList());
+        List.of("1 2 3:leaving 4:backfilling"),
+        RepairPlanner.plan(nodes, groups, inputs()).stream()
+            .map(RepairPlannerTest::format)
+            .toList());
   }
 
   @Test
-  void aReplacementThatFillsUpIsReplacedItself() {
+  void replacementThatRunsOutOfSpaceIsReplaced() {
     up(1, 2, 5);
     lost(3);
     nodes.add(
         node(4, "a", true, Node.AdminState.SERVING)
             .withState(true, "h:4", new Node.Space(1L << 40, 0)));
-    assertEquals("1 2 3:leaving 4:filling 5:filling", next("1 2 3:leaving 4:filling"));
-    assertEquals("1 2 3:leaving 4:leaving 5", next("1 2 3:leaving 4:filling 5"));
+    assertEquals("1 2 3:leaving 4:backfilling 5:backfilling", next("1 2 3:leaving 4:backfilling"));
+    assertEquals("1 2 3:leaving 4:leaving 5", next("1 2 3:leaving 4:backfilling 5"));
   }
 
   @Test
-  void aLargeNodeIsFilledBeforeASmallOne() {
+  void largerNodeIsPreferredAsReplacement() {
     up(1, 2, 5);
     lost(3);
     nodes.add(
         node(4, "a", true, Node.AdminState.SERVING)
             .withState(true, "h:4", new Node.Space(1L << 37, 1L << 37)));
-    assertEquals("1 2 3:leaving 5:filling", next("1 2 3"));
+    assertEquals("1 2 3:leaving 5:backfilling", next("1 2 3"));
   }
 
   @Test
-  void p6ASiteThatIsBackKeepsItsCopy() {
+  void p6RecoveredSiteKeepsItsReplica() {
     up(1, 2, 4);
     nodes.add(node(3, "b", true, Node.AdminState.SERVING));
     List<PlacementGroup> repaired = List.of(group(3, "1 2 3:surplus 4"));
     assertEquals(List.of(), SpreadPlanner.reinstate(nodes, repaired, node -> false));
     assertEquals(repaired, SpreadPlanner.poorlySpreadGroups(nodes, repaired));
 
-    List<PlacementGroup> back = SpreadPlanner.reinstate(nodes, repaired, node -> true);
+    List<PlacementGroup> reinstated = SpreadPlanner.reinstate(nodes, repaired, node -> true);
 
-    assertEquals("1 2 4:moving 3:filling", words(back.getFirst()));
-    assertEquals(List.of(), SpreadPlanner.reinstate(nodes, back, node -> true));
-    assertEquals("1 2 4:moving 3:filling", next("1 2 4:moving 3:filling"));
+    assertEquals("1 2 4:moving 3:backfilling", format(reinstated.getFirst()));
+    assertEquals(List.of(), SpreadPlanner.reinstate(nodes, reinstated, node -> true));
+    assertEquals("1 2 4:moving 3:backfilling", next("1 2 4:moving 3:backfilling"));
     swept = true;
     settled = true;
-    assertEquals("1 2 4:surplus 3", next("1 2 4:moving 3:filling"));
+    assertEquals("1 2 4:surplus 3", next("1 2 4:moving 3:backfilling"));
     List<PlacementGroup> spread = List.of(group(3, "1 2 4:surplus 3"));
     assertEquals(List.of(), SpreadPlanner.reinstate(nodes, spread, node -> true));
     assertEquals(List.of(), SpreadPlanner.poorlySpreadGroups(nodes, spread));

@@ -1,11 +1,11 @@
 package io.skerry.metadata.query;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Lock;
@@ -22,22 +22,22 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class P5UnauthorizedLocksTest {
-  private static final User BOBS = new User("bob", BOB.uid(), BOB.gid(), BOB.groups());
-  private static final Roles READING = Roles.OPEN.withDefaultRole(NamespaceRole.READER);
-  private static final Roles CLOSED = Roles.OPEN.withDefaultRole(NamespaceRole.NONE);
+  private static final User BOB_USER = new User("bob", BOB.uid(), BOB.gid(), BOB.groups());
+  private static final Roles READ_ONLY = Roles.OPEN.withDefaultRole(NamespaceRole.READER);
+  private static final Roles NO_ACCESS = Roles.OPEN.withDefaultRole(NamespaceRole.NONE);
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
-  private long locking(Caller caller, String path, boolean exclusive) {
-    fixture.file(caller, path, 0666);
-    long session = fixture.session(caller);
+  private long lockInNewSession(Caller caller, String path, boolean exclusive) {
+    fixture.createFile(caller, path, 0666);
+    long session = fixture.openSession(caller);
     Lock.Owner owner = new Lock.Owner(session, Lock.Kind.RANGE, 1);
-    fixture.done(
+    fixture.runOk(
         new AcquireLock(caller, at(path), new LockRequest(owner, Lock.Range.ALL, exclusive, 0)));
     return session;
   }
 
-  private Set<Long> forfeited(User bob, Roles roles) {
+  private Set<Long> unauthorizedSessions(User bob, Roles roles) {
     User alice = new User("alice", ALICE.uid(), ALICE.gid(), List.of());
     Map<String, User> users = Map.of(BOB.principal(), bob, ALICE.principal(), alice);
     return new UnauthorizedLocks(
@@ -47,24 +47,25 @@ class P5UnauthorizedLocksTest {
   }
 
   @Test
-  void aReaderKeepsSharedLocksAndWhoHasNoRoleKeepsNone() {
-    long exclusive = locking(BOB, "x", true);
-    long shared = locking(BOB, "s", false);
-    locking(ALICE, "of the owner", true);
-    locking(Scene.ADMIN, "of an administrator", true);
+  void readerKeepsOnlySharedLocksAndUserWithoutRoleKeepsNone() {
+    long exclusive = lockInNewSession(BOB, "x", true);
+    long shared = lockInNewSession(BOB, "s", false);
+    lockInNewSession(ALICE, "of the owner", true);
+    lockInNewSession(MetadataFixture.ADMIN, "of an administrator", true);
 
-    assertEquals(Set.of(), forfeited(BOBS, Roles.OPEN));
-    assertEquals(Set.of(), forfeited(BOBS, CLOSED.withGroup(3000, NamespaceRole.WRITER)));
-    assertEquals(Set.of(exclusive), forfeited(BOBS, READING));
-    assertEquals(Set.of(exclusive, shared), forfeited(BOBS, CLOSED));
+    assertEquals(Set.of(), unauthorizedSessions(BOB_USER, Roles.OPEN));
+    assertEquals(
+        Set.of(), unauthorizedSessions(BOB_USER, NO_ACCESS.withGroup(3000, NamespaceRole.WRITER)));
+    assertEquals(Set.of(exclusive), unauthorizedSessions(BOB_USER, READ_ONLY));
+    assertEquals(Set.of(exclusive, shared), unauthorizedSessions(BOB_USER, NO_ACCESS));
   }
 
   @Test
-  void whoActsForOthersNeedsOnlyToBeAReader() {
-    long session = locking(BOB, "x", true);
+  void impersonatingUserNeedsOnlyReaderRole() {
+    long session = lockInNewSession(BOB, "x", true);
     User gateway = new User("bob", BOB.uid(), BOB.gid(), List.of(), 0, List.of(new IdRange(5, 9)));
 
-    assertEquals(Set.of(), forfeited(gateway, READING));
-    assertEquals(Set.of(session), forfeited(gateway, CLOSED));
+    assertEquals(Set.of(), unauthorizedSessions(gateway, READ_ONLY));
+    assertEquals(Set.of(session), unauthorizedSessions(gateway, NO_ACCESS));
   }
 }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.query;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
@@ -23,13 +23,13 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QueryTest {
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
   @Test
-  void aListingPagesInByteOrder() throws RejectedException {
+  void listingIsPaginatedInByteOrder() throws RejectedException {
     List<String> names = List.of("B", "a", "b", "z", "\u00e4");
     for (String name : List.of("z", "b", "\u00e4", "B", "a")) {
-      fixture.file(ALICE, name, 0644);
+      fixture.createFile(ALICE, name, 0644);
     }
     List<String> listed = new ArrayList<>();
     Optional<Name> after = Optional.empty();
@@ -45,15 +45,15 @@ class QueryTest {
   }
 
   @Test
-  void openForReadAnswersTheStretchThatIsAskedFor() throws RejectedException {
-    long session = fixture.session(ALICE);
-    Inode file = fixture.file(ALICE, "f", 0600);
-    List<ChunkId> ids = fixture.chunks(ALICE, session, 3);
+  void openForReadReturnsRequestedRange() throws RejectedException {
+    long session = fixture.openSession(ALICE);
+    Inode file = fixture.createFile(ALICE, "f", 0600);
+    List<ChunkId> ids = fixture.allocateChunks(ALICE, session, 3);
     NewChunk[] chunks = new NewChunk[3];
     for (int i = 0; i < 3; i++) {
-      chunks[i] = fixture.written(session, ids.get(i), 100L * i, 100, 3);
+      chunks[i] = fixture.writtenChunk(session, ids.get(i), 100L * i, 100, 3);
     }
-    fixture.done(fixture.commit(ALICE, session, file, chunks));
+    fixture.runOk(fixture.commit(ALICE, session, file, chunks));
 
     OpenForRead.Content content =
         new OpenForRead(ALICE, at("f"), 150, 1, 0).execute(fixture.store());
@@ -65,22 +65,23 @@ class QueryTest {
     OpenForRead.Content rest = new OpenForRead(ALICE, at("f"), 200, 9, 2).execute(fixture.store());
     assertFalse(rest.moreExtents());
 
-    assertRefused(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("f"), 0, 9, 0));
-    assertRefused(ErrorCode.VERSION_CONFLICT, new OpenForRead(ALICE, at("f"), 0, 9, 1));
-    assertRefused(ErrorCode.IS_A_DIRECTORY, new OpenForRead(ALICE, at(""), 0, 9, 0));
-    assertRefused(ErrorCode.NOT_FOUND, new OpenForRead(ALICE, at("none"), 0, 9, 0));
+    assertRejected(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("f"), 0, 9, 0));
+    assertRejected(ErrorCode.VERSION_CONFLICT, new OpenForRead(ALICE, at("f"), 0, 9, 1));
+    assertRejected(ErrorCode.IS_A_DIRECTORY, new OpenForRead(ALICE, at(""), 0, 9, 0));
+    assertRejected(ErrorCode.NOT_FOUND, new OpenForRead(ALICE, at("none"), 0, 9, 0));
   }
 
-  private void assertRefused(ErrorCode code, OpenForRead query) {
+  private void assertRejected(ErrorCode code, OpenForRead query) {
     RejectedException e =
         assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
     assertEquals(code, e.code());
   }
 
   @Test
-  void spaceIsThatOfTheNodesInPlacementGroups() throws RejectedException {
-    fixture.file(ALICE, "f", 0644);
-    FileSystemSpace.Space space = new FileSystemSpace(Scene.NAMESPACE).execute(fixture.store());
+  void spaceIsSummedOverPlacementGroupMembers() throws RejectedException {
+    fixture.createFile(ALICE, "f", 0644);
+    FileSystemSpace.Space space =
+        new FileSystemSpace(MetadataFixture.NAMESPACE).execute(fixture.store());
 
     assertEquals(
         new FileSystemSpace.Space(4L << 40, 4L << 39, 3, 2, 0, Namespace.Quota.NONE), space);

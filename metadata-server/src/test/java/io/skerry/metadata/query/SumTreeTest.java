@@ -1,13 +1,13 @@
 package io.skerry.metadata.query;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.rules.permission.Caller;
@@ -21,79 +21,79 @@ class SumTreeTest {
   private static final int DIRECTORIES = 7;
   private static final int FILES = 5;
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
-  /// Seven directories below each other, each with five files of ten bytes around the next.
+  /// Creates seven nested directories. Each has five 10-byte files, which sort before and after its
+  /// subdirectory.
   @BeforeEach
-  void makeTree() {
+  void createTree() {
     String path = "t";
     for (int i = 0; i < DIRECTORIES; i++) {
-      fixture.directory(ALICE, path, 0755);
+      fixture.mkdir(ALICE, path, 0755);
       for (String name : List.of("a", "b", "c", "y", "z")) {
-        fixture.file(ALICE, path + "/" + name, 0644);
-        fixture.done(new Truncate(fixture.tick(), ALICE, at(path + "/" + name), 10));
+        fixture.createFile(ALICE, path + "/" + name, 0644);
+        fixture.runOk(new Truncate(fixture.tick(), ALICE, at(path + "/" + name), 10));
       }
       path += "/d";
     }
   }
 
-  private SumTree.Sum piece(Caller caller, List<Name> counted, int entries)
-      throws RejectedException {
-    return new SumTree(caller, at("t"), counted, entries).execute(fixture.store());
+  private SumTree.Sum page(Caller caller, List<Name> cursor, int entries) throws RejectedException {
+    return new SumTree(caller, at("t"), cursor, entries).execute(fixture.store());
   }
 
-  private void assertWhole(long files, long directories, long bytes) {
+  private void assertTotals(long files, long directories, long bytes) {
     assertEquals(DIRECTORIES * FILES, files);
     assertEquals(DIRECTORIES, directories);
     assertEquals(10 * DIRECTORIES * FILES, bytes);
   }
 
   @Test
-  void piecesOfAnySizeMakeTheSameSum() throws RejectedException {
+  void totalIsIndependentOfPageSize() throws RejectedException {
     for (int entries = 1; entries < 50; entries++) {
       long files = 0;
       long directories = 0;
       long bytes = 0;
-      List<Name> counted = List.of();
+      List<Name> cursor = List.of();
       do {
-        SumTree.Sum piece = piece(ALICE, counted, entries);
-        assertTrue(piece.files() + piece.directories() <= entries + 1);
-        files += piece.files();
-        directories += piece.directories();
-        bytes += piece.bytes();
-        counted = piece.cursor();
-      } while (!counted.isEmpty());
-      assertWhole(files, directories, bytes);
+        SumTree.Sum page = page(ALICE, cursor, entries);
+        assertTrue(page.files() + page.directories() <= entries + 1);
+        files += page.files();
+        directories += page.directories();
+        bytes += page.bytes();
+        cursor = page.cursor();
+      } while (!cursor.isEmpty());
+      assertTotals(files, directories, bytes);
     }
   }
 
   @Test
-  void theSumGoesOnBehindWhatHasGoneMeanwhile() throws RejectedException {
-    SumTree.Sum first = piece(ALICE, List.of(), 8); // a b c d, in it a b c d
+  void scanResumesAfterCursorDirectoryIsDeleted() throws RejectedException {
+    SumTree.Sum first = page(ALICE, List.of(), 8); // visits a, b, c, d, then d/a to d/d
     assertEquals(at("d/d").names(), first.cursor());
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("t/d")));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("t/d")));
 
-    SumTree.Sum rest = piece(ALICE, first.cursor(), 100);
+    SumTree.Sum rest = page(ALICE, first.cursor(), 100);
 
-    assertEquals(2, rest.files(), "y and z of the top");
+    assertEquals(2, rest.files(), "only t/y and t/z remain");
     assertEquals(List.of(), rest.cursor());
   }
 
   @Test
-  void whatTheCallerMayNotListIsNotCounted() throws RejectedException {
-    fixture.directory(ALICE, "t/private", 0700);
-    fixture.file(ALICE, "t/private/f", 0644);
+  void unreadableDirectoriesAreSkipped() throws RejectedException {
+    fixture.mkdir(ALICE, "t/private", 0700);
+    fixture.createFile(ALICE, "t/private/f", 0644);
 
-    SumTree.Sum sum = piece(BOB, List.of(), 100);
+    SumTree.Sum sum = page(BOB, List.of(), 100);
 
     assertEquals(1, sum.inaccessible());
-    assertWhole(sum.files(), sum.directories() - 1, sum.bytes());
-    SumTree closed = new SumTree(BOB, at("t/private"), List.of(), 100);
-    assertThrows(RejectedException.class, () -> closed.execute(fixture.store()));
+    assertTotals(sum.files(), sum.directories() - 1, sum.bytes());
+    SumTree denied = new SumTree(BOB, at("t/private"), List.of(), 100);
+    assertThrows(RejectedException.class, () -> denied.execute(fixture.store()));
   }
 
   @Test
-  void aFileIsItsOwnSum() throws RejectedException {
+  void singleFileCanBeSummarized() throws RejectedException {
     SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).execute(fixture.store());
     assertEquals(new SumTree.Sum(1, 0, 10, 0, List.of()), sum);
   }

@@ -7,72 +7,74 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A batch waits for those who were just answered, not for long, and seldom in vain.
+/// Tests that a batch waits briefly for follow-up requests from the previous batch's callers, and
+/// backs off when waiting does not help.
 final class GroupCommitDelayTest {
-  private static final long FLIGHT = 1_000_000;
+  private static final long REPLICATION_NANOS = 1_000_000;
   private static final int ROUNDS = 1_000;
 
-  private final GroupCommitDelay gathering = new GroupCommitDelay();
+  private final GroupCommitDelay delay = new GroupCommitDelay();
 
   @Test
-  void aCallerAloneNeverWaits() {
-    gathering.onApplied(1, 0, FLIGHT, 0);
-    assertEquals(0, gathering.timeoutNanos(1, 1));
+  void singleCallerNeverWaits() {
+    delay.onApplied(1, 0, REPLICATION_NANOS, 0);
+    assertEquals(0, delay.timeoutNanos(1, 1));
   }
 
   @Test
-  void aBatchGoesWhenAllAreBack() {
-    gathering.onApplied(15, 1, FLIGHT, 0);
-    assertEquals(2 * FLIGHT - 7, gathering.timeoutNanos(15, 7));
-    assertEquals(0, gathering.timeoutNanos(16, 7));
+  void delayEndsWhenAllCallersReturn() {
+    delay.onApplied(15, 1, REPLICATION_NANOS, 0);
+    assertEquals(2 * REPLICATION_NANOS - 7, delay.timeoutNanos(15, 7));
+    assertEquals(0, delay.timeoutNanos(16, 7));
   }
 
   @Test
-  void aLargeBatchWaitsForNobody() {
-    gathering.onApplied(500, GroupCommitDelay.MAX_COMMANDS, FLIGHT, 0);
-    assertEquals(0, gathering.timeoutNanos(GroupCommitDelay.MAX_COMMANDS, 0));
+  void largeBatchDoesNotWait() {
+    delay.onApplied(500, GroupCommitDelay.MAX_COMMANDS, REPLICATION_NANOS, 0);
+    assertEquals(0, delay.timeoutNanos(GroupCommitDelay.MAX_COMMANDS, 0));
   }
 
   @Test
-  void aLongLineMakesNobodyWaitLonger() {
-    gathering.onApplied(8, 0, 80 * FLIGHT, 0);
-    assertEquals(GroupCommitDelay.MAX_TIMEOUT_NANOS, gathering.timeoutNanos(1, 0));
-    assertEquals(0, gathering.timeoutNanos(1, GroupCommitDelay.MAX_TIMEOUT_NANOS + 1));
+  void delayIsCappedOnHighLatencyLinks() {
+    delay.onApplied(8, 0, 80 * REPLICATION_NANOS, 0);
+    assertEquals(GroupCommitDelay.MAX_TIMEOUT_NANOS, delay.timeoutNanos(1, 0));
+    assertEquals(0, delay.timeoutNanos(1, GroupCommitDelay.MAX_TIMEOUT_NANOS + 1));
   }
 
   @Test
-  void waitingThatIsInVainBecomesRareAndComesBackWhenItPays() {
-    assertTrue(waits(0) < ROUNDS / 40);
-    assertTrue(waits(8) >= ROUNDS - GroupCommitDelay.MAX_BACKOFF_BATCHES);
+  void backsOffWhenIneffectiveAndRecovers() {
+    assertTrue(countWaits(0) < ROUNDS / 40);
+    assertTrue(countWaits(8) >= ROUNDS - GroupCommitDelay.MAX_BACKOFF_BATCHES);
   }
 
-  /// Requests of many clients at a steady rate, of which none depends on an answer.
+  /// Open-loop load: requests arrive at a constant rate, independently of responses.
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 5, 20})
-  void thoseWhoComeAnywayAreSeldomWaitedFor(int inFlight) {
-    long apart = FLIGHT / inFlight;
-    int answered = inFlight;
+  void openLoopLoadRarelyWaits(int inFlight) {
+    long intervalNanos = REPLICATION_NANOS / inFlight;
+    int completed = inFlight;
     int waits = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      gathering.onApplied(answered, inFlight, FLIGHT, 0);
-      int more = 0;
-      while (gathering.timeoutNanos(inFlight + more, more * apart) > 0) {
-        more++;
+      delay.onApplied(completed, inFlight, REPLICATION_NANOS, 0);
+      int arrivals = 0;
+      while (delay.timeoutNanos(inFlight + arrivals, arrivals * intervalNanos) > 0) {
+        arrivals++;
       }
-      answered = inFlight + more;
-      gathering.onProposed(answered, more * apart);
-      waits += more > 0 ? 1 : 0;
+      completed = inFlight + arrivals;
+      delay.onProposed(completed, arrivals * intervalNanos);
+      waits += arrivals > 0 ? 1 : 0;
     }
-    assertTrue(waits < ROUNDS / 40, waits + " have waited");
+    assertTrue(waits < ROUNDS / 40, waits + " batches waited");
   }
 
-  /// How many batches wait if so many of eight callers come back in time.
-  private int waits(int back) {
+  /// Returns how many batches wait when `returning` of eight callers send their next request in
+  /// time.
+  private int countWaits(int returning) {
     int waits = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      gathering.onApplied(8, 1, FLIGHT, 0);
-      boolean waiting = gathering.timeoutNanos(1, 0) > 0;
-      gathering.onProposed(waiting ? 1 + back : 1, waiting ? FLIGHT : 0);
+      delay.onApplied(8, 1, REPLICATION_NANOS, 0);
+      boolean waiting = delay.timeoutNanos(1, 0) > 0;
+      delay.onProposed(waiting ? 1 + returning : 1, waiting ? REPLICATION_NANOS : 0);
       waits += waiting ? 1 : 0;
     }
     return waits;

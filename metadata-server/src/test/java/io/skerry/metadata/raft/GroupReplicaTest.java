@@ -40,8 +40,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three replicas over real sockets with mutual TLS: P1 (nothing acknowledged is lost), P3
-/// (replicas are equal), P8 (a repeated request gets its first outcome).
+/// Tests three replicas over real sockets with mutual TLS: P1 (acknowledged writes are durable), P3
+/// (replicas are identical) and P8 (a retried request returns its original outcome).
 @Order(1)
 @Timeout(120)
 final class GroupReplicaTest {
@@ -68,14 +68,14 @@ final class GroupReplicaTest {
     int leader = cluster.leader();
     List<CompletableFuture<Committed>> responses = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      responses.add(cluster.replica(leader).submit(TestCluster.group("g" + i, i)));
+      responses.add(cluster.replica(leader).submit(TestCluster.putUserGroup("g" + i, i)));
     }
     for (int i = 0; i < responses.size(); i++) {
       Committed committed = responses.get(i).get(10, TimeUnit.SECONDS);
       assertEquals(Outcome.done((long) i), committed.outcome());
       assertTrue(committed.index() <= cluster.replica(leader).appliedIndex());
     }
-    assertEquals(1_000, cluster.converged().size());
+    assertEquals(1_000, cluster.awaitConvergence().size());
     assertEquals(3, cluster.replica(leader).voters().size());
     for (int other : TestCluster.others(leader)) {
       assertEquals(Optional.of(cluster.address(leader)), cluster.replica(other).leaderAddress());
@@ -83,19 +83,20 @@ final class GroupReplicaTest {
   }
 
   @Test
-  void followerRefusesCommandsAndNamesTheLeader() {
+  void followerRejectsCommandsWithLeaderHint() {
     int leader = cluster.leader();
-    cluster.commit(TestCluster.group("first", 1));
+    cluster.commit(TestCluster.putUserGroup("first", 1));
     int follower = TestCluster.others(leader).get(0);
-    RefusedException refused = refusal(cluster.replica(follower).submit(TestCluster.group("x", 1)));
+    RefusedException refused =
+        assertRefused(cluster.replica(follower).submit(TestCluster.putUserGroup("x", 1)));
     assertEquals(ErrorCode.NOT_LEADER, refused.code());
     assertEquals(cluster.address(leader), refused.leaderAddress());
   }
 
   @Test
-  void everyReplicaReadsWhatWasCommittedBefore() throws Exception {
+  void readsAreLinearizableOnEveryReplica() throws Exception {
     for (int i = 0; i < 30; i++) {
-      Committed committed = cluster.commit(TestCluster.group("g", i));
+      Committed committed = cluster.commit(TestCluster.putUserGroup("g", i));
       for (int server = 0; server < 3; server++) {
         try (View view = awaitView(cluster.replica(server))) {
           assertEquals(i, view.get(UserGroup.key("g")).orElseThrow().gid());
@@ -105,7 +106,7 @@ final class GroupReplicaTest {
     }
   }
 
-  /// A follower that has not heard of the leader yet answers RETRY, as it should.
+  /// Retries the read, because a follower that does not know the leader yet fails with RETRY.
   private static View awaitView(GroupReplica replica) {
     return await()
         .atMost(TestCluster.TIMEOUT)
@@ -114,44 +115,44 @@ final class GroupReplicaTest {
   }
 
   @Test
-  void commandThatThrowsFailsAlone() throws Exception {
+  void throwingCommandDoesNotAffectOthers() throws Exception {
     GroupReplica leader = cluster.replica(cluster.leader());
     Command broken =
         state -> {
           state.put(new UserGroup("half", 1));
-          throw new IllegalStateException("broken on purpose");
+          throw new IllegalStateException("injected failure");
         };
-    CompletableFuture<Committed> before = leader.submit(TestCluster.group("before", 1));
+    CompletableFuture<Committed> before = leader.submit(TestCluster.putUserGroup("before", 1));
     CompletableFuture<Committed> failing =
         leader.submit(new Submission(Caller.SERVICE, Optional.empty(), broken));
-    CompletableFuture<Committed> after = leader.submit(TestCluster.group("after", 2));
+    CompletableFuture<Committed> after = leader.submit(TestCluster.putUserGroup("after", 2));
     before.get(10, TimeUnit.SECONDS);
     after.get(10, TimeUnit.SECONDS);
-    assertEquals(ErrorCode.INTERNAL, refusal(failing).code());
+    assertEquals(ErrorCode.INTERNAL, assertRefused(failing).code());
     assertEquals(
-        List.of(new UserGroup("after", 2), new UserGroup("before", 1)), cluster.converged());
+        List.of(new UserGroup("after", 2), new UserGroup("before", 1)), cluster.awaitConvergence());
   }
 
   @Test
-  void nothingAcknowledgedIsLostWhenTheLeaderStops() throws Exception {
+  void acknowledgedWritesSurviveLeaderStop() throws Exception {
     List<Row> acknowledged = new ArrayList<>();
     for (int round = 0; round < 3; round++) {
       for (int i = 0; i < 100; i++) {
         int gid = round * 100 + i;
-        cluster.commit(TestCluster.group("g" + gid, gid));
+        cluster.commit(TestCluster.putUserGroup("g" + gid, gid));
         acknowledged.add(new UserGroup("g" + gid, gid));
       }
       int leader = cluster.leader();
       cluster.stop(leader);
       assertTrue(cluster.leader() != leader);
-      cluster.commit(TestCluster.group("round", round));
+      cluster.commit(TestCluster.putUserGroup("round", round));
       cluster.start(leader);
-      assertTrue(cluster.converged().containsAll(acknowledged));
+      assertTrue(cluster.awaitConvergence().containsAll(acknowledged));
     }
   }
 
   @Test
-  void repeatedRequestGetsItsFirstOutcomeFromTheNextLeader() throws Exception {
+  void retryReturnsOriginalOutcomeAfterFailover() throws Exception {
     Command session =
         state -> {
           state.put(new Session(1, "user/alice", 1, 0));
@@ -168,80 +169,81 @@ final class GroupReplicaTest {
     Committed repeated = cluster.commit(request);
     assertEquals(first.outcome(), repeated.outcome());
     assertEquals(Outcome.done(1L), repeated.outcome());
-    assertTrue(cluster.converged().contains(new Counter(Counter.Kind.UID, 0, 1)));
+    assertTrue(cluster.awaitConvergence().contains(new Counter(Counter.Kind.UID, 0, 1)));
   }
 
   @Test
-  void allServersComeBackWithWhatTheyHad() throws Exception {
+  void stateSurvivesFullRestart() throws Exception {
     for (int i = 0; i < 50; i++) {
-      cluster.commit(TestCluster.group("g" + i, i));
+      cluster.commit(TestCluster.putUserGroup("g" + i, i));
     }
-    List<Row> before = cluster.converged();
+    List<Row> before = cluster.awaitConvergence();
     for (int i = 0; i < 3; i++) {
       cluster.stop(i);
     }
     for (int i = 0; i < 3; i++) {
       cluster.start(i);
     }
-    assertEquals(before, cluster.converged());
-    cluster.commit(TestCluster.group("more", 1));
-    assertEquals(51, cluster.converged().size());
+    assertEquals(before, cluster.awaitConvergence());
+    cluster.commit(TestCluster.putUserGroup("more", 1));
+    assertEquals(51, cluster.awaitConvergence().size());
   }
 
   @Test
-  void wipedFollowerGetsTheStateBySnapshot() throws Exception {
+  void wipedFollowerRecoversFromSnapshot() throws Exception {
     int leader = cluster.leader();
     int follower = TestCluster.others(leader).get(0);
     for (int i = 0; i < 200; i++) {
-      cluster.commit(TestCluster.group("g" + i, i));
+      cluster.commit(TestCluster.putUserGroup("g" + i, i));
     }
     cluster.stop(follower);
     cluster.wipe(follower);
-    // JRaft cuts the log before the last but one snapshot
+    // JRaft truncates the log only up to the previous snapshot, so take two.
     for (int round = 0; round < 2; round++) {
-      cluster.commit(TestCluster.group("round", round));
+      cluster.commit(TestCluster.putUserGroup("round", round));
       assertTrue(cluster.replica(cluster.leader()).snapshot().get(10, TimeUnit.SECONDS));
     }
     for (int i = 0; i < 20; i++) {
-      cluster.commit(TestCluster.group("late" + i, i));
+      cluster.commit(TestCluster.putUserGroup("late" + i, i));
     }
     cluster.start(follower);
-    assertEquals(221, cluster.converged().size());
+    assertEquals(221, cluster.awaitConvergence().size());
     assertTrue(
         directory.resolve("m" + (follower + 1)).resolve("state/rows-2").toFile().isDirectory(),
-        "the state came by snapshot, not entry by entry");
+        "the state must come from a snapshot, not from log replay");
     cluster.stop(follower);
     cluster.start(follower);
-    assertEquals(221, cluster.converged().size());
+    assertEquals(221, cluster.awaitConvergence().size());
   }
 
   @Test
   void isolatedLeaderCommitsNothingAndItsSuccessorDoes() throws Exception {
-    cluster.commit(TestCluster.group("g", 1));
+    cluster.commit(TestCluster.putUserGroup("g", 1));
     int old = cluster.leader();
     cluster.isolate(old, true);
-    CompletableFuture<Committed> lost = cluster.replica(old).submit(TestCluster.group("g", 2));
+    CompletableFuture<Committed> lost =
+        cluster.replica(old).submit(TestCluster.putUserGroup("g", 2));
     int successor = cluster.leader(TestCluster.others(old));
-    cluster.replica(successor).submit(TestCluster.group("g", 3)).get(10, TimeUnit.SECONDS);
-    assertTrue(cluster.replica(old).leasedView().isEmpty(), "its lease is over");
+    cluster.replica(successor).submit(TestCluster.putUserGroup("g", 3)).get(10, TimeUnit.SECONDS);
+    assertTrue(cluster.replica(old).leasedView().isEmpty(), "the old leader's lease has expired");
     CompletableFuture<View> stale = cluster.replica(old).linearizableView();
-    assertEquals(ErrorCode.RETRY, refusal(lost).code());
-    assertEquals(ErrorCode.RETRY, refusal(stale).code());
+    assertEquals(ErrorCode.RETRY, assertRefused(lost).code());
+    assertEquals(ErrorCode.RETRY, assertRefused(stale).code());
     await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.replica(old).isLeader());
     assertEquals(
         ErrorCode.NOT_LEADER,
-        refusal(cluster.replica(old).submit(TestCluster.group("g", 4))).code());
+        assertRefused(cluster.replica(old).submit(TestCluster.putUserGroup("g", 4))).code());
     try (View view = cluster.replica(old).appliedView()) {
       assertEquals(1, view.get(UserGroup.key("g")).orElseThrow().gid());
     }
     cluster.isolate(old, false);
-    cluster.commit(TestCluster.group("h", 5));
-    assertEquals(List.of(new UserGroup("g", 3), new UserGroup("h", 5)), cluster.converged());
+    cluster.commit(TestCluster.putUserGroup("h", 5));
+    assertEquals(List.of(new UserGroup("g", 3), new UserGroup("h", 5)), cluster.awaitConvergence());
   }
 
   @Test
-  void leaderReadsUnderItsLeaseWithoutAskingAnybody() throws Exception {
-    long index = cluster.commit(TestCluster.group("g", 1)).index();
+  void leaderReadsLocallyUnderLease() throws Exception {
+    long index = cluster.commit(TestCluster.putUserGroup("g", 1)).index();
     await()
         .atMost(TestCluster.TIMEOUT)
         .ignoreExceptions()
@@ -260,23 +262,26 @@ final class GroupReplicaTest {
         List.of(0, 1, 2).stream().anyMatch(i -> cluster.replica(i).commitMetrics().commands() > 0));
   }
 
-  /// P2: who allows old answers is told nothing that is older.
+  /// P2: a stale read never exceeds the staleness that the caller allows.
   @Test
-  void followerAnswersAloneAsLongAsItsRowsAreNewEnough() throws Exception {
-    cluster.commit(TestCluster.group("g", 1));
+  void followerReadsLocallyWithinStalenessBound() throws Exception {
+    cluster.commit(TestCluster.putUserGroup("g", 1));
     int follower = TestCluster.others(cluster.leader()).get(0);
     GroupReplica replica = cluster.replica(follower);
-    assertTrue(replica.recentView(LONG).isEmpty(), "it has not asked the leader yet");
+    assertTrue(
+        replica.recentView(LONG).isEmpty(),
+        "the follower has not yet confirmed its state with the leader");
     awaitView(replica).close();
     assertEquals(1, gid(replica.recentView(LONG).orElseThrow()));
 
     cluster.isolate(follower, true);
-    cluster.commit(TestCluster.group("g", 2));
+    cluster.commit(TestCluster.putUserGroup("g", 2));
     long changedNanos = System.nanoTime();
     await()
         .atMost(TestCluster.TIMEOUT)
         .until(() -> System.nanoTime() - changedNanos > 2 * SHORT.toNanos());
-    assertTrue(replica.recentView(SHORT).isEmpty(), "it cannot know of the change");
+    assertTrue(
+        replica.recentView(SHORT).isEmpty(), "the isolated follower exceeds the staleness bound");
     assertEquals(1, gid(replica.recentView(LONG).orElseThrow()));
     assertTrue(replica.readCounts().stale() > 0);
 
@@ -293,56 +298,56 @@ final class GroupReplicaTest {
   }
 
   @Test
-  void callbacksTellOfLeadershipAndProgress() throws Exception {
-    List<String> told = Collections.synchronizedList(new ArrayList<>());
+  void callbacksReportLeadershipAndProgress() throws Exception {
+    List<String> events = Collections.synchronizedList(new ArrayList<>());
     for (int i = 0; i < 3; i++) {
       int server = i;
-      cluster.replica(i).onLeading(term -> told.add("leading " + server));
-      cluster.replica(i).onApplied(index -> told.add("applied " + server));
+      cluster.replica(i).onLeading(term -> events.add("leading " + server));
+      cluster.replica(i).onApplied(index -> events.add("applied " + server));
     }
-    cluster.commit(TestCluster.group("g", 1));
+    cluster.commit(TestCluster.putUserGroup("g", 1));
     await()
         .atMost(TestCluster.TIMEOUT)
-        .until(() -> told.containsAll(List.of("applied 0", "applied 1", "applied 2")));
+        .until(() -> events.containsAll(List.of("applied 0", "applied 1", "applied 2")));
     int old = cluster.leader();
     cluster.isolate(old, true);
     int successor = cluster.leader(TestCluster.others(old));
-    await().atMost(TestCluster.TIMEOUT).until(() -> told.contains("leading " + successor));
+    await().atMost(TestCluster.TIMEOUT).until(() -> events.contains("leading " + successor));
     assertNull(cluster.server(successor).fatal().get());
     assertFalse(cluster.replica(successor).term() <= 0);
   }
 
   @Test
-  void aLeaderThatCannotReadAnEntryForAFollowerEnds() throws Exception {
-    int behind = TestCluster.others(cluster.leader()).get(0);
-    cluster.stop(behind);
-    cluster.commit(TestCluster.group("rotten", 1));
+  void corruptLogEntryIsFatalForLeader() throws Exception {
+    int lagging = TestCluster.others(cluster.leader()).get(0);
+    cluster.stop(lagging);
+    cluster.commit(TestCluster.putUserGroup("corrupted", 1));
     for (int i = 0; i < 10; i++) {
-      cluster.commit(TestCluster.group("more than stay in memory", i));
+      cluster.commit(TestCluster.putUserGroup("evicts the entry cache", i));
     }
-    List<Integer> others = TestCluster.others(behind);
-    for (int server : others) { // whichever leads
-      rot(cluster.directory(server).resolve("log/segment-0.log"), "rotten");
+    List<Integer> others = TestCluster.others(lagging);
+    for (int server : others) { // either may be the leader
+      corrupt(cluster.directory(server).resolve("log/segment-0.log"), "corrupted");
     }
 
-    cluster.start(behind);
+    cluster.start(lagging);
 
-    await().atMost(TestCluster.TIMEOUT).until(() -> others.stream().anyMatch(this::ended));
+    await().atMost(TestCluster.TIMEOUT).until(() -> others.stream().anyMatch(this::hasFailed));
   }
 
-  private static void rot(Path file, String text) throws IOException {
-    int place = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+  private static void corrupt(Path file, String text) throws IOException {
+    int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-      assertEquals(1, channel.write(ByteBuffer.allocate(1), place));
+      assertEquals(1, channel.write(ByteBuffer.allocate(1), offset));
     }
   }
 
-  private boolean ended(int server) {
-    return String.valueOf(cluster.server(server).fatal().get()).contains("is damaged")
+  private boolean hasFailed(int server) {
+    return String.valueOf(cluster.server(server).fatal().get()).contains("is corrupt")
         && !cluster.replica(server).isLeader();
   }
 
-  private static RefusedException refusal(CompletableFuture<?> response) {
+  private static RefusedException assertRefused(CompletableFuture<?> response) {
     ExecutionException failure =
         assertThrows(ExecutionException.class, () -> response.get(20, TimeUnit.SECONDS));
     assertTrue(failure.getCause() instanceof RefusedException, () -> "" + failure.getCause());

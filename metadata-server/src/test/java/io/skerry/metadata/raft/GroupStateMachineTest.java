@@ -53,7 +53,7 @@ final class GroupStateMachineTest {
   }
 
   @Test
-  void damagedEntryStopsTheReplica() {
+  void corruptEntryStopsTheReplica() {
     Entries entries = new Entries(1, entry(IDENTITY, 1), new byte[] {-1}, entry(IDENTITY, 3));
     machine.onApply(entries);
     assertTrue(entries.failed);
@@ -81,7 +81,7 @@ final class GroupStateMachineTest {
     return LogEntryCodec.encode(identity, List.of(new Change.Put(new MapVersion(version))));
   }
 
-  /// Entries as JRaft hands them over.
+  /// A fake of the JRaft iterator over committed entries.
   private static final class Entries implements Iterator {
     private final long firstIndex;
     private final List<byte[]> entries;
@@ -145,7 +145,7 @@ final class GroupStateMachineTest {
     }
   }
 
-  /// Remembers what stopped the replica.
+  /// Records fatal errors.
   private final class Recorder implements GroupStateMachine.Events {
     @Override
     public void applying(long index, List<EncodedChange> changes) {}

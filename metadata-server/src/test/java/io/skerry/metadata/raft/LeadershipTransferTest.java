@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// From one leader to the next, over real sockets.
+/// Tests leadership changes over real sockets.
 @Timeout(120)
 final class LeadershipTransferTest {
   @TempDir private Path directory;
@@ -51,13 +51,13 @@ final class LeadershipTransferTest {
   }
 
   @Test
-  void p2_delegationsRunOutBeforeAHandOverAndNobodyWaitsAfterIt() {
+  void p2DelegationsExpireBeforeTransferSoSuccessorDoesNotWait() {
     commit(new OpenSession(Caller.SERVICE, 0, /* delegations= */ true));
-    // Again, if an election comes in between.
-    await().atMost(TestCluster.TIMEOUT.multipliedBy(3)).until(this::handedOverWithoutWaiting);
+    // Retry if an unrelated election interferes.
+    await().atMost(TestCluster.TIMEOUT.multipliedBy(3)).until(this::transfersWithoutWaiting);
   }
 
-  private boolean handedOverWithoutWaiting() {
+  private boolean transfersWithoutWaiting() {
     int first = cluster.leader();
     GroupReplica leader = cluster.replica(first);
     int second = TestCluster.others(first).getFirst();
@@ -69,7 +69,7 @@ final class LeadershipTransferTest {
     }
     leader.leadership().transferTo(cluster.address(second)).join();
     assertTrue(System.nanoTime() - before >= DelegationTable.LEASE.toNanos());
-    if (!leadsSoon(successor)) {
+    if (!awaitLeadership(successor)) {
       return false;
     }
     commit(
@@ -80,36 +80,36 @@ final class LeadershipTransferTest {
     return successor.isLeader() && successor.delegations().counts().waited() == waited;
   }
 
-  private static boolean leadsSoon(GroupReplica replica) {
-    CompletableFuture<Boolean> leads = new CompletableFuture<>();
-    replica.onLeading(term -> leads.complete(true));
-    return leads.completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
+  private static boolean awaitLeadership(GroupReplica replica) {
+    CompletableFuture<Boolean> elected = new CompletableFuture<>();
+    replica.onLeading(term -> elected.complete(true));
+    return elected.completeOnTimeout(false, 5, TimeUnit.SECONDS).join();
   }
 
   @Test
-  void callersWaitAtAFollowerForTheNextLeaderButNotAtOneThatIsCutOff() {
+  void followerAwaitsNextLeaderUnlessPartitioned() {
     assertInstanceOf(ElectionTimers.class, NodeImpl.TIMER_FACTORY);
     int follower = TestCluster.others(cluster.leader()).getFirst();
-    LeadershipTransfer succession = cluster.replica(follower).leadership();
-    await().atMost(TestCluster.TIMEOUT).until(() -> !succession.isLeaderChangePending());
+    LeadershipTransfer leadership = cluster.replica(follower).leadership();
+    await().atMost(TestCluster.TIMEOUT).until(() -> !leadership.isLeaderChangePending());
 
     await()
         .atMost(TestCluster.TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> {
-              boolean pending = succession.isLeaderChangePending();
-              cluster.isolate(follower, !longSilent(succession));
+              boolean pending = leadership.isLeaderChangePending();
+              cluster.isolate(follower, !hasLostLeaderContact(leadership));
               return pending;
             });
 
     cluster.isolate(follower, true);
-    await().atMost(TestCluster.TIMEOUT).until(() -> longSilent(succession));
-    assertFalse(succession.isLeaderChangePending());
-    succession.awaitLeader();
+    await().atMost(TestCluster.TIMEOUT).until(() -> hasLostLeaderContact(leadership));
+    assertFalse(leadership.isLeaderChangePending());
+    leadership.awaitLeader();
   }
 
-  private static boolean longSilent(LeadershipTransfer succession) {
-    return succession.timeSinceLeaderContact().toMillis() >= 2 * TestServer.ELECTION_MILLIS;
+  private static boolean hasLostLeaderContact(LeadershipTransfer leadership) {
+    return leadership.timeSinceLeaderContact().toMillis() >= 2 * TestServer.ELECTION_MILLIS;
   }
 }

@@ -9,7 +9,7 @@ final class PauseAwareClockTest {
   private static final long SECOND = 1_000_000_000L;
 
   @Test
-  void ofALongPauseThreeSecondsCountAndOfShortOnesAll() {
+  void pausesCountForAtMostThreeSeconds() {
     AtomicLong clock = new AtomicLong();
     PauseAwareClock time = new PauseAwareClock(clock::get);
     for (int i = 0; i < 100; i++) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real replicas that begin with a restored state: each has it, they elect and go on behind it, and
-/// a server that joins later gets it as well.
+/// Tests that replicas start from a restored snapshot, elect a leader and commit new entries, and
+/// that a server added later also receives the restored state.
 @Timeout(120)
 final class RestoredSnapshotTest {
   private static final String CLUSTER = "skerry-test";
@@ -49,7 +49,7 @@ final class RestoredSnapshotTest {
       state.commit(2, List.of());
       for (int i = 0; i < voters.size(); i++) {
         RestoredSnapshot.write(directory.resolve("m" + i), voters, state);
-        // As after a kill before the first election.
+        // The startup check must pass even after a crash before the first election.
         RaftFiles.requireVote(directory.resolve("m" + i), /* fresh= */ false);
       }
     }
@@ -59,14 +59,14 @@ final class RestoredSnapshotTest {
     return servers.stream().map(TestServer::replica).filter(GroupReplica::isLeader).findFirst();
   }
 
-  private static boolean knows(GroupReplica replica, String name) {
+  private static boolean hasUserGroup(GroupReplica replica, String name) {
     try (View view = replica.appliedView()) {
       return view.get(UserGroup.key(name)).isPresent();
     }
   }
 
   @Test
-  void everyReplicaBeginsWithTheRestoredState() throws Exception {
+  void everyReplicaStartsWithRestoredState() throws Exception {
     TestPki pki = TestPki.shared(CLUSTER);
     List<String> addresses = new ArrayList<>();
     List<MutualTls> identities = new ArrayList<>();
@@ -74,8 +74,8 @@ final class RestoredSnapshotTest {
       addresses.add("127.0.0.1:" + TestPorts.next());
       identities.add(pki.identity(Role.METADATA, "m" + (i + 1)));
     }
-    List<String> founders = addresses.subList(0, 2);
-    restore(founders);
+    List<String> initialVoters = addresses.subList(0, 2);
+    restore(initialVoters);
     for (int i = 0; i < 3; i++) {
       servers.add(
           TestServer.start(
@@ -83,10 +83,10 @@ final class RestoredSnapshotTest {
               identities.get(i),
               directory.resolve("m" + i),
               addresses.get(i),
-              i < 2 ? founders : List.of()));
+              i < 2 ? initialVoters : List.of()));
     }
     await().atMost(TIMEOUT).until(() -> leader().isPresent());
-    assertEquals(founders, leader().orElseThrow().voters());
+    assertEquals(initialVoters, leader().orElseThrow().voters());
     commit("later", 42);
     await()
         .atMost(TIMEOUT)
@@ -102,7 +102,10 @@ final class RestoredSnapshotTest {
     for (TestServer server : servers) {
       await()
           .atMost(TIMEOUT)
-          .until(() -> knows(server.replica(), "restored") && knows(server.replica(), "later"));
+          .until(
+              () ->
+                  hasUserGroup(server.replica(), "restored")
+                      && hasUserGroup(server.replica(), "later"));
     }
   }
 
@@ -114,7 +117,7 @@ final class RestoredSnapshotTest {
             () ->
                 leader()
                     .orElseThrow()
-                    .submit(TestCluster.group(name, gid))
+                    .submit(TestCluster.putUserGroup(name, gid))
                     .get(5, TimeUnit.SECONDS),
             done -> true);
   }

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
@@ -58,11 +58,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// One server that is its own majority: groups beside each other, paused jobs, refusals at the
-/// start, a full disk.
+/// Tests single-voter metadata groups: isolation between groups, paused jobs, startup checks,
+/// recovery and a full disk.
 @Timeout(60)
 final class SingleReplicaTest {
-  private static final long NOTHING = 0;
+  private static final long NO_RESERVE = 0;
 
   private final AtomicReference<Throwable> fatal = new AtomicReference<>();
   @TempDir private Path directory;
@@ -83,11 +83,11 @@ final class SingleReplicaTest {
   }
 
   @Test
-  void groupsOfOneServerKeepTheirRowsApart() throws Exception {
-    try (GroupReplica first = lead(settings(1, "skerry-test"));
-        GroupReplica other = lead(settings(2, "skerry-test"))) {
-      first.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
-      other.submit(TestCluster.group("b", 2)).get(10, TimeUnit.SECONDS);
+  void groupsOnOneServerAreIsolated() throws Exception {
+    try (GroupReplica first = startLeader(settings(1, "skerry-test"));
+        GroupReplica other = startLeader(settings(2, "skerry-test"))) {
+      first.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
+      other.submit(TestCluster.putUserGroup("b", 2)).get(10, TimeUnit.SECONDS);
       try (View view = first.linearizableView().get(10, TimeUnit.SECONDS)) {
         assertEquals(List.of(new UserGroup("a", 1)), view.scan(UserGroup.all(), 10));
       }
@@ -98,79 +98,80 @@ final class SingleReplicaTest {
   }
 
   @Test
-  void p6AGroupThatIsBeingOpenedIsNeitherLeftOutNorAwaitedForEver() throws Exception {
+  void p6ListingTimesOutInsteadOfOmittingGroupBeingOpened() throws Exception {
     try (LocalGroups groups =
-        new LocalGroups(lead(settings(0, "skerry-test")), () -> 1, Duration.ofMillis(100))) {
+        new LocalGroups(startLeader(settings(0, "skerry-test")), () -> 1, Duration.ofMillis(100))) {
       groups.openUpTo(
           1,
-          number -> {
-            var asked = CompletableFuture.supplyAsync(groups::all, Thread.ofPlatform()::start);
-            Exception late =
-                assertThrows(ExecutionException.class, () -> asked.get(30, TimeUnit.SECONDS));
-            assertTrue(late.toString().contains("group 1 is not open"), late::toString);
-            return GroupReplica.start(settings(number, "skerry-test"), transport);
+          groupId -> {
+            var listing = CompletableFuture.supplyAsync(groups::all, Thread.ofPlatform()::start);
+            Exception failure =
+                assertThrows(ExecutionException.class, () -> listing.get(30, TimeUnit.SECONDS));
+            assertTrue(failure.toString().contains("group 1 is not open"), failure::toString);
+            return GroupReplica.start(settings(groupId, "skerry-test"), transport);
           });
       assertEquals(2, groups.all().size());
     }
   }
 
   @Test
-  void sweepsAndComparingRestWhileTheyArePaused() throws Exception {
+  void sweepsAndAntiEntropyDoNotRunWhilePaused() throws Exception {
     InstantSource clock = InstantSource.system();
-    GroupReplica root = lead(settings(0, "skerry-test"));
+    GroupReplica root = startLeader(settings(0, "skerry-test"));
     RootGroupCache rows = new RootGroupCache(root, clock);
     try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT);
-        AntiEntropyGroups convergences = new AntiEntropyGroups(groups, rows, clock);
-        PeriodicTaskRunner housekeeping = new PeriodicTaskRunner()) {
-      groups.openUpTo(1, number -> lead(settings(number, "skerry-test")));
+        AntiEntropyGroups antiEntropyGroups = new AntiEntropyGroups(groups, rows, clock);
+        PeriodicTaskRunner runner = new PeriodicTaskRunner()) {
+      groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
       GroupReplica data = groups.data().getFirst();
-      AntiEntropy comparing = convergences.group(1).orElseThrow();
-      done(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
-      assertFalse(comparing.isBehind());
+      AntiEntropy antiEntropy = antiEntropyGroups.group(1).orElseThrow();
+      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      assertFalse(antiEntropy.isBehind());
       pause(root, Duration.ofHours(1));
-      done(data, withFillingMember());
-      BackgroundTasks duties = new BackgroundTasks(groups, rows, housekeeping, clock);
-      duties.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
-      duties.startAntiEntropy(convergences);
-      AtomicInteger turns = new AtomicInteger();
-      housekeeping.every(Duration.ofMillis(500), "as often as both", turns::incrementAndGet);
+      commit(data, mapWithBackfillingMember());
+      BackgroundTasks tasks = new BackgroundTasks(groups, rows, runner, clock);
+      tasks.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
+      tasks.startAntiEntropy(antiEntropyGroups);
+      AtomicInteger ticks = new AtomicInteger();
+      runner.every(Duration.ofMillis(500), "tick counter", ticks::incrementAndGet);
 
-      await().atMost(TestCluster.TIMEOUT).until(() -> turns.get() >= 3);
-      assertFalse(swept(data));
-      assertEquals(List.of(), comparing.heartbeat(1, List.of(), List.of()));
-      assertTrue(comparing.isBehind());
+      await().atMost(TestCluster.TIMEOUT).until(() -> ticks.get() >= 3);
+      assertFalse(hasSweep(data));
+      assertEquals(List.of(), antiEntropy.heartbeat(1, List.of(), List.of()));
+      assertTrue(antiEntropy.isBehind());
 
       pause(root, Duration.ZERO);
-      assertTrue(comparing.isBehind(), "until it has had time to compare");
-      await().atMost(TestCluster.TIMEOUT).until(() -> swept(data));
+      assertTrue(antiEntropy.isBehind(), "anti-entropy has not caught up yet");
+      await().atMost(TestCluster.TIMEOUT).until(() -> hasSweep(data));
       await()
           .atMost(TestCluster.TIMEOUT)
-          .until(() -> !comparing.heartbeat(1, List.of(), List.of()).isEmpty());
+          .until(() -> !antiEntropy.heartbeat(1, List.of(), List.of()).isEmpty());
     }
   }
 
-  /// Newer than the map of group 0, so that it stays.
-  private static ImportClusterMap withFillingMember() {
-    ImportClusterMap map = Scene.adoption(1);
+  /// Returns a cluster map with a higher version than the root group's, so that it is not
+  /// overwritten.
+  private static ImportClusterMap mapWithBackfillingMember() {
+    ImportClusterMap map = MetadataFixture.clusterMapImport(1);
     List<Member> members =
         List.of(new Member(1, State.FULL, 1), new Member(2, State.BACKFILLING, 2));
-    List<PlacementGroup> filling = List.of(new PlacementGroup(1, 2, 2, members));
-    return new ImportClusterMap(5, 1, map.cluster(), 100, map.nodes(), filling, List.of());
+    List<PlacementGroup> backfilling = List.of(new PlacementGroup(1, 2, 2, members));
+    return new ImportClusterMap(5, 1, map.cluster(), 100, map.nodes(), backfilling, List.of());
   }
 
   private static void pause(GroupReplica root, Duration time) throws Exception {
     for (Job job : List.of(Job.REPAIR, Job.ANTI_ENTROPY)) {
-      done(root, new PauseJob(Scene.ADMIN, job, time, System.currentTimeMillis()));
+      commit(root, new PauseJob(MetadataFixture.ADMIN, job, time, System.currentTimeMillis()));
     }
   }
 
-  private static void done(GroupReplica replica, Command command) throws Exception {
+  private static void commit(GroupReplica replica, Command command) throws Exception {
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     assertInstanceOf(
         Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());
   }
 
-  private static boolean swept(GroupReplica data) {
+  private static boolean hasSweep(GroupReplica data) {
     try (View view = data.appliedView()) {
       return !view.scan(Sweep.all(), 1).isEmpty();
     }
@@ -178,60 +179,60 @@ final class SingleReplicaTest {
 
   @Test
   void stateOfAnotherClusterIsRefusedAndStaysUsable() throws Exception {
-    try (GroupReplica replica = lead(settings(1, "skerry-test"))) {
-      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+    try (GroupReplica replica = startLeader(settings(1, "skerry-test"))) {
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
     }
     StoreRefusedException refused =
         assertThrows(
             StoreRefusedException.class,
             () -> GroupReplica.start(settings(1, "skerry-other"), transport));
     assertTrue(String.valueOf(refused.getMessage()).contains("belongs to"));
-    try (GroupReplica replica = lead(settings(1, "skerry-test"));
+    try (GroupReplica replica = startLeader(settings(1, "skerry-test"));
         View view = replica.appliedView()) {
       assertEquals(1, view.get(UserGroup.key("a")).orElseThrow().gid());
     }
   }
 
   @Test
-  void snapshotAndLogAreSalvagedThoughTheStateHasNeitherYet() throws Exception {
+  void recoveryAppliesSnapshotAndLogToOlderState() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
     Path state = settings.directory().resolve("state");
-    lead(settings).close();
+    startLeader(settings).close();
     Directories.copy(state, directory.resolve("old"));
-    try (GroupReplica replica = lead(settings)) {
-      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+    try (GroupReplica replica = startLeader(settings)) {
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
       assertTrue(replica.snapshot().get(30, TimeUnit.SECONDS));
-      replica.submit(TestCluster.group("b", 2)).get(10, TimeUnit.SECONDS);
+      replica.submit(TestCluster.putUserGroup("b", 2)).get(10, TimeUnit.SECONDS);
     }
     remove(state);
     Files.move(directory.resolve("old"), state);
 
     Directories.copy(settings.directory(), directory.resolve("copy"));
-    try (RecoveredReplica salvaged =
+    try (RecoveredReplica recovered =
             RecoveredReplica.read(settings.directory(), directory.resolve("copy"));
-        View view = salvaged.rows()) {
+        View view = recovered.rows()) {
       assertEquals(
           List.of(new UserGroup("a", 1), new UserGroup("b", 2)), view.scan(UserGroup.all(), 10));
     }
   }
 
   @Test
-  void aSurvivorWithoutItsLogIsSalvagedBeforeOneThatIsBehindIt() throws Exception {
+  void recoveryPrefersNewerReplicaEvenWithoutLog() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
     Path newer = settings.directory();
     Path older = directory.resolve("older");
-    lead(settings).close();
+    startLeader(settings).close();
     Directories.copy(newer, older);
-    try (GroupReplica replica = lead(settings)) {
-      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+    try (GroupReplica replica = startLeader(settings)) {
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
       replica.flush();
     }
     remove(newer.resolve("log"));
 
-    try (RecoveredReplica behind = RecoveredReplica.read(older, older);
-        RecoveredReplica damaged = RecoveredReplica.read(newer, newer);
-        View view = RecoveredReplica.newest(List.of(behind, damaged)).rows()) {
-      assertTrue(damaged.logError().isPresent());
+    try (RecoveredReplica lagging = RecoveredReplica.read(older, older);
+        RecoveredReplica withoutLog = RecoveredReplica.read(newer, newer);
+        View view = RecoveredReplica.newest(List.of(lagging, withoutLog)).rows()) {
+      assertTrue(withoutLog.logError().isPresent());
       assertTrue(view.get(UserGroup.key("a")).isPresent());
     }
   }
@@ -239,20 +240,20 @@ final class SingleReplicaTest {
   @Test
   void stateWithoutItsLogIsRefused() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
-    try (GroupReplica replica = lead(settings)) {
-      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+    try (GroupReplica replica = startLeader(settings)) {
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
     }
     remove(settings.directory().resolve("log"));
     StoreRefusedException refused =
         assertThrows(StoreRefusedException.class, () -> GroupReplica.start(settings, transport));
-    assertTrue(String.valueOf(refused.getMessage()).contains("lost its Raft log"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("is missing its Raft log"));
   }
 
   @Test
   void corruptLogIsRefused() throws Exception {
     GroupSettings settings = settings(1, "skerry-test");
-    try (GroupReplica replica = lead(settings)) {
-      replica.submit(TestCluster.group("a", 1)).get(10, TimeUnit.SECONDS);
+    try (GroupReplica replica = startLeader(settings)) {
+      replica.submit(TestCluster.putUserGroup("a", 1)).get(10, TimeUnit.SECONDS);
     }
     try (Stream<Path> files = Files.list(settings.directory().resolve("log"))) {
       for (Path file : files.toList()) {
@@ -265,16 +266,16 @@ final class SingleReplicaTest {
   }
 
   @Test
-  void fullDiskTakesOnlyWhatFreesSpace() throws Exception {
+  void fullDiskAcceptsOnlyExemptCommands() throws Exception {
     GroupSettings full =
         settings(1, "skerry-test")
             .withReserve(Long.MAX_VALUE, submission -> submission.request().isEmpty());
-    try (GroupReplica replica = lead(full)) {
-      Submission own = TestCluster.group("a", 1);
-      replica.submit(own).get(10, TimeUnit.SECONDS);
-      Submission personal =
-          new Submission(Caller.SERVICE, Optional.of(new RequestKey(1, 1, 1)), own.command());
-      CompletableFuture<Committed> response = replica.submit(personal);
+    try (GroupReplica replica = startLeader(full)) {
+      Submission internal = TestCluster.putUserGroup("a", 1);
+      replica.submit(internal).get(10, TimeUnit.SECONDS);
+      Submission fromClient =
+          new Submission(Caller.SERVICE, Optional.of(new RequestKey(1, 1, 1)), internal.command());
+      CompletableFuture<Committed> response = replica.submit(fromClient);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
       assertTrue(
@@ -284,11 +285,11 @@ final class SingleReplicaTest {
   }
 
   @Test
-  void closedReplicaAnswersEverything() throws Exception {
-    GroupReplica replica = lead(settings(1, "skerry-test"));
+  void closedReplicaRejectsAllRequests() throws Exception {
+    GroupReplica replica = startLeader(settings(1, "skerry-test"));
     replica.close();
     for (CompletableFuture<?> response :
-        List.of(replica.submit(TestCluster.group("a", 1)), replica.linearizableView())) {
+        List.of(replica.submit(TestCluster.putUserGroup("a", 1)), replica.linearizableView())) {
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
       assertTrue(failure.getCause() instanceof RefusedException);
@@ -306,10 +307,10 @@ final class SingleReplicaTest {
             List.of(self),
             300,
             fatal::set)
-        .withReserve(NOTHING, submission -> true);
+        .withReserve(NO_RESERVE, submission -> true);
   }
 
-  private GroupReplica lead(GroupSettings settings) {
+  private GroupReplica startLeader(GroupSettings settings) {
     GroupReplica replica = GroupReplica.start(settings, transport);
     await().atMost(TestCluster.TIMEOUT).until(replica::isLeader);
     return replica;

@@ -7,65 +7,65 @@ import io.skerry.metadata.raft.lease.ClockReading;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/// P2: what a follower says about the age of its rows.
+/// P2: tests how a follower bounds the staleness of its state.
 final class StalenessTrackerTest {
-  private static final Duration AGE = Duration.ofSeconds(10);
+  private static final Duration MAX_AGE = Duration.ofSeconds(10);
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-  private long nanos = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private long nanos = Long.MAX_VALUE - 5; // overflows during the test
   private long millis = 1_000_000;
-  private final StalenessTracker freshness =
+  private final StalenessTracker tracker =
       new StalenessTracker(() -> new ClockReading(nanos, millis));
 
-  private void pass(Duration monotonic, Duration wall) {
+  private void advance(Duration monotonic, Duration wall) {
     nanos += monotonic.toNanos();
     millis += wall.toMillis();
   }
 
-  private void pass(Duration both) {
-    pass(both, both);
+  private void advance(Duration both) {
+    advance(both, both);
   }
 
   @Test
-  void countsFromTheQuestionNotFromTheAnswer() {
-    assertFalse(freshness.isWithin(AGE));
-    ClockReading asked = freshness.now();
-    pass(Duration.ofSeconds(4));
-    freshness.confirm(asked);
-    pass(Duration.ofSeconds(6));
-    assertTrue(freshness.isWithin(AGE));
-    pass(Duration.ofMillis(2));
-    assertFalse(freshness.isWithin(AGE));
+  void ageIsMeasuredFromRequestTime() {
+    assertFalse(tracker.isWithin(MAX_AGE));
+    ClockReading requestedAt = tracker.now();
+    advance(Duration.ofSeconds(4));
+    tracker.confirm(requestedAt);
+    advance(Duration.ofSeconds(6));
+    assertTrue(tracker.isWithin(MAX_AGE));
+    advance(Duration.ofMillis(2));
+    assertFalse(tracker.isWithin(MAX_AGE));
   }
 
   @Test
-  void anEarlierQuestionMakesNothingOlder() {
-    ClockReading early = freshness.now();
-    pass(AGE);
-    freshness.confirm(freshness.now());
-    freshness.confirm(early);
-    pass(Duration.ofSeconds(1));
-    assertTrue(freshness.isWithin(AGE));
+  void outOfOrderConfirmationIsIgnored() {
+    ClockReading early = tracker.now();
+    advance(MAX_AGE);
+    tracker.confirm(tracker.now());
+    tracker.confirm(early);
+    advance(Duration.ofSeconds(1));
+    assertTrue(tracker.isWithin(MAX_AGE));
   }
 
   @Test
-  void aMachineThatWasSuspendedKnowsNothing() {
-    freshness.confirm(freshness.now());
-    pass(Duration.ofSeconds(1), Duration.ofMinutes(5)); // the monotonic clock stood still
-    assertFalse(freshness.isWithin(AGE));
+  void systemSuspendInvalidatesConfirmation() {
+    tracker.confirm(tracker.now());
+    advance(Duration.ofSeconds(1), Duration.ofMinutes(5)); // the monotonic clock stopped
+    assertFalse(tracker.isWithin(MAX_AGE));
   }
 
   @Test
-  void isAskedForAgainInTimeByOneAtATime() {
-    freshness.confirm(freshness.now());
-    pass(AGE.dividedBy(2));
-    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT));
-    pass(Duration.ofMillis(2));
-    assertTrue(freshness.tryStartRefresh(AGE, TIMEOUT));
-    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT), "somebody asks already");
-    pass(TIMEOUT.plusMillis(2));
-    assertTrue(freshness.tryStartRefresh(AGE, TIMEOUT), "the question was lost");
-    freshness.confirm(freshness.now());
-    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT));
+  void singleRefreshStartsAtHalfTheMaximumAge() {
+    tracker.confirm(tracker.now());
+    advance(MAX_AGE.dividedBy(2));
+    assertFalse(tracker.tryStartRefresh(MAX_AGE, TIMEOUT));
+    advance(Duration.ofMillis(2));
+    assertTrue(tracker.tryStartRefresh(MAX_AGE, TIMEOUT));
+    assertFalse(tracker.tryStartRefresh(MAX_AGE, TIMEOUT), "a refresh is in progress");
+    advance(TIMEOUT.plusMillis(2));
+    assertTrue(tracker.tryStartRefresh(MAX_AGE, TIMEOUT), "the previous refresh timed out");
+    tracker.confirm(tracker.now());
+    assertFalse(tracker.tryStartRefresh(MAX_AGE, TIMEOUT));
   }
 }

@@ -26,8 +26,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/// Three metadata servers in this JVM, each with its own port, certificate and directory, and one
-/// group.
+/// One Raft group on three in-process servers, each with its own port, certificate and directory.
 final class TestCluster {
   static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String CLUSTER = "skerry-test";
@@ -91,7 +90,7 @@ final class TestCluster {
     return server(server).replica();
   }
 
-  /// The one server that leads, once there is one among these.
+  /// Waits until one of the given servers is leader and returns it, preferring the highest term.
   int leader(List<Integer> among) {
     return await()
         .atMost(TIMEOUT)
@@ -110,20 +109,19 @@ final class TestCluster {
     return leader(List.copyOf(running.keySet()));
   }
 
-  /// All others.
   static List<Integer> others(int server) {
     return Stream.of(0, 1, 2).filter(i -> i != server).toList();
   }
 
-  /// Cuts one server off from the two others, or joins it again.
-  void isolate(int server, boolean cut) {
+  /// Partitions a server from the other two, or reconnects it.
+  void isolate(int server, boolean isolated) {
     for (int other : others(server)) {
-      server(server).transport().block(addresses.get(other), cut);
-      server(other).transport().block(addresses.get(server), cut);
+      server(server).transport().block(addresses.get(other), isolated);
+      server(other).transport().block(addresses.get(server), isolated);
     }
   }
 
-  /// Commits through the present leader, as often as it takes.
+  /// Commits through the current leader, retrying until the timeout.
   Committed commit(Submission submission) {
     return await()
         .atMost(TIMEOUT)
@@ -133,7 +131,7 @@ final class TestCluster {
         .until(() -> replica(leader()).submit(submission).get(5, TimeUnit.SECONDS), done -> true);
   }
 
-  static Submission group(String name, int gid) {
+  static Submission putUserGroup(String name, int gid) {
     Command command =
         state -> {
           state.put(new UserGroup(name, gid));
@@ -142,8 +140,9 @@ final class TestCluster {
     return new Submission(Caller.SERVICE, Optional.empty(), command);
   }
 
-  /// Waits until all running servers have applied the same and checks that their rows are equal.
-  List<Row> converged() {
+  /// Waits for all running servers to catch up, asserts that their rows are equal, and returns the
+  /// rows.
+  List<Row> awaitConvergence() {
     long index = replica(leader()).appliedIndex();
     for (int i : running.keySet()) {
       await().atMost(TIMEOUT).until(() -> replica(i).appliedIndex() >= index);

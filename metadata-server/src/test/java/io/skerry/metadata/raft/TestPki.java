@@ -11,35 +11,35 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// A certificate authority for one test.
+/// A certificate authority for tests.
 public final class TestPki {
   private static final Map<String, TestPki> SHARED = new HashMap<>();
 
   private final String cluster;
-  private final CertificateAuthority authority;
+  private final CertificateAuthority ca;
 
-  /// The same one for all tests of a cluster of this name: its key takes seconds to make.
+  /// Returns a cached instance for the cluster name, because generating a CA key takes seconds.
   public static synchronized TestPki shared(String cluster) throws GeneralSecurityException {
-    TestPki known = SHARED.get(cluster);
-    if (known == null) {
-      known = new TestPki(cluster);
-      SHARED.put(cluster, known);
+    TestPki cached = SHARED.get(cluster);
+    if (cached == null) {
+      cached = new TestPki(cluster);
+      SHARED.put(cluster, cached);
     }
-    return known;
+    return cached;
   }
 
   public TestPki(String cluster) throws GeneralSecurityException {
     this.cluster = cluster;
-    this.authority = CertificateAuthority.create(cluster, Instant.now());
+    this.ca = CertificateAuthority.create(cluster, Instant.now());
   }
 
-  /// A key and certificate of the cluster.
+  /// Issues a certificate for a new key pair.
   public MutualTls identity(Role role, String name) throws GeneralSecurityException {
     KeyPair keys = CertificateAuthority.newKeyPair();
     PeerIdentity identity = new PeerIdentity(cluster, role, name);
     return new MutualTls(
         keys.getPrivate(),
-        List.of(authority.issue(identity, keys.getPublic(), List.of("127.0.0.1"), Instant.now())),
-        authority.certificate());
+        List.of(ca.issue(identity, keys.getPublic(), List.of("127.0.0.1"), Instant.now())),
+        ca.certificate());
   }
 }

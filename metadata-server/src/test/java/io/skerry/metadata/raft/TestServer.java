@@ -14,22 +14,22 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// One metadata server as far as Raft is concerned: a port with mutual TLS and replicas behind it.
+/// The Raft layer of a metadata server: a gRPC server with mutual TLS and one replica.
 final class TestServer {
-  /// Tests rely on a leader that stays, though their process stands still for some tenths of that.
+  /// Long enough that JVM pauses of a few hundred milliseconds do not cause an election.
   static final int ELECTION_MILLIS = 1_500;
 
-  private final Server port;
+  private final Server server;
   private final RaftTransport transport;
   private final GroupReplica replica;
   private final AtomicReference<Throwable> fatal;
 
   private TestServer(
-      Server port,
+      Server server,
       RaftTransport transport,
       GroupReplica replica,
       AtomicReference<Throwable> fatal) {
-    this.port = port;
+    this.server = server;
     this.transport = transport;
     this.replica = replica;
     this.fatal = fatal;
@@ -40,7 +40,7 @@ final class TestServer {
       throws IOException {
     RaftTransport transport = new RaftTransport(tls, self);
     int portNumber = Integer.parseInt(self.substring(self.lastIndexOf(':') + 1));
-    Server port =
+    Server server =
         NettyServerBuilder.forAddress(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), portNumber))
             .sslContext(tls.serverContext())
@@ -55,7 +55,7 @@ final class TestServer {
     GroupSettings settings =
         new GroupSettings(1, cluster, 7, directory, self, voters, ELECTION_MILLIS, fatal::set)
             .withReserve(1 << 20, submission -> true);
-    return new TestServer(port, transport, GroupReplica.start(settings, transport), fatal);
+    return new TestServer(server, transport, GroupReplica.start(settings, transport), fatal);
   }
 
   GroupReplica replica() {
@@ -72,10 +72,10 @@ final class TestServer {
 
   void stop() throws InterruptedException {
     replica.close();
-    port.shutdownNow();
+    server.shutdownNow();
     transport.close();
-    if (!port.awaitTermination(5, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the port does not close");
+    if (!server.awaitTermination(5, TimeUnit.SECONDS)) {
+      throw new IllegalStateException("timed out waiting for the gRPC server to stop");
     }
   }
 }

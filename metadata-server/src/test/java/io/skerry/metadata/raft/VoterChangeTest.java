@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Real replicas whose voters change: a new one gets everything before it votes, one that is out
-/// answers nothing any more, and a restart goes by Raft's own configuration.
+/// Tests membership changes on real replicas: a new voter catches up before it votes, a removed
+/// voter stops serving reads, and a restart uses the persisted Raft configuration.
 @Timeout(120)
 final class VoterChangeTest {
   private static final String CLUSTER = "skerry-test";
-  private static final String GROUP = "group-1-7"; // of every TestServer
+  private static final String GROUP = "group-1-7"; // the Raft group ID of TestServer
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @TempDir private Path directory;
@@ -50,7 +50,7 @@ final class VoterChangeTest {
   private final List<Optional<TestServer>> servers = new ArrayList<>();
 
   @BeforeEach
-  void nameFour() throws Exception {
+  void prepareFourServers() throws Exception {
     TestPki pki = TestPki.shared(CLUSTER);
     for (int i = 0; i < 4; i++) {
       addresses.add("127.0.0.1:" + TestPorts.next());
@@ -107,7 +107,7 @@ final class VoterChangeTest {
         .orElseThrow();
   }
 
-  /// Commits through whoever leads, as often as it takes.
+  /// Commits through the current leader, retrying until the timeout.
   private void commit(String name, int gid, Integer... among) {
     await()
         .atMost(TIMEOUT)
@@ -115,12 +115,12 @@ final class VoterChangeTest {
         .until(
             () ->
                 replica(leader(among))
-                    .submit(TestCluster.group(name, gid))
+                    .submit(TestCluster.putUserGroup(name, gid))
                     .get(5, TimeUnit.SECONDS),
             done -> true);
   }
 
-  private void change(boolean add, int server, Integer... among) {
+  private void changeVoter(boolean add, int server, Integer... among) {
     String address = addresses.get(server);
     await()
         .atMost(TIMEOUT)
@@ -138,66 +138,69 @@ final class VoterChangeTest {
             });
   }
 
-  private boolean has(int server, String name) {
+  private boolean hasUserGroup(int server, String name) {
     try (View view = replica(server).appliedView()) {
       return view.get(UserGroup.key(name)).isPresent();
     }
   }
 
   @Test
-  void allVotersAreReplacedOneByOneAndNothingIsLost() throws Exception {
+  void replacingAllVotersLosesNoData() throws Exception {
     startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
     assertEquals(List.of(), replica(2).voters());
     assertFalse(replica(2).isLeader());
-    change(true, 2, 0, 1);
-    await().atMost(TIMEOUT).until(() -> has(2, "before"));
+    changeVoter(true, 2, 0, 1);
+    await().atMost(TIMEOUT).until(() -> hasUserGroup(2, "before"));
     commit("three", 2, 0, 1, 2);
 
     replaceTheLeader();
     commit("replaced", 3, 2, 3);
     for (int server : List.of(2, 3)) {
-      await().atMost(TIMEOUT).until(() -> has(server, "before") && has(server, "replaced"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> hasUserGroup(server, "before") && hasUserGroup(server, "replaced"));
       assertEquals(2, replica(server).voters().size());
     }
-    restartKeepsTheVoters();
+    assertVotersSurviveRestart();
   }
 
-  /// The fourth one comes, then both founders go, the leader by handing over first.
+  /// Adds the fourth server, then removes both initial voters, transferring leadership first.
   private void replaceTheLeader() throws Exception {
     start(3, List.of());
-    change(true, 3, 0, 1, 2);
+    changeVoter(true, 3, 0, 1, 2);
     int first = leader(0, 1, 2, 3);
-    for (int founder : List.of(0, 1)) {
+    for (int initialVoter : List.of(0, 1)) {
       await()
           .atMost(TIMEOUT)
           .until(
               () -> {
-                if (replica(founder).isLeader()) {
-                  var _ = replica(founder).leadership().transferTo(addresses.get(2));
+                if (replica(initialVoter).isLeader()) {
+                  var _ = replica(initialVoter).leadership().transferTo(addresses.get(2));
                 }
-                return !replica(founder).isLeader();
+                return !replica(initialVoter).isLeader();
               });
-      change(false, founder, 0, 1, 2, 3);
-      refusesReads(founder);
-      if (founder != first) {
-        stop(founder);
+      changeVoter(false, initialVoter, 0, 1, 2, 3);
+      assertRejectsReads(initialVoter);
+      if (initialVoter != first) {
+        stop(initialVoter);
       }
     }
     stop(0);
     stop(1);
   }
 
-  /// One that is out of the voters neither leads nor answers what must be up to date.
-  private void refusesReads(int founder) {
-    GroupReplica out = replica(founder);
-    assertTrue(out.leasedView().isEmpty());
+  /// Asserts that a removed voter serves neither lease reads nor linearizable reads.
+  private void assertRejectsReads(int initialVoter) {
+    GroupReplica removed = replica(initialVoter);
+    assertTrue(removed.leasedView().isEmpty());
     assertThrows(
-        ExecutionException.class, () -> out.linearizableView().get(10, TimeUnit.SECONDS).close());
+        ExecutionException.class,
+        () -> removed.linearizableView().get(10, TimeUnit.SECONDS).close());
   }
 
-  private void restartKeepsTheVoters() throws Exception {
+  private void assertVotersSurviveRestart() throws Exception {
     stop(2);
     stop(3);
     start(2, List.of());
@@ -206,11 +209,11 @@ final class VoterChangeTest {
     assertEquals(
         List.of(addresses.get(2), addresses.get(3)).stream().sorted().toList(),
         replica(leader(2, 3)).voters().stream().sorted().toList());
-    assertTrue(has(leader(2, 3), "three"));
+    assertTrue(hasUserGroup(leader(2, 3), "three"));
   }
 
   @Test
-  void oneThatIsNotThereIsNotAddedAndTheGroupGoesOn() throws Exception {
+  void addingUnreachableVoterFailsWithoutBlockingWrites() throws Exception {
     startTwo();
     commit("before", 1, 0, 1);
     GroupReplica leader = replica(leader(0, 1));
@@ -228,12 +231,12 @@ final class VoterChangeTest {
   }
 
   @Test
-  void theLastVoterGoesOnAlone() throws Exception {
+  void lastVoterContinuesAlone() throws Exception {
     startTwo();
     commit("before", 1, 0, 1);
     int leader = leader(0, 1);
     int other = 1 - leader;
-    change(false, other, leader);
+    changeVoter(false, other, leader);
     stop(other);
     commit("alone", 2, leader);
     assertEquals(List.of(addresses.get(leader)), replica(leader).voters());
@@ -246,54 +249,57 @@ final class VoterChangeTest {
   }
 
   @Test
-  void p1ASoleFounderWithoutItsDataDoesNotElectItselfAndJoinsAgain() throws Exception {
+  void p1WipedSoleInitialVoterRejoinsWithoutElectingItself() throws Exception {
     start(0, addresses.subList(0, 1));
     for (int server : List.of(1, 2)) {
       start(server, List.of());
-      change(true, server, 0, 1);
+      changeVoter(true, server, 0, 1);
     }
     stop(0);
     commit("acknowledged", 1, 1, 2);
     Directories.delete(directory.resolve("m0"));
-    cutOffFounder(true);
+    isolateInitialVoter(true);
     start(0, List.of());
 
     long term = replica(leader(1, 2)).term();
-    assertTrue(founderTakesFirstEntry(term));
+    assertTrue(deliverFirstEntry(term));
     assertEquals(addresses.subList(0, 1), replica(0).voters());
-    founderDoesNotLead("when its leader falls silent");
-    assertTrue(founderTakesFirstEntry(term), "it has begun a term, which unseats the leader");
+    assertInitialVoterIsNotLeader("after losing contact with the leader");
+    assertTrue(
+        deliverFirstEntry(term),
+        "the initial voter started a new term, which would depose the leader");
     stop(0);
     start(0, List.of());
-    founderDoesNotLead("at its start");
+    assertInitialVoterIsNotLeader("after a restart");
 
-    cutOffFounder(false);
-    await().atMost(TIMEOUT).until(() -> has(0, "acknowledged"));
+    isolateInitialVoter(false);
+    await().atMost(TIMEOUT).until(() -> hasUserGroup(0, "acknowledged"));
     stop(1);
     commit("with its vote", 2, 0, 2);
   }
 
-  private void cutOffFounder(boolean cut) {
+  private void isolateInitialVoter(boolean isolated) {
     for (int other : List.of(1, 2)) {
-      servers.get(other).orElseThrow().transport().block(addresses.get(0), cut);
+      servers.get(other).orElseThrow().transport().block(addresses.get(0), isolated);
     }
   }
 
-  private void founderDoesNotLead(String when) {
-    await("it does not lead " + when)
+  private void assertInitialVoterIsNotLeader(String when) {
+    await("the initial voter does not become leader " + when)
         .during(Duration.ofMillis(3 * TestServer.ELECTION_MILLIS))
         .atMost(TIMEOUT)
         .until(() -> !replica(0).isLeader());
   }
 
-  /// What arrives of the log if the line breaks behind its first entry, which names the founder.
-  private boolean founderTakesFirstEntry(long term) throws Exception {
-    String founder = addresses.get(0);
+  /// Delivers only the first log entry, which lists the initial voter as the sole member, as if the
+  /// link failed after it. Returns whether the entry was accepted.
+  private boolean deliverFirstEntry(long term) throws Exception {
+    String initialVoter = addresses.get(0);
     AppendEntriesRequest request =
         AppendEntriesRequest.newBuilder()
             .setGroupId(GROUP)
             .setServerId(addresses.get(leader(1, 2)))
-            .setPeerId(founder)
+            .setPeerId(initialVoter)
             .setTerm(term)
             .setPrevLogIndex(0)
             .setPrevLogTerm(0)
@@ -302,30 +308,30 @@ final class VoterChangeTest {
                 EntryMeta.newBuilder()
                     .setTerm(1)
                     .setType(EntryType.ENTRY_TYPE_CONFIGURATION)
-                    .addPeers(founder))
+                    .addPeers(initialVoter))
             .build();
-    CompletableFuture<Message> answer = new CompletableFuture<>();
+    CompletableFuture<Message> result = new CompletableFuture<>();
     RpcRequestClosure done =
         new RpcRequestClosure(null) {
           @Override
           public void sendResponse(Message response) {
-            answer.complete(response);
+            result.complete(response);
           }
         };
     RaftServerService node = (RaftServerService) node(0);
-    Optional.ofNullable(node.handleAppendEntriesRequest(request, done)).ifPresent(answer::complete);
-    return answer.get(10, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
+    Optional.ofNullable(node.handleAppendEntriesRequest(request, done)).ifPresent(result::complete);
+    return result.get(10, TimeUnit.SECONDS) instanceof AppendEntriesResponse it && it.getSuccess();
   }
 
-  /// A learner has every row and answers reads as of now, and nobody waits for it; then it gets a
-  /// vote that counts.
+  /// A learner replicates all rows and serves linearizable reads, but counts towards the quorum
+  /// only after promotion.
   @Test
-  void aLearnerFollowsWithoutAVoteAndGetsOneLater() throws Exception {
+  void learnerReplicatesAndCanBePromoted() throws Exception {
     startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
     changeMembers(VoterChange.ADD_LEARNER, 2);
-    await().atMost(TIMEOUT).until(() -> has(2, "before"));
+    await().atMost(TIMEOUT).until(() -> hasUserGroup(2, "before"));
     await().atMost(TIMEOUT).until(() -> replica(2).learners().contains(addresses.get(2)));
     assertEquals(2, replica(leader(0, 1)).voters().size());
     commit("learned", 2, 0, 1);
@@ -336,20 +342,20 @@ final class VoterChangeTest {
     stop(2);
     commit("without", 3, 0, 1);
     start(2, List.of());
-    await().atMost(TIMEOUT).until(() -> has(2, "without"));
+    await().atMost(TIMEOUT).until(() -> hasUserGroup(2, "without"));
 
     changeMembers(VoterChange.REMOVE_LEARNER, 2);
     changeMembers(VoterChange.ADD_VOTER, 2);
     int leader = leader(0, 1);
     await()
         .atMost(TIMEOUT)
-        .pollInterval(Duration.ofSeconds(1)) // it may not ask for votes right after its start
+        .pollInterval(Duration.ofSeconds(1)) // it cannot request votes right after startup
         .until(
             () -> {
-              // After a try that came too early the other founder may lead.
-              for (GroupReplica founder : List.of(replica(0), replica(1))) {
-                if (founder.isLeader()) {
-                  var _ = founder.leadership().transferTo(addresses.get(2));
+              // After a premature attempt, the other initial voter may be the leader.
+              for (GroupReplica initialVoter : List.of(replica(0), replica(1))) {
+                if (initialVoter.isLeader()) {
+                  var _ = initialVoter.leadership().transferTo(addresses.get(2));
                 }
               }
               return replica(2).isLeader();
@@ -358,10 +364,10 @@ final class VoterChangeTest {
     commit("after", 4, 1 - leader, 2);
   }
 
-  /// Raft begins to send to a new voter and then to wait for it. This is what it is left with if
-  /// the last answer comes in between, and nobody has anything to commit.
+  /// JRaft starts replicating to a new voter before it starts waiting for it to catch up. This
+  /// reproduces the race in which the last response arrives between those steps in an idle group.
   @Test
-  void oneThatHasCaughtUpBeforeItIsWaitedForIsAddedToAGroupAtRest() throws Exception {
+  void alreadyCaughtUpVoterIsAddedToIdleGroup() throws Exception {
     startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
@@ -372,9 +378,9 @@ final class VoterChangeTest {
     await()
         .atMost(TIMEOUT)
         .until(() -> replicators.addReplicator(NodeTuning.peer(addresses.get(2))));
-    await().atMost(TIMEOUT).until(() -> has(2, "before"));
+    await().atMost(TIMEOUT).until(() -> hasUserGroup(2, "before"));
 
-    change(true, 2, 0, 1, 2);
+    changeVoter(true, 2, 0, 1, 2);
     assertEquals(3, replica(leader(0, 1, 2)).voters().size());
   }
 

@@ -34,7 +34,8 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// A connection's thread serves Raft, too: it does little for a stat, and waits for nothing.
+/// Tests that stat calls on the event loop do bounded work and never block, because the same thread
+/// carries Raft traffic.
 final class EventLoopStatTest {
   private static final Call STAT =
       Call.newBuilder().setMethod(NamespaceServiceGrpc.getStatMethod().getFullMethodName()).build();
@@ -43,10 +44,10 @@ final class EventLoopStatTest {
   private static final RowKey<UserGroup> ON_DISK = UserGroup.key("staff");
 
   private long now;
-  private final EventLoopStat glance = new EventLoopStat(() -> now);
+  private final EventLoopStat eventLoop = new EventLoopStat(() -> now);
 
-  /// Has no rows, and knows that of one key without its disk.
-  private static final class Empty implements View {
+  /// An empty view in which only `IN_MEMORY` can be looked up without disk I/O.
+  private static final class EmptyView implements View {
     @Override
     public long index() {
       return 1;
@@ -71,8 +72,8 @@ final class EventLoopStatTest {
     public void close() {}
   }
 
-  /// A call that tells on which thread it has ended.
-  private static final class Ending extends ServerCall<StatRequest, StatReply> {
+  /// Records the thread that closes the call.
+  private static final class RecordingCall extends ServerCall<StatRequest, StatReply> {
     private final CompletableFuture<Thread> thread = new CompletableFuture<>();
 
     @Override
@@ -106,81 +107,85 @@ final class EventLoopStatTest {
 
   private static void read(RowKey<?> key, int times) {
     for (int i = 0; i < times; i++) {
-      assertTrue(EventLoopStat.restrict(new Empty()).get(key).isEmpty());
+      assertTrue(EventLoopStat.restrict(new EmptyView()).get(key).isEmpty());
     }
   }
 
-  private void assertMoves(Runnable calls) {
-    assertThrows(BlockingPolicy.RestartException.class, () -> glance.run(calls));
-    assertRests();
+  private void assertOffloaded(Runnable calls) {
+    assertThrows(BlockingPolicy.RestartException.class, () -> eventLoop.run(calls));
+    assertBacksOff();
   }
 
-  private void assertRests() {
+  private void assertBacksOff() {
     for (int i = 0; i < EventLoopStat.BACKOFF_BATCHES; i++) {
-      assertFalse(glance.accepts(ONE));
+      assertFalse(eventLoop.accepts(ONE));
     }
-    assertTrue(glance.accepts(ONE));
+    assertTrue(eventLoop.accepts(ONE));
   }
 
   @Test
-  void onlyFewShortStatsAreTakenAndNoneWhereTheyWouldWait() throws Exception {
-    assertTrue(glance.accepts(batch(STAT, EventLoopStat.MAX_CALLS)));
-    assertFalse(glance.accepts(batch(STAT, EventLoopStat.MAX_CALLS + 1)));
+  void acceptsOnlySmallStatBatchesOnPlatformThreads() throws Exception {
+    assertTrue(eventLoop.accepts(batch(STAT, EventLoopStat.MAX_CALLS)));
+    assertFalse(eventLoop.accepts(batch(STAT, EventLoopStat.MAX_CALLS + 1)));
     ByteString half = ByteString.copyFrom(new byte[EventLoopStat.MAX_BYTES / 2]);
-    assertFalse(glance.accepts(batch(STAT.toBuilder().setRequest(half).build(), 2)));
+    assertFalse(eventLoop.accepts(batch(STAT.toBuilder().setRequest(half).build(), 2)));
     String other = NamespaceServiceGrpc.getUnlinkMethod().getFullMethodName();
     assertFalse(
-        glance.accepts(ONE.toBuilder().addCalls(STAT.toBuilder().setMethod(other)).build()));
+        eventLoop.accepts(ONE.toBuilder().addCalls(STAT.toBuilder().setMethod(other)).build()));
 
-    FutureTask<Boolean> taken = new FutureTask<>(() -> glance.accepts(ONE));
-    Thread.ofVirtual().start(taken);
-    assertFalse(taken.get());
+    FutureTask<Boolean> accepted = new FutureTask<>(() -> eventLoop.accepts(ONE));
+    Thread.ofVirtual().start(accepted);
+    assertFalse(accepted.get());
   }
 
   @Test
-  void theDiskAScanAndTooManyRowsAreForOtherThreads() {
-    glance.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
-    glance.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
-    assertTrue(glance.accepts(ONE));
+  void diskReadsScansAndLargeReadsAreOffloaded() {
+    eventLoop.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
+    eventLoop.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
+    assertTrue(eventLoop.accepts(ONE));
 
-    assertMoves(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS + 1));
-    assertMoves(() -> read(ON_DISK, 1));
-    assertMoves(() -> EventLoopStat.restrict(new Empty()).getAll(List.of(ON_DISK)));
-    assertMoves(() -> EventLoopStat.restrict(new Empty()).scan(UserGroup.all(), 1));
+    assertOffloaded(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS + 1));
+    assertOffloaded(() -> read(ON_DISK, 1));
+    assertOffloaded(() -> EventLoopStat.restrict(new EmptyView()).getAll(List.of(ON_DISK)));
+    assertOffloaded(() -> EventLoopStat.restrict(new EmptyView()).scan(UserGroup.all(), 1));
     read(ON_DISK, EventLoopStat.MAX_ROWS + 1);
   }
 
   @Test
-  void streamsThatNeverPauseLeaveTheirThreadAQuarterOfItsTime() {
+  void usesAtMostThreeQuartersOfEventLoopTime() {
     long step = TimeUnit.MILLISECONDS.toNanos(1);
-    int taken = 0;
+    int accepted = 0;
     for (int i = 0; i < 1_000; i++) {
       EventLoopStat stream = new EventLoopStat(() -> now);
       if (stream.accepts(ONE)) {
         stream.run(() -> now += step);
-        taken++;
+        accepted++;
       } else {
         now += step;
       }
     }
     now += 100 * step;
-    glance.run(() -> {}); // the thread owes the next test nothing
-    assertTrue(taken > 735 && taken < 765, taken + " of 1000");
+    eventLoop.run(() -> {}); // restore the thread's time budget for the next test
+    assertTrue(accepted > 735 && accepted < 765, accepted + " of 1000");
   }
 
   @Test
-  void aCallThatNeedsTheDiskIsAnsweredByAnotherThread() throws Exception {
-    assertSame(Thread.currentThread(), endOf(AuditLevel.WRITES, () -> read(IN_MEMORY, 1)));
-    assertNotSame(Thread.currentThread(), endOf(AuditLevel.WRITES, () -> read(ON_DISK, 1)));
-  }
-
-  @Test
-  void theAuditLogIsWrittenByAnotherThread() throws Exception {
-    assertNotSame(Thread.currentThread(), endOf(AuditLevel.ALL, () -> {}));
-    assertRests();
+  void callNeedingDiskCompletesOnAnotherThread() throws Exception {
+    assertSame(
+        Thread.currentThread(), completingThread(AuditLevel.WRITES, () -> read(IN_MEMORY, 1)));
     assertNotSame(
-        Thread.currentThread(), endOf(AuditLevel.ADMIN, failing(ErrorCode.PERMISSION_DENIED)));
-    assertSame(Thread.currentThread(), endOf(AuditLevel.ADMIN, failing(ErrorCode.NOT_FOUND)));
+        Thread.currentThread(), completingThread(AuditLevel.WRITES, () -> read(ON_DISK, 1)));
+  }
+
+  @Test
+  void auditLogIsWrittenOnAnotherThread() throws Exception {
+    assertNotSame(Thread.currentThread(), completingThread(AuditLevel.ALL, () -> {}));
+    assertBacksOff();
+    assertNotSame(
+        Thread.currentThread(),
+        completingThread(AuditLevel.ADMIN, failing(ErrorCode.PERMISSION_DENIED)));
+    assertSame(
+        Thread.currentThread(), completingThread(AuditLevel.ADMIN, failing(ErrorCode.NOT_FOUND)));
   }
 
   private static Runnable failing(ErrorCode code) {
@@ -189,8 +194,9 @@ final class EventLoopStatTest {
     };
   }
 
-  /// Where a stat ends that begins in a glance and does this.
-  private Thread endOf(AuditLevel level, Runnable body) throws Exception {
+  /// Starts a stat call that runs `body` on the event loop, and returns the thread that completes
+  /// it.
+  private Thread completingThread(AuditLevel level, Runnable body) throws Exception {
     ServerCalls.UnaryMethod<StatRequest, StatReply> stat =
         (request, observer) ->
             Responses.send(
@@ -200,8 +206,8 @@ final class EventLoopStatTest {
                   body.run();
                   return StatReply.getDefaultInstance();
                 });
-    Ending call = new Ending();
-    glance.run(
+    RecordingCall call = new RecordingCall();
+    eventLoop.run(
         () -> {
           ServerCall.Listener<StatRequest> listener =
               new Audit(level)

@@ -19,81 +19,80 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/// What certificates say and for how long.
+/// Tests the names, key usages and validity periods of issued certificates.
 final class CertificateAuthorityTest {
   private static final Instant NOW = Instant.parse("2026-06-01T12:00:00Z");
   private static final String CLIENT_AUTH = "1.3.6.1.5.5.7.3.2";
   private static final String SERVER_AUTH = "1.3.6.1.5.5.7.3.1";
 
-  private final CertificateAuthority authority;
-  private final PublicKey holder;
+  private final CertificateAuthority ca;
+  private final PublicKey subjectKey;
 
   CertificateAuthorityTest() throws GeneralSecurityException {
-    authority = CertificateAuthority.create("c1", NOW);
-    holder = CertificateAuthority.newKeyPair().getPublic();
+    ca = CertificateAuthority.create("c1", NOW);
+    subjectKey = CertificateAuthority.newKeyPair().getPublic();
   }
 
   @Test
   void serverCertificateCarriesIdentityAndNames() throws GeneralSecurityException {
     PeerIdentity identity = new PeerIdentity("c1", Role.STORAGE, "s1");
 
-    X509Certificate made =
-        authority.issue(identity, holder, List.of("10.0.0.7", "::1", "node.example"), NOW);
+    X509Certificate issued =
+        ca.issue(identity, subjectKey, List.of("10.0.0.7", "::1", "node.example"), NOW);
 
-    assertEquals(Optional.of(identity), PeerIdentity.of(made));
+    assertEquals(Optional.of(identity), PeerIdentity.of(issued));
     List<String> names =
-        made.getSubjectAlternativeNames().stream()
+        issued.getSubjectAlternativeNames().stream()
             .map(name -> String.valueOf(name.get(1)))
             .collect(Collectors.toList());
     assertTrue(
         names.containsAll(
             List.of("storage.skerry", "s1.storage.skerry", "10.0.0.7", "node.example")),
         names.toString());
-    assertEquals(List.of(SERVER_AUTH, CLIENT_AUTH), made.getExtendedKeyUsage());
-    assertDoesNotThrow(() -> made.verify(authority.certificate().getPublicKey()));
-    assertEquals(NOW.minus(Duration.ofMinutes(5)), made.getNotBefore().toInstant());
-    assertEquals(NOW.plus(Duration.ofDays(365)), made.getNotAfter().toInstant());
-    assertEquals("SHA256withRSA", made.getSigAlgName());
+    assertEquals(List.of(SERVER_AUTH, CLIENT_AUTH), issued.getExtendedKeyUsage());
+    assertDoesNotThrow(() -> issued.verify(ca.certificate().getPublicKey()));
+    assertEquals(NOW.minus(Duration.ofMinutes(5)), issued.getNotBefore().toInstant());
+    assertEquals(NOW.plus(Duration.ofDays(365)), issued.getNotAfter().toInstant());
+    assertEquals("SHA256withRSA", issued.getSigAlgName());
   }
 
   @Test
-  void authorityOnP256SignsToo() throws GeneralSecurityException {
-    KeyPair older = CertificateAuthority.newKeyPair();
-    CertificateAuthority signer =
-        new CertificateAuthority(older.getPrivate(), authority.certificate());
+  void caCanSignWithP256Key() throws GeneralSecurityException {
+    KeyPair p256Keys = CertificateAuthority.newKeyPair();
+    CertificateAuthority signer = new CertificateAuthority(p256Keys.getPrivate(), ca.certificate());
 
-    X509Certificate made =
-        signer.issue(new PeerIdentity("c1", Role.USER, "alice"), holder, List.of(), NOW);
+    X509Certificate issued =
+        signer.issue(new PeerIdentity("c1", Role.USER, "alice"), subjectKey, List.of(), NOW);
 
-    assertDoesNotThrow(() -> made.verify(older.getPublic()));
+    assertDoesNotThrow(() -> issued.verify(p256Keys.getPublic()));
   }
 
   @Test
-  void personMayOnlyCall() throws GeneralSecurityException {
+  void userCertificateAllowsOnlyClientAuthentication() throws GeneralSecurityException {
     PeerIdentity identity = new PeerIdentity("c1", Role.USER, "alice");
 
-    X509Certificate made = authority.issue(identity, holder, List.of("evil.example"), NOW);
+    X509Certificate issued = ca.issue(identity, subjectKey, List.of("evil.example"), NOW);
 
-    assertEquals(List.of(CLIENT_AUTH), made.getExtendedKeyUsage());
-    assertEquals(1, made.getSubjectAlternativeNames().size());
-    assertEquals(NOW.plus(Duration.ofDays(90)), made.getNotAfter().toInstant());
-    assertEquals(-1, made.getBasicConstraints());
+    assertEquals(List.of(CLIENT_AUTH), issued.getExtendedKeyUsage());
+    assertEquals(1, issued.getSubjectAlternativeNames().size());
+    assertEquals(NOW.plus(Duration.ofDays(90)), issued.getNotAfter().toInstant());
+    assertEquals(-1, issued.getBasicConstraints());
   }
 
   @Test
-  void authoritySignsNothingButLeaves() throws GeneralSecurityException {
-    assertEquals(0, authority.certificate().getBasicConstraints());
-    authority.certificate().verify(authority.certificate().getPublicKey());
+  void caCanSignOnlyLeafCertificates() throws GeneralSecurityException {
+    assertEquals(0, ca.certificate().getBasicConstraints());
+    ca.certificate().verify(ca.certificate().getPublicKey());
   }
 
   @Test
-  void nobodyIsCertifiedUnderTheNameOfAnotherRoleOrNode() {
+  void reservedHostNamesAreRejected() {
     PeerIdentity identity = new PeerIdentity("c1", Role.STORAGE, "s1");
     for (String host :
         List.of("metadata.skerry", "s2.storage.skerry", "Metadata.SKERRY", "skerry")) {
       assertThrows(
           IllegalArgumentException.class,
-          () -> authority.issue(identity, holder, List.of(host), NOW),
+          () -> ca.issue(identity, subjectKey, List.of(host), NOW),
           host);
     }
     assertTrue(CertificateAuthority.isAllowedHost("skerry.example"));
@@ -104,7 +103,7 @@ final class CertificateAuthorityTest {
     PeerIdentity identity = new PeerIdentity("c1", Role.STORAGE, "s1");
     assertThrows(
         IllegalArgumentException.class,
-        () -> authority.issue(identity, holder, List.of("*.example"), NOW));
+        () -> ca.issue(identity, subjectKey, List.of("*.example"), NOW));
     assertFalse(CertificateAuthority.isAllowedHost("a b"));
     assertFalse(CertificateAuthority.isAllowedHost(""));
     assertFalse(CertificateAuthority.isAllowedHost("x/y"));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P7: no server stops because a year is over.
+/// P7: server certificates are renewed before they expire, without a restart.
 @Timeout(60)
 final class CertificateRenewalTest {
   private static final PeerIdentity SERVER = new PeerIdentity("c1", Role.STORAGE, "s1");
@@ -37,7 +37,7 @@ final class CertificateRenewalTest {
 
   @TempDir private Path directory;
   private Instant now = Instant.now();
-  private final CertificateAuthority authority;
+  private final CertificateAuthority ca;
   private final KeyPair pair;
   private MutualTls tls;
   private Path file;
@@ -45,16 +45,16 @@ final class CertificateRenewalTest {
 
   @SuppressWarnings("NullAway.Init")
   CertificateRenewalTest() throws GeneralSecurityException {
-    authority = CertificateAuthority.create("c1", now.minus(Duration.ofDays(400)));
+    ca = CertificateAuthority.create("c1", now.minus(Duration.ofDays(400)));
     pair = CertificateAuthority.newKeyPair();
   }
 
   @BeforeEach
   void start() throws GeneralSecurityException, IOException {
-    // Most of its year is over.
+    // Almost two thirds of the certificate's lifetime have elapsed.
     Instant issued = now.minus(Duration.ofDays(240));
-    X509Certificate first = authority.issue(SERVER, pair.getPublic(), HOSTS, issued);
-    tls = new MutualTls(pair.getPrivate(), List.of(first), authority.certificate());
+    X509Certificate first = ca.issue(SERVER, pair.getPublic(), HOSTS, issued);
+    tls = new MutualTls(pair.getPrivate(), List.of(first), ca.certificate());
     file = directory.resolve("certificate.pem");
     Files.writeString(file, pem(first));
     renewal = new CertificateRenewal(tls, file, () -> now);
@@ -64,21 +64,22 @@ final class CertificateRenewalTest {
     return Pem.encode("CERTIFICATE", certificate.getEncoded());
   }
 
-  private X509Certificate next(X509Certificate present) throws GeneralSecurityException {
-    return authority.renew(present, now);
+  private X509Certificate renew(X509Certificate current) throws GeneralSecurityException {
+    return ca.renew(current, now);
   }
 
   @Test
-  void isAskedForInTheLastThirdAndNotAllTheTime() throws Exception {
+  void renewalIsRequestedInLastThirdOfLifetimeAndRateLimited() throws Exception {
     assertEquals("", renewal.requestIfDue());
     now = now.plus(Duration.ofDays(5));
     String offered = renewal.requestIfDue();
     assertEquals(tls.chain(), Pem.certificates(offered));
     assertEquals("", renewal.requestIfDue());
     now = now.plus(Duration.ofMinutes(11));
-    assertEquals(offered, renewal.requestIfDue(), "no answer came");
+    assertEquals(
+        offered, renewal.requestIfDue(), "the request is retried if there was no response");
 
-    assertTrue(renewal.install(pem(next(tls.chain().get(0)))));
+    assertTrue(renewal.install(pem(renew(tls.chain().get(0)))));
     assertEquals(
         now.plus(Duration.ofDays(365)).getEpochSecond(), renewal.expiresAt().getEpochSecond());
     now = now.plus(Duration.ofDays(200));
@@ -86,26 +87,27 @@ final class CertificateRenewalTest {
   }
 
   @Test
-  void theNextIsShownToWhoeverConnectsAndReadAfterARestart() throws Exception {
+  void renewedCertificateIsPresentedAndPersisted() throws Exception {
     X509Certificate first = tls.chain().get(0);
-    SslContext port = tls.serverContext(); // as it was made when the server started
-    SslContext caller = tls.clientContext();
-    assertEquals(List.of(first, first), shown(port, caller));
-    X509Certificate next = next(first);
-    assertTrue(renewal.install(pem(next)));
-    assertEquals(List.of(next, next), shown(port, caller));
-    assertEquals(List.of(next), Pem.certificates(Files.readString(file)));
+    SslContext serverContext = tls.serverContext(); // created before the renewal
+    SslContext clientContext = tls.clientContext();
+    assertEquals(List.of(first, first), handshake(serverContext, clientContext));
+    X509Certificate renewed = renew(first);
+    assertTrue(renewal.install(pem(renewed)));
+    assertEquals(List.of(renewed, renewed), handshake(serverContext, clientContext));
+    assertEquals(List.of(renewed), Pem.certificates(Files.readString(file)));
     assertEquals(first.getSubjectAlternativeNames().size(), HOSTS.size() + 3);
     assertEquals(
         List.copyOf(first.getSubjectAlternativeNames()),
-        List.copyOf(next.getSubjectAlternativeNames()));
+        List.copyOf(renewed.getSubjectAlternativeNames()));
   }
 
-  /// What a server and a client show each other.
-  private static List<Object> shown(SslContext port, SslContext caller) throws Exception {
-    SslHandler server = port.newHandler(UnpooledByteBufAllocator.DEFAULT);
+  /// Performs a TLS handshake and returns the certificates presented by the server and the client.
+  private static List<Object> handshake(SslContext serverContext, SslContext clientContext)
+      throws Exception {
+    SslHandler server = serverContext.newHandler(UnpooledByteBufAllocator.DEFAULT);
     SslHandler client =
-        caller.newHandler(
+        clientContext.newHandler(
             UnpooledByteBufAllocator.DEFAULT, ServerNames.ofNode(Role.STORAGE, "s1"), 1);
     EmbeddedChannel serverEnd = new EmbeddedChannel(server);
     EmbeddedChannel clientEnd = new EmbeddedChannel(client);
@@ -128,17 +130,17 @@ final class CertificateRenewalTest {
   }
 
   @Test
-  void whatIsNotTheNextOneChangesNothing() throws Exception {
+  void invalidRenewalIsRejected() throws Exception {
     X509Certificate first = tls.chain().get(0);
     PeerIdentity other = new PeerIdentity("c1", Role.STORAGE, "s2");
-    CertificateAuthority stranger = CertificateAuthority.create("c1", now);
+    CertificateAuthority foreignCa = CertificateAuthority.create("c1", now);
     KeyPair otherPair = CertificateAuthority.newKeyPair();
     for (X509Certificate wrong :
         List.of(
             first,
-            authority.issue(other, pair.getPublic(), HOSTS, now),
-            authority.issue(SERVER, otherPair.getPublic(), HOSTS, now),
-            stranger.issue(SERVER, pair.getPublic(), HOSTS, now))) {
+            ca.issue(other, pair.getPublic(), HOSTS, now),
+            ca.issue(SERVER, otherPair.getPublic(), HOSTS, now),
+            foreignCa.issue(SERVER, pair.getPublic(), HOSTS, now))) {
       assertThrows(GeneralSecurityException.class, () -> renewal.install(pem(wrong)));
     }
     assertThrows(GeneralSecurityException.class, () -> renewal.install("no certificate"));
@@ -148,21 +150,21 @@ final class CertificateRenewalTest {
   }
 
   @Test
-  void theOldOneStaysIfTheNextCannotBeKept() throws Exception {
+  void oldCertificateRemainsIfPersistingFails() throws Exception {
     X509Certificate first = tls.chain().get(0);
     Files.createDirectory(directory.resolve("certificate.pem.next"));
-    String next = pem(next(first));
-    assertThrows(IOException.class, () -> renewal.install(next));
+    String renewed = pem(renew(first));
+    assertThrows(IOException.class, () -> renewal.install(renewed));
     assertEquals(List.of(first), tls.chain());
   }
 
   @Test
-  void onlyServersOfThisAuthorityGetTheNext() throws Exception {
-    PeerIdentity person = new PeerIdentity("c1", Role.USER, "alice");
-    X509Certificate hers = authority.issue(person, pair.getPublic(), List.of(), now);
-    assertThrows(GeneralSecurityException.class, () -> next(hers));
-    CertificateAuthority stranger = CertificateAuthority.create("c1", now);
-    X509Certificate foreign = stranger.issue(SERVER, pair.getPublic(), HOSTS, now);
-    assertThrows(GeneralSecurityException.class, () -> next(foreign));
+  void onlyServerCertificatesOfThisCaAreRenewed() throws Exception {
+    PeerIdentity user = new PeerIdentity("c1", Role.USER, "alice");
+    X509Certificate userCertificate = ca.issue(user, pair.getPublic(), List.of(), now);
+    assertThrows(GeneralSecurityException.class, () -> renew(userCertificate));
+    CertificateAuthority foreignCa = CertificateAuthority.create("c1", now);
+    X509Certificate foreign = foreignCa.issue(SERVER, pair.getPublic(), HOSTS, now);
+    assertThrows(GeneralSecurityException.class, () -> renew(foreign));
   }
 }

@@ -24,14 +24,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Wrapping, the master key's file and the file that a cluster starts from.
+/// Tests key wrapping, the master key file and the bootstrap file.
 final class KeysAtRestTest {
   private final SecureRandom random = new SecureRandom();
 
   @TempDir Path directory;
 
   @Test
-  void wrappedKeyComesBackUnderTheSameKeyOnly() throws GeneralSecurityException {
+  void unwrapRequiresSameKeyAndIntactCiphertext() throws GeneralSecurityException {
     KeyWrap wrap = new KeyWrap(KeyWrap.newKey(random));
     byte[] secret = KeyWrap.newKey(random);
 
@@ -48,7 +48,7 @@ final class KeysAtRestTest {
 
   /// RFC 3394, section 4.6.
   @Test
-  void manyThreadsWrapAsTheStandardSays() {
+  void concurrentWrappingMatchesRfcTestVector() {
     HexFormat hex = HexFormat.of();
     String counting = "000102030405060708090a0b0c0d0e0f";
     KeyWrap wrap = new KeyWrap(hex.parseHex(counting + "101112131415161718191a1b1c1d1e1f"));
@@ -66,7 +66,7 @@ final class KeysAtRestTest {
   }
 
   @Test
-  void secretOfAnyLengthComesBack() throws GeneralSecurityException {
+  void secretOfAnyLengthRoundTrips() throws GeneralSecurityException {
     KeyWrap wrap = new KeyWrap(KeyWrap.newKey(random));
     for (int length = 1; length < 150; length++) {
       byte[] secret = new byte[length];
@@ -77,15 +77,15 @@ final class KeysAtRestTest {
   }
 
   @Test
-  void masterKeyFileIsForItsOwnerOnlyAndNeverOverwritten() throws Exception {
+  void masterKeyFileIsOwnerOnlyAndNeverOverwritten() throws Exception {
     Path file = directory.resolve("keys/master.key");
 
-    KeyStore made = KeyStore.create(file, random);
+    KeyStore created = KeyStore.create(file, random);
 
     assertEquals("rw-------", PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
     assertTrue(Files.readString(file).startsWith("skerry-master-key-v1:"));
     byte[] secret = KeyWrap.newKey(random);
-    assertArrayEquals(secret, KeyStore.open(file).unwrap(made.newest().wrap(secret)));
+    assertArrayEquals(secret, KeyStore.open(file).unwrap(created.newest().wrap(secret)));
     assertThrows(FileAlreadyExistsException.class, () -> KeyStore.create(file, random));
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r-----"));
     IOException refused = assertThrows(IOException.class, () -> KeyStore.open(file));
@@ -93,12 +93,12 @@ final class KeysAtRestTest {
   }
 
   @Test
-  void aKeyThatIsAddedIsTheNewestAndTheOthersGoOnOpening() throws Exception {
+  void addedKeyBecomesNewestAndOlderKeysStillUnwrap() throws Exception {
     Path file = directory.resolve("master.key");
     KeyStore store = KeyStore.create(file, random);
     MasterKey first = store.newest();
-    byte[] authority = new byte[1_794];
-    byte[] wrapped = first.wrap(authority);
+    byte[] caKey = new byte[1_794];
+    byte[] wrapped = first.wrap(caKey);
     KeyStoreText text = KeyStoreText.parse("# ours\n\n" + Files.readString(file));
     Files.writeString(file, text.with(new KeyStoreText.Local(KeyWrap.newKey(random))).text());
 
@@ -107,16 +107,16 @@ final class KeysAtRestTest {
     assertEquals(2, store.names().size());
     assertNotEquals(first.name(), store.newest().name());
     assertEquals(first.name(), store.keyOf(wrapped).name());
-    assertArrayEquals(authority, store.unwrap(wrapped));
+    assertArrayEquals(caKey, store.unwrap(wrapped));
     assertThrows(GeneralSecurityException.class, () -> store.newest().unwrap(wrapped));
     Files.writeString(file, "skerry-master-key-v1:AAAA\n");
     IOException refused = assertThrows(IOException.class, store::refresh);
-    assertTrue(String.valueOf(refused.getMessage()).endsWith("line 1 is damaged"));
-    assertArrayEquals(authority, store.unwrap(wrapped), "what was there stays in use");
+    assertTrue(String.valueOf(refused.getMessage()).endsWith("line 1 is malformed"));
+    assertArrayEquals(caKey, store.unwrap(wrapped), "previously loaded keys remain usable");
   }
 
   @Test
-  void bootstrapFileComesBackAndDamageIsSeen() throws IOException {
+  void bootstrapFileRoundTripsAndDetectsCorruption() throws IOException {
     BootstrapMaterial material =
         new BootstrapMaterial(
             "c1", 42, 2, List.of(new Secret(Secret.Kind.MAC, 1, new byte[40])), "admin");
@@ -124,9 +124,9 @@ final class KeysAtRestTest {
     Files.write(file, material.encoded());
     assertEquals(material, BootstrapMaterial.read(file));
 
-    byte[] damaged = material.encoded();
-    damaged[damaged.length / 2] ^= 4;
-    Files.write(file, damaged);
+    byte[] corrupt = material.encoded();
+    corrupt[corrupt.length / 2] ^= 4;
+    Files.write(file, corrupt);
 
     assertThrows(IOException.class, () -> BootstrapMaterial.read(file));
     Files.write(file, new byte[3]);

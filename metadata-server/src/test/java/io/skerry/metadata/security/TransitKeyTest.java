@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A master key in Vault, and what a person is told when it cannot be used.
+/// Tests a master key in Vault's Transit engine, including its error messages.
 class TransitKeyTest {
   @TempDir Path directory;
 
@@ -23,14 +23,14 @@ class TransitKeyTest {
     return new String(wrapped, StandardCharsets.US_ASCII);
   }
 
-  private static String refusal(MasterKey key) {
+  private static String wrapError(MasterKey key) {
     return String.valueOf(
         assertThrows(KeyServiceException.class, () -> key.wrap(new byte[32])).getMessage());
   }
 
   @Test
   @Tag("e2e")
-  void secretsComeBackUnderEveryVersionThatTheEngineStillHas() throws Exception {
+  void unwrapsWithEveryAllowedKeyVersion() throws Exception {
     try (Vault vault = new Vault(directory)) {
       vault.writeStore(directory.resolve("store"));
       KeyStore store = KeyStore.open(directory.resolve("store"));
@@ -44,7 +44,7 @@ class TransitKeyTest {
 
       assertTrue(text(second).startsWith("vault:v2:"));
       assertArrayEquals(secret, store.unwrap(first));
-      vault.forgetBelow(2);
+      vault.setMinDecryptionVersion(2);
       assertArrayEquals(secret, store.unwrap(second));
       GeneralSecurityException old =
           assertThrows(GeneralSecurityException.class, () -> store.unwrap(first));
@@ -54,7 +54,7 @@ class TransitKeyTest {
 
   @Test
   @Tag("e2e")
-  void aStoreMayHaveBothKindsWhileOneReplacesTheOther() throws Exception {
+  void storeSupportsLocalAndTransitKeysDuringMigration() throws Exception {
     try (Vault vault = new Vault(directory)) {
       KeyStoreText.Local local = new KeyStoreText.Local(new byte[32]);
       KeyStoreText text = new KeyStoreText(List.of(local, vault.entry()));
@@ -73,19 +73,20 @@ class TransitKeyTest {
 
   @Test
   @Tag("e2e")
-  void whoCannotUseItLearnsWhy() throws Exception {
+  void errorsStateTheCause() throws Exception {
     try (Vault vault = new Vault(directory)) {
       MasterKey key = new TransitKey(vault.entry());
-      vault.changeToken("of somebody else");
+      vault.changeToken("not a valid token");
       assertTrue(
-          refusal(key)
+          wrapError(key)
               .endsWith(
-                  "refuses to encrypt: 403 2 errors occurred: permission denied invalid token"),
-          () -> refusal(key));
+                  "rejected the encrypt request: 403 2 errors occurred: permission denied invalid"
+                      + " token"),
+          () -> wrapError(key));
       vault.stop();
-      assertTrue(refusal(key).contains("transit/skerry does not answer: "), () -> refusal(key));
+      assertTrue(wrapError(key).contains("transit/skerry is unavailable: "), () -> wrapError(key));
       Files.delete(directory.resolve("vault-token"));
-      assertTrue(refusal(key).startsWith("token file "), () -> refusal(key));
+      assertTrue(wrapError(key).startsWith("token file "), () -> wrapError(key));
     }
     assertThrows(
         IllegalArgumentException.class,

@@ -16,8 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A HashiCorp Vault of a test, set up by the commands of docs/operations/keys.md. It keeps everything in
-/// memory. Tests that need it are skipped where no `vault` is on the path.
+/// An in-memory HashiCorp Vault server, configured with the commands from docs/operations/keys.md.
+/// Tests that use it are skipped if `vault` is not on the PATH.
 public final class Vault implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final String ROOT = "root-of-a-test";
@@ -34,9 +34,9 @@ public final class Vault implements AutoCloseable {
 
   public Vault(Path directory) throws IOException {
     this.directory = directory;
-    assumeTrue(installed(), "needs HashiCorp Vault on the PATH");
+    assumeTrue(isInstalled(), "needs HashiCorp Vault on the PATH");
     port = TestPorts.next();
-    TestPorts.next(); // it listens at the port above, too
+    TestPorts.next(); // Vault also listens on the next port
     server =
         new ProcessBuilder(
                 "vault",
@@ -52,7 +52,7 @@ public final class Vault implements AutoCloseable {
             .start();
     await("vault, see " + directory.resolve("vault.log"))
         .atMost(TIMEOUT)
-        .until(() -> exitOf("status") == 0);
+        .until(() -> exitCode("status") == 0);
     run("secrets", "enable", "transit");
     run("write", "-f", "transit/keys/skerry");
     Path policy = directory.resolve("policy.hcl");
@@ -61,15 +61,15 @@ public final class Vault implements AutoCloseable {
     changeToken(run("token", "create", "-policy=skerry", "-period=768h", "-field=token"));
   }
 
-  private static boolean installed() {
+  private static boolean isInstalled() {
     String path = System.getenv().getOrDefault("PATH", "");
     return List.of(path.split(":", -1)).stream()
-        .anyMatch(place -> Files.isExecutable(Path.of(place, "vault")));
+        .anyMatch(pathEntry -> Files.isExecutable(Path.of(pathEntry, "vault")));
   }
 
-  private Process command(String... words) throws IOException {
+  private Process command(String... args) throws IOException {
     List<String> all = new ArrayList<>(List.of("vault"));
-    all.addAll(List.of(words));
+    all.addAll(List.of(args));
     ProcessBuilder command = new ProcessBuilder(all).redirectErrorStream(true);
     command
         .environment()
@@ -84,22 +84,22 @@ public final class Vault implements AutoCloseable {
     return command.start();
   }
 
-  private int exitOf(String... words) throws IOException, InterruptedException {
-    Process process = command(words);
+  private int exitCode(String... args) throws IOException, InterruptedException {
+    Process process = command(args);
     process.getInputStream().transferTo(OutputStream.nullOutputStream());
     return process.waitFor();
   }
 
-  private String run(String... words) throws IOException {
-    Process process = command(words);
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+  private String run(String... args) throws IOException {
+    Process process = command(args);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (process.onExit().join().exitValue() != 0) {
-      throw new IOException("vault " + String.join(" ", words) + ": " + said);
+      throw new IOException("vault " + String.join(" ", args) + ": " + output);
     }
-    return said;
+    return output;
   }
 
-  /// As it stands in a key store.
+  /// Returns the key store entry for this server's Transit key.
   public KeyStoreText.Transit entry() {
     return new KeyStoreText.Transit(
         "https://127.0.0.1:" + port,
@@ -120,8 +120,8 @@ public final class Vault implements AutoCloseable {
     run("write", "-f", "transit/keys/skerry/rotate");
   }
 
-  /// What older versions have wrapped opens nothing more.
-  void forgetBelow(int version) throws IOException {
+  /// Disables decryption with key versions below `version`.
+  void setMinDecryptionVersion(int version) throws IOException {
     run("write", "transit/keys/skerry/config", "min_decryption_version=" + version);
   }
 
@@ -131,7 +131,7 @@ public final class Vault implements AutoCloseable {
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
   }
 
-  /// Ends it, and all that it knows.
+  /// Kills the server, discarding its keys.
   public void stop() {
     server.destroyForcibly().onExit().join();
   }

@@ -17,16 +17,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-@Isolated("a full collection would cost the groups of other tests their leaders")
+@Isolated("a full GC pause would trigger elections in concurrent tests")
 class CountersTest {
   private static final Pattern BATCHES =
       Pattern.compile("skerry_commit_batches_total\\{group=\"0\"} ([0-9.E]+)");
 
   @TempDir Path directory;
 
-  /// The registry refers to what it reads by weak references only.
+  /// Micrometer references the state object of a counter only weakly.
   @Test
-  void countersOutliveACollectionOfGarbage() throws Exception {
+  void countersSurviveGarbageCollection() throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
       servers.startAll();
       servers.onLeader(
@@ -34,18 +34,18 @@ class CountersTest {
           channel ->
               ClusterServiceGrpc.newBlockingStub(channel)
                   .whoAmI(WhoAmIRequest.getDefaultInstance()));
-      collect();
+      forceGc();
 
       double batches = 0;
       for (InitSpec.Server server : servers.specs()) {
         batches += batches(server.statusPort());
       }
 
-      assertTrue(batches > 0, "bootstrap is a batch of group 0");
+      assertTrue(batches > 0, "bootstrap commits a batch in the root group");
     }
   }
 
-  private static void collect() {
+  private static void forceGc() {
     WeakReference<Object> garbage = new WeakReference<>(new Object());
     while (garbage.get() != null) {
       System.gc();
@@ -60,8 +60,8 @@ class CountersTest {
                   HttpRequest.newBuilder(uri).timeout(LocalServers.TIMEOUT).build(),
                   HttpResponse.BodyHandlers.ofString())
               .body();
-      Matcher found = BATCHES.matcher(page);
-      return found.find() ? Double.parseDouble(found.group(1)) : 0;
+      Matcher matcher = BATCHES.matcher(page);
+      return matcher.find() ? Double.parseDouble(matcher.group(1)) : 0;
     }
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DataFormatCheckTest {
   @TempDir private Path data;
 
-  /// Three files as pre-release builds wrote them, and two of a future version.
+  /// The first three files have the pre-release format; the last two have a future format.
   @ParameterizedTest
   @CsvSource({
     "group-0/state/identity, 0a0263311807",
@@ -42,7 +42,7 @@ final class DataFormatCheckTest {
   }
 
   @Test
-  void currentAndDamagedFilesAreNotMistakenForAnotherFormat() throws Exception {
+  void currentAndCorruptFilesAreNotMistakenForAnotherFormat() throws Exception {
     write("group-0/state/identity", new GroupIdentity("c1", 0, 7).encode());
     write("group-1/state/identity", new byte[16]);
     write("group-1/log/segment-0.log", new byte[16]);

@@ -26,18 +26,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A cluster whose master key is in a Transit engine. While that is away, files are made and opened
-/// as before; only a restart and a new namespace have to wait, and `health` says so.
+/// Tests an outage of the Transit engine that holds the master key. File operations continue,
+/// server starts and namespace creation fail, and health reports the problem.
 final class KeyServiceOutageTest {
   @TempDir Path directory;
-  private long number;
+  private long requestNumber;
 
   private RequestId id(long session) {
-    number++;
+    requestNumber++;
     return RequestId.newBuilder()
         .setSession(session)
-        .setNumber(number)
-        .setAcknowledgedBelow(number)
+        .setNumber(requestNumber)
+        .setAcknowledgedBelow(requestNumber)
         .build();
   }
 
@@ -60,7 +60,7 @@ final class KeyServiceOutageTest {
             channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(request));
   }
 
-  /// The answer brings the key of the new file.
+  /// Creates a file and asserts that the response contains its key.
   private void createFile(LocalServers servers, long session, String name) throws Exception {
     CreateFileRequest request =
         CreateFileRequest.newBuilder()
@@ -80,7 +80,7 @@ final class KeyServiceOutageTest {
     assertEquals(32, bytes);
   }
 
-  private static boolean allKnow(LocalServers servers) throws Exception {
+  private static boolean allServersReportMasterKey(LocalServers servers) throws Exception {
     return servers
         .onLeader(
             servers.admin(),
@@ -95,22 +95,22 @@ final class KeyServiceOutageTest {
 
   @Test
   @Tag("e2e")
-  void onlyRestartsAndNewNamespacesWaitForTheKeyService() throws Exception {
+  void outageBlocksOnlyRestartsAndNewNamespaces() throws Exception {
     try (Vault vault = new Vault(directory)) {
       vault.writeStore(directory.resolve("keys/master.key"));
       try (LocalServers servers = new LocalServers(directory)) {
-        workWhileItIsAway(servers, vault);
+        runOutageScenario(servers, vault);
       }
     }
   }
 
-  private void workWhileItIsAway(LocalServers servers, Vault vault) throws Exception {
+  private void runOutageScenario(LocalServers servers, Vault vault) throws Exception {
     servers.startAll();
     long root = session(servers, "");
     createNamespace(servers, root, "demo");
     long demo = session(servers, "demo");
     createFile(servers, demo, "before");
-    await().atMost(LocalServers.TIMEOUT).until(() -> allKnow(servers));
+    await().atMost(LocalServers.TIMEOUT).until(() -> allServersReportMasterKey(servers));
 
     vault.stop();
 
@@ -135,6 +135,6 @@ final class KeyServiceOutageTest {
     servers.stop("m2");
     StartRefusedException refusal =
         assertThrows(StartRefusedException.class, () -> servers.start("m2"));
-    assertTrue(refusal.line().startsWith("no start without the key service: "), refusal.line());
+    assertTrue(refusal.line().startsWith("cannot start without the key service: "), refusal.line());
   }
 }

@@ -42,7 +42,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 
-/// Three metadata servers in this JVM, made by `init`, on free ports of the loopback address.
+/// Three in-process metadata servers, initialized by `init` and listening on free loopback ports.
 final class LocalServers implements AutoCloseable {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -129,7 +129,7 @@ final class LocalServers implements AutoCloseable {
     return channel;
   }
 
-  /// Has a certificate made for a token.
+  /// Exchanges a join token for a certificate.
   MutualTls join(String text) throws IOException, GeneralSecurityException {
     JoinToken token = JoinToken.parse(text);
     KeyPair pair = CertificateAuthority.newKeyPair();
@@ -155,7 +155,7 @@ final class LocalServers implements AutoCloseable {
         Pem.certificates(reply.getCaCertificate()).get(0));
   }
 
-  /// Like the caller that has no certificate yet.
+  /// Returns a TLS context without a client certificate.
   SslContext anonymous() throws IOException, GeneralSecurityException {
     return GrpcSslContexts.forClient().trustManager(admin().ca()).build();
   }
@@ -164,7 +164,7 @@ final class LocalServers implements AutoCloseable {
     return PeerIdentity.of(admin().chain().get(0)).orElseThrow().cluster();
   }
 
-  /// Runs the call on whichever server leads the group that it concerns.
+  /// Runs the call on the leader of the metadata group that handles it.
   <R> R onLeader(MutualTls tls, Function<Channel, R> call) throws IOException {
     SslContext context = tls.clientContext();
     return onLeader(specs().stream().map(InitSpec.Server::port).toList(), context, call);
@@ -179,7 +179,7 @@ final class LocalServers implements AutoCloseable {
     try {
       return await()
           .atMost(TIMEOUT)
-          .ignoreExceptionsMatching(LocalServers::passes)
+          .ignoreExceptionsMatching(LocalServers::isRetryable)
           .until(() -> tryEach(candidates, call), Objects::nonNull);
     } finally {
       candidates.forEach(ManagedChannel::shutdownNow); // some tests measure memory
@@ -187,7 +187,7 @@ final class LocalServers implements AutoCloseable {
     }
   }
 
-  private static boolean passes(Throwable e) {
+  private static boolean isRetryable(Throwable e) {
     return e instanceof StatusRuntimeException refused && code(refused).retryable();
   }
 

@@ -44,27 +44,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: no certificate of a server is out of an administrator's reach, whatever its holder does or
-/// leaves undone.
+/// P5: an administrator can revoke every server certificate, regardless of how its holder behaves.
 final class P5ServerCertificatesTest {
   @TempDir static Path directory;
 
   private static LocalServers servers;
-  private static CertificateAuthority authority;
+  private static CertificateAuthority ca;
 
   @BeforeAll
   static void start() throws Exception {
     servers = new LocalServers(directory);
     List<Secret> secrets =
         BootstrapMaterial.read(directory.resolve("m1/conf/bootstrap.bin")).secrets();
-    authority =
+    ca =
         new KeyRing(KeyStore.open(directory.resolve("keys/master.key")))
             .ca(secret(secrets, Secret.Kind.CA_KEY), secret(secrets, Secret.Kind.CA_CERTIFICATE));
     servers.startAll();
-    MutualTls newcomer = issued(Role.METADATA, "m9", 0);
-    await("the founders are written down")
+    MutualTls newcomer = issue(Role.METADATA, "m9", 0);
+    await("the initial metadata servers are recorded")
         .atMost(LocalServers.TIMEOUT)
-        .until(() -> !beat(newcomer, "a").getKeyCheck().isEmpty());
+        .until(() -> !heartbeat(newcomer, "a").getKeyCheck().isEmpty());
   }
 
   private static Secret secret(List<Secret> secrets, Secret.Kind kind) {
@@ -77,19 +76,19 @@ final class P5ServerCertificatesTest {
   }
 
   @Test
-  void aWorkerGetsNoTaskBeforeItIsListed() throws Exception {
+  void workerCannotClaimTasksBeforeRegistering() throws Exception {
     MutualTls worker = servers.join(token("worker", "w1", "a"));
 
-    assertFalse(mayAskForTasks(worker));
+    assertFalse(canClaimTasks(worker));
     await().until(() -> activities().contains("worker w1"));
 
-    beat(worker, "a");
-    assertTrue(mayAskForTasks(worker));
+    heartbeat(worker, "a");
+    assertTrue(canClaimTasks(worker));
     await().until(() -> !activities().contains("worker w1"));
   }
 
   @Test
-  void whoHasNeverReportedIsRevoked() throws Exception {
+  void unregisteredServerCanBeRevoked() throws Exception {
     MutualTls worker = servers.join(token("worker", "w2", "a"));
     MutualTls metadata = servers.join(token("metadata", "m4", "a"));
     String unused = token("storage", "s1", "a");
@@ -98,36 +97,38 @@ final class P5ServerCertificatesTest {
     assertEquals("removed", revoke("m4"));
     assertEquals("", revoke("s1"));
 
-    assertRefused(ErrorCode.ROLE_REFUSED, () -> beat(worker, "a"));
-    assertTrue(beat(metadata, "a").getRemoved());
+    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(worker, "a"));
+    assertTrue(heartbeat(metadata, "a").getRemoved());
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("metadata", "w2", "a"));
     assertRefused(ErrorCode.TOKEN_REFUSED, () -> servers.join(unused));
-    assertTrue(beat(servers.join(token("storage", "s1", "a")), "a").getNode() > 0);
+    assertTrue(heartbeat(servers.join(token("storage", "s1", "a")), "a").getNode() > 0);
     assertRefused(ErrorCode.NOT_FOUND, () -> revoke("typo"));
   }
 
   @Test
-  void aNameHasOneRole() throws Exception {
+  void nameCannotBeReusedForAnotherRole() throws Exception {
     var _ = servers.join(token("metadata", "x1", "a"));
-    beat(servers.join(token("worker", "x2", "a")), "a");
+    heartbeat(servers.join(token("worker", "x2", "a")), "a");
 
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "x1", "a"));
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "x2", "a"));
   }
 
   @Test
-  void whoFindsHisTokenUsedIsToldHowToShutTheThiefOut() throws Exception {
+  void reusedTokenErrorExplainsRevocation() throws Exception {
     String stolen = token("worker", "w5", "a");
     var _ = servers.join(stolen);
 
     Exception refused = assertThrows(StatusRuntimeException.class, () -> servers.join(stolen));
 
     assertTrue(refused.toString().contains("skerry node revoke w5"), refused::toString);
-    assertFalse(token("worker", "w5", "a").isEmpty(), "it may have been a join that failed");
+    assertFalse(
+        token("worker", "w5", "a").isEmpty(),
+        "a new token is allowed because the join may have failed");
   }
 
   @Test
-  void aMetadataServerLosesItsUnusedTokensOnly() throws Exception {
+  void revokingMetadataServerOnlyRevokesUnusedTokens() throws Exception {
     String unused = token("metadata", "m1", "a");
 
     assertEquals("", revoke("m1"));
@@ -137,45 +138,45 @@ final class P5ServerCertificatesTest {
   }
 
   @Test
-  void aStorageNodeStandsWhereItsTokenSays() throws Exception {
+  void storageNodeSiteMustMatchToken() throws Exception {
     MutualTls node = servers.join(token("storage", "s2", "b"));
 
-    assertRefused(ErrorCode.ROLE_REFUSED, () -> beat(node, "a"));
+    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(node, "a"));
 
-    assertTrue(beat(node, "b").getNode() > 0);
+    assertTrue(heartbeat(node, "b").getNode() > 0);
   }
 
   @Test
-  void onlyOldCertificatesOfListedServersAreRenewed() throws Exception {
-    assertEquals("", beat(issued(Role.WORKER, "w3", 200), "a").getCertificateChain());
-    assertEquals("", beat(issued(Role.METADATA, "m5", 300), "a").getCertificateChain());
+  void onlyOldCertificatesOfRegisteredServersAreRenewed() throws Exception {
+    assertEquals("", heartbeat(issue(Role.WORKER, "w3", 200), "a").getCertificateChain());
+    assertEquals("", heartbeat(issue(Role.METADATA, "m5", 300), "a").getCertificateChain());
   }
 
   @Test
-  void aRenewalDoesNotOutrunARevocationThatIsOnItsWay() throws Exception {
+  void renewalDoesNotEscapePendingRevocation() throws Exception {
     long revokedAtMillis = System.currentTimeMillis() - Duration.ofMinutes(1).toMillis();
 
-    String next = beat(issued(Role.WORKER, "w4", 300), "a").getCertificateChain();
+    String next = heartbeat(issue(Role.WORKER, "w4", 300), "a").getCertificateChain();
 
     Instant since = Pem.certificates(next).getFirst().getNotBefore().toInstant();
     assertTrue(Revocations.predatesRevocation(since, revokedAtMillis));
   }
 
-  private static MutualTls issued(Role role, String name, int daysAgo) throws Exception {
+  private static MutualTls issue(Role role, String name, int daysAgo) throws Exception {
     KeyPair pair = CertificateAuthority.newKeyPair();
     X509Certificate certificate =
-        authority.issue(
+        ca.issue(
             new PeerIdentity(servers.cluster(), role, name),
             pair.getPublic(),
             List.of(),
             Instant.now().minus(Duration.ofDays(daysAgo)));
-    return new MutualTls(pair.getPrivate(), List.of(certificate), authority.certificate());
+    return new MutualTls(pair.getPrivate(), List.of(certificate), ca.certificate());
   }
 
-  /// Each one asks for the next certificate.
-  private static HeartbeatReply beat(MutualTls server, String site) throws Exception {
-    X509Certificate own = server.chain().getFirst();
-    PeerIdentity identity = PeerIdentity.of(own).orElseThrow();
+  /// Sends a heartbeat that also requests certificate renewal.
+  private static HeartbeatReply heartbeat(MutualTls server, String site) throws Exception {
+    X509Certificate certificate = server.chain().getFirst();
+    PeerIdentity identity = PeerIdentity.of(certificate).orElseThrow();
     HeartbeatRequest request =
         HeartbeatRequest.newBuilder()
             .setFormatLevel(FormatLevel.NEWEST)
@@ -185,13 +186,13 @@ final class P5ServerCertificatesTest {
             .setSite(site)
             .setRack("r1")
             .setAddress("127.0.0.1:1")
-            .setCertificate(Pem.encode("CERTIFICATE", own.getEncoded()))
+            .setCertificate(Pem.encode("CERTIFICATE", certificate.getEncoded()))
             .build();
     return servers.onLeader(
         server, it -> StorageMembershipServiceGrpc.newBlockingStub(it).heartbeat(request));
   }
 
-  private static boolean mayAskForTasks(MutualTls worker) throws IOException {
+  private static boolean canClaimTasks(MutualTls worker) throws IOException {
     ClaimTaskRequest request = ClaimTaskRequest.newBuilder().setGroup(1).build();
     return servers.onLeader(
         worker,
@@ -200,7 +201,7 @@ final class P5ServerCertificatesTest {
             return TaskServiceGrpc.newBlockingStub(channel).claimTask(request).getNextPollMillis()
                 > 0;
           } catch (StatusRuntimeException e) {
-            if (String.valueOf(e.getMessage()).contains("has not reported")) {
+            if (String.valueOf(e.getMessage()).contains("has not registered")) {
               return false;
             }
             throw e;
@@ -230,7 +231,7 @@ final class P5ServerCertificatesTest {
         .getToken();
   }
 
-  /// Answers the duty that the server has now.
+  /// Revokes a server and returns its new admin state.
   private static String revoke(String name) throws Exception {
     NodeRequest request = NodeRequest.newBuilder().setId(id()).setName(name).build();
     return servers

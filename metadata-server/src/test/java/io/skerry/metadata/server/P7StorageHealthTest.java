@@ -28,7 +28,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `health` makes of the heartbeats of two storage nodes that keep one copy of each chunk.
+/// P7: tests the health derived from the heartbeats of two storage nodes, with one replica per
+/// chunk.
 final class P7StorageHealthTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -49,7 +50,7 @@ final class P7StorageHealthTest {
   }
 
   @Test
-  void aDamagedListIsNamedAndAGroupWithoutAMemberUpIsAFailure() throws Exception {
+  void corruptIndexIsDegradedAndUnavailableGroupIsFailed() throws Exception {
     servers.onLeader(admin, P7StorageHealthTest::createNamespace);
     MutualTls s1 = join("s1");
     MutualTls s2 = join("s2");
@@ -57,27 +58,27 @@ final class P7StorageHealthTest {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              send(s1, beat("s1").setCorruption("/one: rotten"));
-              send(s2, beat("s2"));
+              send(s1, heartbeat("s1").setCorruption("/one: bad checksum"));
+              send(s2, heartbeat("s2"));
               HealthReply health = health();
               assertEquals("degraded", health.getStatus());
               List<Problem> problems = health.getProblemsList();
               assertEquals(1, problems.size(), problems.toString());
               Problem problem = problems.getFirst();
               assertEquals("storage node s1", problem.getSubject());
-              assertEquals("its list of chunks is damaged: /one: rotten", problem.getDescription());
+              assertEquals("chunk index is corrupt: /one: bad checksum", problem.getDescription());
               assertTrue(
-                  problem.getOperatorAction().startsWith("skerry node drain s1"),
+                  problem.getOperatorAction().startsWith("run skerry node drain s1"),
                   problem.getOperatorAction());
             });
 
-    send(s1, beat("s1").setStopping(true));
+    send(s1, heartbeat("s1").setStopping(true));
     await()
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              send(s2, beat("s2"));
-              assertEquals("failed", health().getStatus(), "though s2 takes what is written");
+              send(s2, heartbeat("s2"));
+              assertEquals("failed", health().getStatus(), "even though s2 still accepts writes");
             });
   }
 
@@ -90,7 +91,10 @@ final class P7StorageHealthTest {
             .setMinReplicas(1);
     return ClusterServiceGrpc.newBlockingStub(channel)
         .createNamespace(
-            CreateNamespaceRequest.newBuilder().setId(first(channel)).setNamespace(single).build())
+            CreateNamespaceRequest.newBuilder()
+                .setId(firstRequestId(channel))
+                .setNamespace(single)
+                .build())
         .getNamespace()
         .getId();
   }
@@ -103,12 +107,12 @@ final class P7StorageHealthTest {
             admin,
             channel ->
                 ClusterServiceGrpc.newBlockingStub(channel)
-                    .createToken(request.setId(first(channel)).build())
+                    .createToken(request.setId(firstRequestId(channel)).build())
                     .getToken()));
   }
 
-  /// Of a new session.
-  private static RequestId first(Channel channel) {
+  /// Opens a session and returns its first request ID.
+  private static RequestId firstRequestId(Channel channel) {
     long session =
         SessionServiceGrpc.newBlockingStub(channel)
             .openSession(OpenSessionRequest.getDefaultInstance())
@@ -116,7 +120,7 @@ final class P7StorageHealthTest {
     return RequestId.newBuilder().setSession(session).setNumber(1).setAcknowledgedBelow(1).build();
   }
 
-  private HeartbeatRequest.Builder beat(String name) throws Exception {
+  private HeartbeatRequest.Builder heartbeat(String name) throws Exception {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.NEWEST)
         .setCluster(servers.cluster())
@@ -130,10 +134,11 @@ final class P7StorageHealthTest {
         .setClockMillis(System.currentTimeMillis());
   }
 
-  private void send(MutualTls node, HeartbeatRequest.Builder beat) throws IOException {
+  private void send(MutualTls node, HeartbeatRequest.Builder heartbeat) throws IOException {
     servers.onLeader(
         node,
-        channel -> StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(beat.build()));
+        channel ->
+            StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(heartbeat.build()));
   }
 
   private HealthReply health() throws IOException {

@@ -64,16 +64,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Requests with any values at all get an answer that says what was wrong with them: none brings an
-/// internal error or silence, and the servers go on and keep none of them. `-Dseed=` repeats a run,
-/// `-Dcalls=` prolongs it.
+/// Fuzzes the unary RPCs. No request may cause an internal error, a hang or a memory leak, and the
+/// servers must remain available. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
 @Isolated("measures the memory of the process")
 final class RandomCallsTest {
   private static final int CALLS = Integer.getInteger("calls", 3_000);
   private static final long SEED = Long.getLong("seed", new Random().nextLong());
 
-  /// These wait for something to happen, as long as the caller does.
-  private static final List<String> WAITING = List.of("Watch", "AwaitLock");
+  /// Methods that may block until the caller's deadline.
+  private static final List<String> LONG_POLL_METHODS = List.of("Watch", "AwaitLock");
 
   private static final List<io.grpc.ServiceDescriptor> SERVICES =
       List.of(
@@ -94,58 +93,60 @@ final class RandomCallsTest {
   @TempDir Path directory;
 
   @Test
-  void everyRequestGetsAnAnswerThatSaysWhatWasWrong() throws Exception {
+  void randomRequestsSucceedOrFailWithSpecificError() throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
       servers.startAll();
-      assertDoesNotThrow(() -> call(new Caller(servers)), "-Dseed=" + SEED);
+      assertDoesNotThrow(() -> fuzz(new Fuzzer(servers)), "-Dseed=" + SEED);
     }
   }
 
-  private static void call(Caller caller) throws Exception {
-    Map<ErrorCode, Integer> seen = new EnumMap<>(ErrorCode.class);
-    int done = 0;
+  private static void fuzz(Fuzzer fuzzer) throws Exception {
+    Map<ErrorCode, Integer> errorCounts = new EnumMap<>(ErrorCode.class);
+    int succeeded = 0;
     for (int i = 0; i < CALLS; i++) {
       if (i == CALLS / 2) {
-        caller.memory.mark();
+        fuzzer.memory.recordBaseline();
       }
       try {
-        caller.callSomething();
-        done++;
+        fuzzer.callRandomMethod();
+        succeeded++;
       } catch (StatusRuntimeException e) {
-        seen.merge(LocalServers.code(e), 1, Integer::sum);
+        errorCounts.merge(LocalServers.code(e), 1, Integer::sum);
         if (Set.of(ErrorCode.SESSION_LOST, ErrorCode.DUPLICATE).contains(LocalServers.code(e))) {
-          caller.begin(); // it may have ended its session itself, or used up its numbers
+          // a random call may have closed the session or exhausted its request numbers
+          fuzzer.openSessions();
         }
       }
     }
-    System.out.println("seed " + SEED + ": " + done + " calls succeeded, refused: " + seen);
-    assertTrue(done > CALLS / 20, "only " + done + " calls succeeded");
+    System.out.println(
+        "seed " + SEED + ": " + succeeded + " calls succeeded, refused: " + errorCounts);
+    assertTrue(succeeded > CALLS / 20, "only " + succeeded + " calls succeeded");
     for (int i = 0; i < CALLS / 10; i++) {
-      caller.sendNoise();
+      fuzzer.sendMalformed();
     }
-    caller.look();
-    caller.memory.assertNoGrowth();
+    fuzzer.assertNamespaceAvailable();
+    fuzzer.memory.assertNoGrowth();
   }
 
-  /// Somebody with every right who says nonsense.
-  private static final class Caller {
+  /// Sends random requests, using credentials that each service accepts.
+  private static final class Fuzzer {
     private final Random random = new Random(SEED);
     private final RandomMessages messages = new RandomMessages(random);
     private final List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
-    private final HeldMemory memory = new HeldMemory(32 << 10);
+    private final MemoryLeakDetector memory = new MemoryLeakDetector(32 << 10);
     private final List<Channel> admins;
 
-    /// For the services that are not for administrators.
-    private final Map<String, List<Channel>> others = new HashMap<>();
+    /// Channels for the services that require a role other than administrator.
+    private final Map<String, List<Channel>> channelsByService = new HashMap<>();
 
     private final MutualTls worker;
     private final LocalServers servers;
     private long rootSession;
     private long session;
     private long workerSession;
-    private long number;
+    private long requestNumber;
 
-    Caller(LocalServers servers) throws Exception {
+    Fuzzer(LocalServers servers) throws Exception {
       this.servers = servers;
       for (var service : SERVICES) {
         for (MethodDescriptor<?, ?> method : service.getMethods()) {
@@ -157,14 +158,14 @@ final class RandomCallsTest {
       admins = channels(servers.admin().clientContext(), InitSpec.Server::port);
       rootSession = open("");
       worker = servers.join(token("worker", "w1"));
-      var _ = report(worker, beat("worker", "w1"));
-      others.put(
+      var _ = register(worker, heartbeat("worker", "w1"));
+      channelsByService.put(
           TaskServiceGrpc.SERVICE_NAME, channels(worker.clientContext(), InitSpec.Server::port));
-      beStorageNode();
-      beStranger();
-      messages.mostly(ListTrashRequest.newBuilder().setNamespace("demo").build());
-      messages.mostly(RestoreTrashRequest.newBuilder().setNamespace("demo").build());
-      messages.mostly(EmptyTrashRequest.newBuilder().setNamespace("demo").build());
+      setUpStorageNode();
+      setUpUnauthenticatedClient();
+      messages.preferValuesOf(ListTrashRequest.newBuilder().setNamespace("demo").build());
+      messages.preferValuesOf(RestoreTrashRequest.newBuilder().setNamespace("demo").build());
+      messages.preferValuesOf(EmptyTrashRequest.newBuilder().setNamespace("demo").build());
       servers.onLeader(
           servers.admin(),
           channel ->
@@ -174,7 +175,7 @@ final class RandomCallsTest {
                           .setId(id(rootSession))
                           .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
                           .build()));
-      begin();
+      openSessions();
     }
 
     private List<Channel> channels(SslContext tls, ToIntFunction<InitSpec.Server> port) {
@@ -184,27 +185,27 @@ final class RandomCallsTest {
     }
 
     private List<Channel> channels(MethodDescriptor<?, ?> method) {
-      return others.getOrDefault(String.valueOf(method.getServiceName()), admins);
+      return channelsByService.getOrDefault(String.valueOf(method.getServiceName()), admins);
     }
 
-    /// One that mostly says rightly who it is.
-    private void beStorageNode() throws Exception {
+    /// Registers a storage node whose random heartbeats usually carry its correct identity.
+    private void setUpStorageNode() throws Exception {
       MutualTls node = servers.join(token("storage", "s1"));
-      others.put(
+      channelsByService.put(
           StorageMembershipServiceGrpc.SERVICE_NAME,
           channels(node.clientContext(), InitSpec.Server::port));
-      HeartbeatRequest.Builder beat = beat("storage", "s1");
-      HeartbeatReply known = report(node, beat);
-      messages.mostly(beat.setIncarnation(known.getIncarnation()).build());
-      messages.mostly(
+      HeartbeatRequest.Builder heartbeat = heartbeat("storage", "s1");
+      HeartbeatReply registration = register(node, heartbeat);
+      messages.preferValuesOf(heartbeat.setIncarnation(registration.getIncarnation()).build());
+      messages.preferValuesOf(
           GroupHeartbeatRequest.newBuilder()
               .setGroup(1)
-              .setNode(known.getNode())
-              .setIncarnation(known.getIncarnation())
+              .setNode(registration.getNode())
+              .setIncarnation(registration.getIncarnation())
               .build());
     }
 
-    private HeartbeatRequest.Builder beat(String role, String name) throws Exception {
+    private HeartbeatRequest.Builder heartbeat(String role, String name) throws Exception {
       return HeartbeatRequest.newBuilder()
           .setCluster(servers.cluster())
           .setName(name)
@@ -213,18 +214,19 @@ final class RandomCallsTest {
           .setFormatLevel(FormatLevel.NEWEST);
     }
 
-    private HeartbeatReply report(MutualTls node, HeartbeatRequest.Builder beat) throws Exception {
-      HeartbeatRequest first = beat.clone().setSite("a").setRack("r1").build();
+    private HeartbeatReply register(MutualTls node, HeartbeatRequest.Builder heartbeat)
+        throws Exception {
+      HeartbeatRequest first = heartbeat.clone().setSite("a").setRack("r1").build();
       return servers.onLeader(
           node, it -> StorageMembershipServiceGrpc.newBlockingStub(it).heartbeat(first));
     }
 
-    /// Somebody without a certificate, who knows the cluster's name and how to make a key.
-    private void beStranger() throws Exception {
-      others.put(
+    /// Sets up an unauthenticated client with the correct cluster name and a valid public key.
+    private void setUpUnauthenticatedClient() throws Exception {
+      channelsByService.put(
           JoinServiceGrpc.SERVICE_NAME, channels(servers.anonymous(), InitSpec.Server::joinPort));
       byte[] key = CertificateAuthority.newKeyPair().getPublic().getEncoded();
-      messages.mostly(
+      messages.preferValuesOf(
           JoinRequest.newBuilder()
               .setCluster(servers.cluster())
               .setSecret(ByteString.copyFrom(new byte[32]))
@@ -232,17 +234,19 @@ final class RandomCallsTest {
               .build());
     }
 
-    void begin() throws Exception {
+    void openSessions() throws Exception {
       rootSession = open("");
       session = open("demo");
-      OpenSessionRequest ofGroup = OpenSessionRequest.newBuilder().setGroup(1).build();
+      OpenSessionRequest groupRequest = OpenSessionRequest.newBuilder().setGroup(1).build();
       workerSession =
           servers.onLeader(
               worker,
               channel ->
-                  SessionServiceGrpc.newBlockingStub(channel).openSession(ofGroup).getSession());
-      messages.know(session);
-      messages.know(rootSession);
+                  SessionServiceGrpc.newBlockingStub(channel)
+                      .openSession(groupRequest)
+                      .getSession());
+      messages.addToPool(session);
+      messages.addToPool(rootSession);
     }
 
     private String token(String role, String name) throws Exception {
@@ -264,32 +268,31 @@ final class RandomCallsTest {
           channel -> SessionServiceGrpc.newBlockingStub(channel).openSession(request).getSession());
     }
 
-    private RequestId id(long of) {
-      number++;
+    private RequestId id(long sessionId) {
+      requestNumber++;
       return RequestId.newBuilder()
-          .setSession(of)
-          .setNumber(number)
-          .setAcknowledgedBelow(number)
+          .setSession(sessionId)
+          .setNumber(requestNumber)
+          .setAcknowledgedBelow(requestNumber)
           .build();
     }
 
-    /// Whether the namespace still answers.
-    void look() throws Exception {
+    void assertNamespaceAvailable() throws Exception {
       StatRequest request =
           StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
       servers.onLeader(
           servers.admin(), channel -> NamespaceServiceGrpc.newBlockingStub(channel).stat(request));
     }
 
-    void callSomething() {
+    void callRandomMethod() {
       MethodDescriptor<?, ?> method = methods.get(random.nextInt(methods.size()));
       var schema =
           ((ProtoMethodDescriptorSupplier) method.getSchemaDescriptor()).getMethodDescriptor();
-      boolean ofRoot =
+      boolean isRootCall =
           schema.getService().getName().matches("(Cluster|AccessToken|Key|Backup)Service");
-      boolean ofWorker = schema.getService().getName().equals("TaskService");
-      long asking = ofRoot ? rootSession : ofWorker ? workerSession : session;
-      Message request = messages.of(schema.getInputType(), id(asking));
+      boolean isWorkerCall = schema.getService().getName().equals("TaskService");
+      long sessionId = isRootCall ? rootSession : isWorkerCall ? workerSession : session;
+      Message request = messages.generate(schema.getInputType(), id(sessionId));
       MethodDescriptor<Message, Message> untyped =
           MethodDescriptor.<Message, Message>newBuilder()
               .setType(MethodDescriptor.MethodType.UNARY)
@@ -300,13 +303,13 @@ final class RandomCallsTest {
                       com.google.protobuf.DynamicMessage.getDefaultInstance(
                           schema.getOutputType())))
               .build();
-      boolean waits = WAITING.contains(schema.getName());
+      boolean waits = LONG_POLL_METHODS.contains(schema.getName());
       boolean joins = JoinServiceGrpc.SERVICE_NAME.equals(method.getServiceName());
-      Message sent = joins ? request : memory.weighted(request);
+      Message sent = joins ? request : memory.pad(request);
       StatusRuntimeException refused = Status.UNKNOWN.asRuntimeException();
       for (Channel channel : channels(method)) {
         try {
-          messages.know(
+          messages.addToPool(
               ClientCalls.blockingUnaryCall(
                   channel,
                   untyped,
@@ -323,31 +326,32 @@ final class RandomCallsTest {
       }
       boolean waited = waits && refused.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
       if (!waited && !tooLargeToJoin(method, refused)) {
-        String asked = method.getFullMethodName() + ' ' + shortened(request);
-        assertTrue(ErrorTrailer.detail(refused).isPresent(), refused + " to " + asked);
-        assertNotEquals(ErrorCode.INTERNAL, LocalServers.code(refused), refused + " to " + asked);
+        String description = method.getFullMethodName() + ' ' + shortened(request);
+        assertTrue(ErrorTrailer.detail(refused).isPresent(), refused + " for " + description);
+        assertNotEquals(
+            ErrorCode.INTERNAL, LocalServers.code(refused), refused + " for " + description);
       }
       throw refused;
     }
 
-    /// The join port takes small messages only, and gRPC itself refuses others.
+    /// The join port has a small message size limit, which gRPC itself enforces.
     private static boolean tooLargeToJoin(MethodDescriptor<?, ?> method, StatusRuntimeException e) {
       return JoinServiceGrpc.SERVICE_NAME.equals(method.getServiceName())
           && e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED;
     }
 
-    /// Bytes that are no message, to any method.
-    void sendNoise() {
+    /// Sends malformed protobuf bytes to a random method.
+    void sendMalformed() {
       byte[] noise = new byte[1 + random.nextInt(50)];
       random.nextBytes(noise);
-      noise[0] = 7; // no field has a type of this number
+      noise[0] = 7; // invalid wire type
       MethodDescriptor<?, ?> method = methods.get(random.nextInt(methods.size()));
       MethodDescriptor<byte[], byte[]> raw =
           MethodDescriptor.<byte[], byte[]>newBuilder()
               .setType(MethodDescriptor.MethodType.UNARY)
               .setFullMethodName(method.getFullMethodName())
-              .setRequestMarshaller(new Bytes())
-              .setResponseMarshaller(new Bytes())
+              .setRequestMarshaller(new RawMarshaller())
+              .setResponseMarshaller(new RawMarshaller())
               .build();
       List<Channel> channels = channels(method);
       Channel channel = channels.get(random.nextInt(channels.size()));
@@ -356,9 +360,9 @@ final class RandomCallsTest {
           assertThrows(
               StatusRuntimeException.class,
               () -> ClientCalls.blockingUnaryCall(channel, raw, options, noise));
-      Set<ErrorCode> right = Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.ROLE_REFUSED);
+      Set<ErrorCode> expected = Set.of(ErrorCode.INVALID_ARGUMENT, ErrorCode.ROLE_REFUSED);
       assertTrue(
-          right.contains(LocalServers.code(refused)),
+          expected.contains(LocalServers.code(refused)),
           () -> raw.getFullMethodName() + ": " + refused);
     }
 
@@ -368,7 +372,7 @@ final class RandomCallsTest {
     }
   }
 
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+  private static final class RawMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] message) {
       return new ByteArrayInputStream(message);

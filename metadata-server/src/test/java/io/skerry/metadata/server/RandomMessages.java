@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 
-/// Messages of any type with values that nobody checks for: empty, huge, negative, of something
-/// else, and now and then a right one, so that rules behind the first check are reached, too.
+/// Generates protobuf messages with edge-case values (empty, huge, negative or unrelated), mixed
+/// with valid ones so that requests also get past the first validation.
 final class RandomMessages {
   private static final int LONG_LIST = 500;
   private static final int LONG_TEXT = 70_000;
 
-  /// What these fields mostly hold, since nothing is found otherwise.
-  private static final Map<String, List<?>> RIGHT =
+  /// Values that these fields usually get; otherwise almost every lookup would fail.
+  private static final Map<String, List<?>> DEFAULT_VALID_VALUES =
       Map.of(
           "skerry.rpc.v1.FileRef.namespace", List.of("demo"),
           "skerry.rpc.v1.FileRef.names", List.of("a", "b", "c"),
@@ -32,8 +32,8 @@ final class RandomMessages {
           "skerry.rpc.v1.NamespacePatch.quota_inodes", List.of(0L));
 
   private final Random random;
-  private final Map<String, List<?>> right = new HashMap<>(RIGHT);
-  private final Set<FieldDescriptor> good = new HashSet<>();
+  private final Map<String, List<?>> validValues = new HashMap<>(DEFAULT_VALID_VALUES);
+  private final Set<FieldDescriptor> alwaysSet = new HashSet<>();
   private final List<String> texts =
       new ArrayList<>(
           List.of("", "demo", "alice", "a", "b", "c", "..", ".", "x/y", "\0", "é\uffff"));
@@ -46,23 +46,25 @@ final class RandomMessages {
     this.random = random;
   }
 
-  /// Lets later messages use a number that means something to the server.
-  void know(long number) {
+  /// Adds a number that the server recognizes, such as a session ID, to the value pool.
+  void addToPool(long number) {
     numbers.add(number);
   }
 
-  /// Lets later messages of its type mostly have what is set in this one.
-  void mostly(Message sample) {
-    good.addAll(sample.getAllFields().keySet());
-    sample.getAllFields().forEach((field, value) -> right.put(field.getFullName(), List.of(value)));
+  /// Makes later messages of the sample's type usually take the field values set in it.
+  void preferValuesOf(Message sample) {
+    alwaysSet.addAll(sample.getAllFields().keySet());
+    sample
+        .getAllFields()
+        .forEach((field, value) -> validValues.put(field.getFullName(), List.of(value)));
   }
 
-  /// Lets later messages use whatever came with an answer: numbers of files, handles, tokens.
-  void know(Message response) {
+  /// Adds the inode IDs, handles and tokens of a response to the value pools.
+  void addToPool(Message response) {
     for (Object value : response.getAllFields().values()) {
       for (Object each : value instanceof List<?> list ? list : List.of(value)) {
         switch (each) {
-          case Message message -> know(message);
+          case Message message -> addToPool(message);
           case Long number -> remember(numbers, number);
           case ByteString piece -> remember(bytes, piece);
           default -> {}
@@ -71,16 +73,18 @@ final class RandomMessages {
     }
   }
 
-  private <T> void remember(List<T> known, T value) {
-    if (known.size() < 200) {
-      known.add(value);
+  private <T> void remember(List<T> pool, T value) {
+    if (pool.size() < 200) {
+      pool.add(value);
     } else {
-      known.set(20 + random.nextInt(180), value);
+      pool.set(20 + random.nextInt(180), value);
     }
   }
 
-  /// @param id what every field of the type of a request's number becomes
-  Message of(Descriptor type, Message id) {
+  /// Returns a random message of the given type.
+  ///
+  /// @param id the usual value of request ID fields
+  Message generate(Descriptor type, Message id) {
     if (type.equals(id.getDescriptorForType()) && random.nextInt(20) > 0) {
       return id;
     }
@@ -91,7 +95,7 @@ final class RandomMessages {
         for (int i = 0; i < count; i++) {
           message.addRepeatedField(field, value(field, id));
         }
-      } else if (random.nextInt(4) > 0 || good.contains(field)) {
+      } else if (random.nextInt(4) > 0 || alwaysSet.contains(field)) {
         message.setField(field, value(field, id));
       }
     }
@@ -99,7 +103,7 @@ final class RandomMessages {
   }
 
   private Object value(FieldDescriptor field, Message id) {
-    List<?> usual = right.getOrDefault(field.getFullName(), List.of());
+    List<?> usual = validValues.getOrDefault(field.getFullName(), List.of());
     if (!usual.isEmpty() && random.nextInt(12) > 0) {
       return pick(usual);
     }
@@ -107,15 +111,16 @@ final class RandomMessages {
       case BOOLEAN -> random.nextBoolean();
       case INT -> pick(numbers).intValue();
       case LONG -> pick(numbers);
-      case DOUBLE, FLOAT -> throw new IllegalArgumentException("no message has fractions");
+      case DOUBLE, FLOAT ->
+          throw new IllegalArgumentException("floating-point fields are not supported");
       case STRING -> random.nextInt(200) == 0 ? "n".repeat(LONG_TEXT) : pick(texts);
-      case BYTE_STRING -> random.nextInt(4) == 0 ? noise() : pick(bytes);
+      case BYTE_STRING -> random.nextInt(4) == 0 ? randomBytes() : pick(bytes);
       case ENUM -> field.getEnumType().findValueByNumberCreatingIfUnknown(random.nextInt(12) - 1);
-      case MESSAGE -> of(field.getMessageType(), id);
+      case MESSAGE -> generate(field.getMessageType(), id);
     };
   }
 
-  private ByteString noise() {
+  private ByteString randomBytes() {
     byte[] noise = new byte[random.nextInt(100)];
     random.nextBytes(noise);
     return ByteString.copyFrom(noise);

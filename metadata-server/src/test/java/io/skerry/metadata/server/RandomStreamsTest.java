@@ -54,21 +54,21 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// The same as RandomCallsTest for what lives on streams: delegations, and calls that share one.
-/// `-Dseed=` repeats a run, `-Dcalls=` prolongs it.
+/// Fuzzes the streaming RPCs (delegations and multiplexed calls), as [RandomCallsTest] does the
+/// unary ones. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
 @Isolated("measures the memory of the process")
 final class RandomStreamsTest {
   private static final int STREAMS = Integer.getInteger("calls", 300);
   private static final long SEED = Long.getLong("seed", new Random().nextLong());
-  private static final long SECONDS = 30;
+  private static final long TIMEOUT_SECONDS = 30;
   private static final int MAX_TRIES = 30;
 
-  /// Ten times what nearly always brings enough.
+  /// Ten times the number of streams that almost always gives sufficient coverage.
   private static final int MAX_STREAMS = 10 * STREAMS;
 
-  /// The session may get nothing else for a while: a stream that was refused has left its lease
-  /// behind, a request had a huge number, or the session has run out.
-  private static final Set<ErrorCode> SPOILING =
+  /// Errors after which the session may be unusable: a rejected stream left its lease active, a
+  /// request had a huge number, or the session expired.
+  private static final Set<ErrorCode> SESSION_ERRORS =
       Set.of(ErrorCode.BUSY, ErrorCode.DUPLICATE, ErrorCode.SESSION_LOST);
 
   private static final OpenSessionRequest OPEN =
@@ -77,19 +77,19 @@ final class RandomStreamsTest {
   private final Random random = new Random(SEED);
   private final RandomMessages messages = new RandomMessages(random);
   private final Deque<Channel> channels = new ArrayDeque<>();
-  private final HeldMemory memory = new HeldMemory(128 << 10);
+  private final MemoryLeakDetector memory = new MemoryLeakDetector(128 << 10);
   private long session;
-  private boolean spoiled;
-  private long number;
-  private final Map<ErrorCode, Integer> refusals = new EnumMap<>(ErrorCode.class);
-  private int done;
+  private boolean needsNewSession;
+  private long requestNumber;
+  private final Map<ErrorCode, Integer> errorCounts = new EnumMap<>(ErrorCode.class);
+  private int succeeded;
   private int leases;
 
-  /// Calls of methods that there are none of.
+  /// Number of calls to nonexistent methods.
   private int unknown;
 
-  /// What comes back on a stream until it ends.
-  private static final class Answers<R> implements StreamObserver<R> {
+  /// Collects the responses of a stream until it closes.
+  private static final class ResponseCollector<R> implements StreamObserver<R> {
     private final ConcurrentLinkedQueue<R> all = new ConcurrentLinkedQueue<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
 
@@ -108,49 +108,50 @@ final class RandomStreamsTest {
       end.complete(null);
     }
 
-    /// @throws StatusRuntimeException the stream's own failure
+    /// @throws StatusRuntimeException if the stream failed
     List<R> await() {
       try {
-        end.orTimeout(SECONDS, TimeUnit.SECONDS).join();
+        end.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
       } catch (CompletionException e) {
         if (e.getCause() instanceof StatusRuntimeException refusal) {
           throw refusal;
         }
-        throw new AssertionError("a stream has no end", e);
+        throw new AssertionError("timed out waiting for the stream to close", e);
       }
       return List.copyOf(all);
     }
   }
 
   @Test
-  void everyStreamIsAnsweredWithWhatWasWrong(@TempDir Path directory, TestReporter reporter)
+  void randomStreamsSucceedOrFailWithSpecificError(@TempDir Path directory, TestReporter reporter)
       throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
       prepare(servers);
       assertDoesNotThrow(() -> streams(servers), "-Dseed=" + SEED);
-      reporter.publishEntry("seed " + SEED, tally());
+      reporter.publishEntry("seed " + SEED, summary());
     }
   }
 
-  /// A client makes millions of them on one stream. Whether they are done or refused is the same.
+  /// A client sends millions of calls on one stream, so neither successful nor failed calls may be
+  /// retained.
   @Test
-  void nothingIsKeptOfCallsThatAreAnswered(@TempDir Path directory) throws Exception {
+  void completedCallsAreNotRetained(@TempDir Path directory) throws Exception {
     try (LocalServers servers = new LocalServers(directory)) {
       prepare(servers);
-      StatRequest look =
+      StatRequest statRequest =
           StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
       Call stat =
           Call.newBuilder()
               .setMethod(NamespaceServiceGrpc.getStatMethod().getFullMethodName())
               .setTimeoutMillis(20_000)
-              .setRequest(look.toByteString())
+              .setRequest(statRequest.toByteString())
               .build();
       CallBatch batch = CallBatch.newBuilder().addAllCalls(Collections.nCopies(500, stat)).build();
       var stream =
           CallServiceGrpc.newBlockingV2Stub(channels.getFirst())
               .withDeadlineAfter(5, TimeUnit.MINUTES)
               .multiplex();
-      memory.mark();
+      memory.recordBaseline();
 
       for (int i = 0; i < 300; i++) {
         stream.write(batch);
@@ -176,7 +177,7 @@ final class RandomStreamsTest {
         servers.admin(),
         channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(create));
     session = open(servers, OPEN);
-    messages.know(session);
+    messages.addToPool(session);
     SslContext tls = servers.admin().clientContext();
     for (InitSpec.Server server : servers.specs()) {
       channels.addLast(servers.channel(server.port(), tls));
@@ -186,42 +187,46 @@ final class RandomStreamsTest {
   private void streams(LocalServers servers) throws Exception {
     for (int i = 0; i < STREAMS; i++) {
       if (i == STREAMS / 2) {
-        memory.mark();
+        memory.recordBaseline();
       }
       stream();
     }
     memory.assertNoGrowth();
-    for (int i = STREAMS; !enough(); i++) {
-      assertTrue(i < MAX_STREAMS, () -> "only " + tally());
+    for (int i = STREAMS; !hasEnoughCoverage(); i++) {
+      assertTrue(i < MAX_STREAMS, () -> "only " + summary());
       stream();
     }
-    StatRequest look =
+    StatRequest statRequest =
         StatRequest.newBuilder().setFile(FileRef.newBuilder().setNamespace("demo")).build();
     servers.onLeader(
-        servers.admin(), channel -> NamespaceServiceGrpc.newBlockingStub(channel).stat(look));
+        servers.admin(),
+        channel -> NamespaceServiceGrpc.newBlockingStub(channel).stat(statRequest));
   }
 
-  /// Whether streams of both kinds have come behind the first checks.
-  private boolean enough() {
-    return done > STREAMS / 30 && leases > STREAMS / 10 && refusals.size() > 3 && unknown > 0;
+  /// Returns whether enough streams of both kinds got past the initial validation.
+  private boolean hasEnoughCoverage() {
+    return succeeded > STREAMS / 30
+        && leases > STREAMS / 10
+        && errorCounts.size() > 3
+        && unknown > 0;
   }
 
-  private String tally() {
-    return "%d calls done, %d unknown, %d leases, refused: %s"
-        .formatted(done, unknown, leases, refusals);
+  private String summary() {
+    return "%d calls succeeded, %d unknown, %d leases, rejected: %s"
+        .formatted(succeeded, unknown, leases, errorCounts);
   }
 
-  /// The leader is asked first once he is known.
+  /// Runs one random stream, trying the last known leader first.
   private void stream() {
-    long choices = random.nextLong();
+    long streamSeed = random.nextLong();
     for (int tries = 0; tries < MAX_TRIES; tries++) {
-      random.setSeed(choices); // the same run whoever leads
+      random.setSeed(streamSeed); // makes the run independent of which server is leader
       try {
         stream(channels.getFirst());
         return;
       } catch (StatusRuntimeException e) {
         if (LocalServers.code(e) != ErrorCode.NOT_LEADER) {
-          refuse(LocalServers.code(e), e);
+          recordError(LocalServers.code(e), e);
           return;
         }
         channels.addLast(channels.removeFirst());
@@ -230,9 +235,9 @@ final class RandomStreamsTest {
   }
 
   private void stream(Channel channel) {
-    if (spoiled) {
+    if (needsNewSession) {
       session = open(channel, OPEN);
-      spoiled = false;
+      needsNewSession = false;
     }
     if (random.nextBoolean()) {
       calls(channel);
@@ -241,10 +246,10 @@ final class RandomStreamsTest {
     }
   }
 
-  private void refuse(ErrorCode code, Object what) {
-    refusals.merge(code, 1, Integer::sum);
-    spoiled |= SPOILING.contains(code);
-    assertNotEquals(ErrorCode.INTERNAL, code, what::toString);
+  private void recordError(ErrorCode code, Object detail) {
+    errorCounts.merge(code, 1, Integer::sum);
+    needsNewSession |= SESSION_ERRORS.contains(code);
+    assertNotEquals(ErrorCode.INTERNAL, code, detail::toString);
   }
 
   private static long open(LocalServers servers, OpenSessionRequest request) throws Exception {
@@ -255,17 +260,17 @@ final class RandomStreamsTest {
     return SessionServiceGrpc.newBlockingStub(channel).openSession(request).getSession();
   }
 
-  private RequestId id(long of) {
-    number++;
+  private RequestId id(long sessionId) {
+    requestNumber++;
     return RequestId.newBuilder()
-        .setSession(of)
-        .setNumber(number)
-        .setAcknowledgedBelow(number)
+        .setSession(sessionId)
+        .setNumber(requestNumber)
+        .setAcknowledgedBelow(requestNumber)
         .build();
   }
 
   private void delegations(Channel channel) {
-    Answers<DelegateReply> responses = new Answers<>();
+    ResponseCollector<DelegateReply> responses = new ResponseCollector<>();
     StreamObserver<DelegateRequest> stream =
         SessionServiceGrpc.newStub(channel).delegate(responses);
     if (random.nextInt(4) > 0) {
@@ -285,35 +290,35 @@ final class RandomStreamsTest {
   }
 
   private void calls(Channel channel) {
-    Answers<CallReplyBatch> responses = new Answers<>();
+    ResponseCollector<CallReplyBatch> responses = new ResponseCollector<>();
     StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).multiplex(responses);
-    int asked = 0;
+    int sent = 0;
     for (int i = random.nextInt(4); i > 0; i--) {
       CallBatch.Builder batch = CallBatch.newBuilder();
       for (int j = random.nextInt(6); j > 0; j--) {
-        batch.addCalls(call().setCallId(++asked));
+        batch.addCalls(call().setCallId(++sent));
       }
       stream.onNext(batch.build());
     }
     stream.onCompleted();
     List<CallReply> all = new ArrayList<>();
     responses.await().forEach(batch -> all.addAll(batch.getRepliesList()));
-    assertEquals(asked, all.size());
+    assertEquals(sent, all.size());
     for (CallReply response : all) {
       ErrorCode code = ErrorCode.ofNumber(response.getError().getCode());
       if (response.getStatus() == 0) {
-        done++;
+        succeeded++;
       } else if (response.getStatus() == Status.Code.UNIMPLEMENTED.value()) {
         unknown++;
       } else if (code == ErrorCode.NOT_LEADER) {
-        throw ErrorTrailer.exception(code, "ask another one");
+        throw ErrorTrailer.exception(code, "not the leader");
       } else {
-        refuse(code, response);
+        recordError(code, response);
       }
     }
   }
 
-  /// Mostly a method that there is, with a request of its type.
+  /// Returns a random call, usually to an existing method with a request of the correct type.
   private Call.Builder call() {
     List<MethodDescriptor<?, ?>> methods =
         List.copyOf(NamespaceServiceGrpc.getServiceDescriptor().getMethods());
@@ -321,8 +326,8 @@ final class RandomStreamsTest {
     ByteString request = ByteString.copyFromUtf8("nonsense");
     if (random.nextInt(10) > 0
         && method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier schema) {
-      Message any = messages.of(schema.getMethodDescriptor().getInputType(), id(session));
-      request = memory.weighted(any).toByteString();
+      Message any = messages.generate(schema.getMethodDescriptor().getInputType(), id(session));
+      request = memory.pad(any).toByteString();
     }
     return Call.newBuilder()
         .setMethod(random.nextInt(10) == 0 ? "no/such" : method.getFullMethodName())
@@ -330,11 +335,11 @@ final class RandomStreamsTest {
         .setRequest(request);
   }
 
-  @SuppressWarnings("unchecked") // a parser makes what it is asked of
-  private <M extends Message> M random(M kind) {
+  @SuppressWarnings("unchecked") // the parser returns the prototype's type
+  private <M extends Message> M random(M prototype) {
     try {
-      Message any = messages.of(kind.getDescriptorForType(), id(session));
-      return (M) kind.getParserForType().parseFrom(memory.weighted(any).toByteString());
+      Message any = messages.generate(prototype.getDescriptorForType(), id(session));
+      return (M) prototype.getParserForType().parseFrom(memory.pad(any).toByteString());
     } catch (InvalidProtocolBufferException e) {
       throw new AssertionError(e);
     }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.Namespace;
@@ -13,18 +13,26 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// What an administrator may do on a full disk.
+/// Tests which administrative commands are allowed when the disk is full.
 final class ReplicasTest {
-  private static boolean taken(Optional<VoterLiveness> founders) {
+  private static boolean isAllowed(Optional<VoterLiveness> initialVoters) {
     Command create =
         new CreateNamespace(
-            Scene.ADMIN, "lake", "", "", 0, new Namespace.Policy(0, 0, 0, 0), Scene.KEY, founders);
-    return Replicas.isAllowedWhenFull(0, new Submission(Scene.ADMIN, Optional.empty(), create));
+            MetadataFixture.ADMIN,
+            "lake",
+            "",
+            "",
+            0,
+            new Namespace.Policy(0, 0, 0, 0),
+            MetadataFixture.KEY,
+            initialVoters);
+    return Replicas.isAllowedWhenFull(
+        0, new Submission(MetadataFixture.ADMIN, Optional.empty(), create));
   }
 
   @Test
-  void aNamespaceIsMadeButNoGroup() {
-    assertTrue(taken(Optional.empty()));
-    assertFalse(taken(Optional.of(new VoterLiveness(List.of(), List.of()))));
+  void allowsNewNamespaceButNotNewMetadataGroup() {
+    assertTrue(isAllowed(Optional.empty()));
+    assertFalse(isAllowed(Optional.of(new VoterLiveness(List.of(), List.of()))));
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What `skerry node simulate` answers.
+/// Tests the output of `skerry node simulate`.
 class SimulationToolTest {
   private static final int NODES = 12_000;
   private static final int DRAINED = 1_000;
@@ -26,45 +26,56 @@ class SimulationToolTest {
 
   @TempDir Path directory;
 
-  /// The nodes have few placement groups, so that it is cheap.
+  /// Uses few placement groups per node to keep the test fast.
   @Test
   @Timeout(60)
-  void whatDrainedNodesHoldMovesOnce() throws Exception {
+  void drainedDataMovesOnlyOnce() throws Exception {
     List<Map<String, Object>> nodes = new ArrayList<>();
     for (int i = 0; i < NODES; i++) {
       nodes.add(node(i, "site" + i % 3, "r" + i / 3 % 10, i < DRAINED ? "drained" : "none"));
     }
-    long each = CAPACITY / 10;
+    long bytesPerNode = CAPACITY / 10;
     Map<String, Object> spec =
         Map.of(
-            "groupsPerNode", 2, "contentBytes", NODES / 3 * each, "output", "json", "nodes", nodes);
+            "groupsPerNode",
+            2,
+            "contentBytes",
+            NODES / 3 * bytesPerNode,
+            "output",
+            "json",
+            "nodes",
+            nodes);
 
-    JsonNode then = answer(spec).get("then");
+    JsonNode after = simulate(spec).get("after");
 
-    assertEquals(NODES - DRAINED, then.get("nodes").asInt());
-    assertEquals(DRAINED * each, then.get("movedBytes").asLong());
-    assertEquals(15, then.get("usedPercentMax").asDouble(), 0.1, "none gets two groups");
+    assertEquals(NODES - DRAINED, after.get("nodes").asInt());
+    assertEquals(DRAINED * bytesPerNode, after.get("movedBytes").asLong());
+    assertEquals(
+        15, after.get("usedPercentMax").asDouble(), 0.1, "no node receives two placement groups");
   }
 
   @Test
-  void boundContentsFillTheirSitesByTheirCopiesAndNoOthers() throws Exception {
-    JsonNode now = answer("a=2,b=1", "a", "a", "a", "a", "b", "b", "b", "b", "c").get("now");
+  void siteConstraintDeterminesUtilization() throws Exception {
+    JsonNode before =
+        simulate("a=2,b=1", "a", "a", "a", "a", "b", "b", "b", "b", "c").get("before");
 
-    assertEquals(8, now.get("nodes").asInt());
-    assertEquals(25, now.get("usedPercentMin").asDouble(), 4, "one copy on four nodes");
-    assertEquals(50, now.get("usedPercentMax").asDouble(), 4, "two copies on four nodes");
+    assertEquals(8, before.get("nodes").asInt());
+    assertEquals(25, before.get("usedPercentMin").asDouble(), 4, "one replica across four nodes");
+    assertEquals(50, before.get("usedPercentMax").asDouble(), 4, "two replicas across four nodes");
   }
 
   @Test
-  void boundContentsOfADrainedNodeStayAtItsSite() throws Exception {
-    JsonNode then = answer("a=2,b=1", "a", "a", "a", "a drained", "b", "b", "b", "b").get("then");
+  void drainHonorsSiteConstraint() throws Exception {
+    JsonNode after =
+        simulate("a=2,b=1", "a", "a", "a", "a drained", "b", "b", "b", "b").get("after");
 
-    assertEquals(25, then.get("usedPercentMin").asDouble(), 4);
-    assertEquals(67, then.get("usedPercentMax").asDouble(), 6, "though b has more room");
+    assertEquals(25, after.get("usedPercentMin").asDouble(), 4);
+    assertEquals(
+        67, after.get("usedPercentMax").asDouble(), 6, "even though site b has more free space");
   }
 
   @Test
-  void aDrainThatDoesNotFitShowsHowMuchIsLacking() throws Exception {
+  void drainBeyondCapacityReportsShortfall() throws Exception {
     List<Map<String, Object>> nodes = new ArrayList<>();
     for (int i = 0; i < 4; i++) {
       nodes.add(node(i, "a", "r", i == 0 ? "drained" : "none"));
@@ -73,40 +84,40 @@ class SimulationToolTest {
     List<String> lines = lines(Map.of("contentBytes", CAPACITY / 10 * 12, "nodes", nodes));
 
     assertTrue(lines.get(2).contains("120.0 - 120.0"), lines::toString);
-    assertTrue(lines.getLast().contains("do not fit"), lines::toString);
+    assertTrue(lines.getLast().contains("does not fit"), lines::toString);
   }
 
   @Test
-  void whatCannotBeDoneIsSaid() {
-    assertRefused("site b has 1 storage nodes and needs 2", "a=1,b=2", "a", "a", "b");
-    assertRefused("1 of the nodes could not be drained", "a=2", "a", "a drained", "b", "b");
-    assertRefused("left for 3 copies", "", "a", "a", "a drained");
+  void impossibleScenariosAreRejected() {
+    assertRefused("site b has 1 storage nodes but needs 2", "a=1,b=2", "a", "a", "b");
+    assertRefused("cannot drain 1 of the nodes", "a=2", "a", "a drained", "b", "b");
+    assertRefused("too few or too full for 3 replicas", "", "a", "a", "a drained");
     assertRefused("invalid sites", "a", "a");
   }
 
-  private void assertRefused(String words, String sites, String... nodes) {
-    String line = assertThrows(StartRefusedException.class, () -> answer(sites, nodes)).line();
-    assertTrue(line.contains(words), line);
+  private void assertRefused(String expected, String sites, String... nodes) {
+    String line = assertThrows(StartRefusedException.class, () -> simulate(sites, nodes)).line();
+    assertTrue(line.contains(expected), line);
   }
 
-  /// With as much content as one node has room for.
+  /// Simulates a cluster whose logical data size equals the capacity of one node.
   ///
-  /// @param places of each node its site, and after a blank what becomes of it
-  private JsonNode answer(String sites, String... places) throws Exception {
+  /// @param nodeSpecs the site of each node, optionally followed by a space and its change
+  private JsonNode simulate(String sites, String... nodeSpecs) throws Exception {
     List<Map<String, Object>> nodes = new ArrayList<>();
-    for (String place : places) {
-      String[] words = place.split(" ", -1);
-      nodes.add(node(nodes.size(), words[0], "r", words.length > 1 ? words[1] : "none"));
+    for (String nodeSpec : nodeSpecs) {
+      String[] fields = nodeSpec.split(" ", -1);
+      nodes.add(node(nodes.size(), fields[0], "r", fields.length > 1 ? fields[1] : "none"));
     }
     Map<String, Object> spec =
         new TreeMap<>(Map.of("contentBytes", CAPACITY, "output", "json", "nodes", nodes));
     if (!sites.isEmpty()) {
       spec.put("sites", sites);
     }
-    return answer(spec);
+    return simulate(spec);
   }
 
-  private JsonNode answer(Map<String, Object> spec) throws Exception {
+  private JsonNode simulate(Map<String, Object> spec) throws Exception {
     return JSON.readTree(lines(spec).getFirst());
   }
 

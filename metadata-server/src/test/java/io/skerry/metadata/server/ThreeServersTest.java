@@ -53,7 +53,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three servers made by `init`, asked over the wire: who gets in, and the way of a call.
+/// Tests authentication, authorization and basic requests over gRPC against three servers created
+/// by `init`.
 final class ThreeServersTest {
   @TempDir static Path directory;
   private static LocalServers servers;
@@ -75,21 +76,21 @@ final class ThreeServersTest {
   }
 
   @Test
-  void directoryIsMadeAndSeenInNewNamespace() throws Exception {
+  void createdDirectoryIsVisibleInNewNamespace() throws Exception {
     createUser("alice");
-    NamespaceReply made = createNamespace("demo", "alice");
-    assertEquals("alice", made.getNamespace().getOwner());
-    assertEquals(3, made.getNamespace().getReplicas());
+    NamespaceReply created = createNamespace("demo", "alice");
+    assertEquals("alice", created.getNamespace().getOwner());
+    assertEquals(3, created.getNamespace().getReplicas());
     MutualTls alice = servers.join(token("user", "alice"));
     StatReply directory =
         servers.onLeader(
             alice,
             channel -> {
-              long own = openSession(channel, "demo");
+              long userSession = openSession(channel, "demo");
               return NamespaceServiceGrpc.newBlockingStub(channel)
                   .createDirectory(
                       CreateDirectoryRequest.newBuilder()
-                          .setId(request(own, 1))
+                          .setId(request(userSession, 1))
                           .setDirectory(file("demo", "d"))
                           .setMode(0750)
                           .build());
@@ -114,43 +115,43 @@ final class ThreeServersTest {
   }
 
   @Test
-  void p5AReadHandleLeadsOnForItsReaderOnly() throws Exception {
+  void p5ReadHandleIsValidOnlyForItsPrincipal() throws Exception {
     createUser("frank");
     createUser("grace");
     createNamespace("library", "frank");
     MutualTls frank = servers.join(token("user", "frank"));
     MutualTls grace = servers.join(token("user", "grace"));
     long inode = create(frank, file("library", "book")).getInode();
-    FileRef number = FileRef.newBuilder().setNamespace("library").setBase(inode).build();
+    FileRef inodeRef = FileRef.newBuilder().setNamespace("library").setBase(inode).build();
     OpenFileRequest byPath = OpenFileRequest.newBuilder().setFile(file("library", "book")).build();
-    OpenFileRequest byNumber = OpenFileRequest.newBuilder().setFile(number).build();
+    OpenFileRequest byInode = OpenFileRequest.newBuilder().setFile(inodeRef).build();
 
     ByteString handle = open(grace, byPath).getReadHandle();
 
     OpenFileRequest stale = byPath.toBuilder().setStalenessMillis(20_000).build();
     assertEquals(10_000, open(grace, stale).getReadHandleTtlMillis());
-    OpenFileRequest held = byNumber.toBuilder().setReadHandle(handle).build();
-    assertEquals(inode, open(grace, held).getAttributes().getInode());
-    assertRefused(ErrorCode.PERMISSION_DENIED, () -> open(grace, byNumber));
-    assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> open(admin, held));
+    OpenFileRequest byHandle = byInode.toBuilder().setReadHandle(handle).build();
+    assertEquals(inode, open(grace, byHandle).getAttributes().getInode());
+    assertRefused(ErrorCode.PERMISSION_DENIED, () -> open(grace, byInode));
+    assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> open(admin, byHandle));
     assertRefused(
         ErrorCode.INVALID_ARGUMENT,
         () -> open(grace, byPath.toBuilder().setReadHandle(handle).build()));
     assertRefused(
         ErrorCode.CAPABILITY_REFUSED,
-        () -> open(grace, held.toBuilder().setExpectedVersion(9).build()));
+        () -> open(grace, byHandle.toBuilder().setExpectedVersion(9).build()));
   }
 
   @Test
-  void p8ARepeatedCommitAnswersTheVersionThatItMade() throws Exception {
+  void p8RetriedCommitReturnsOriginalVersion() throws Exception {
     createUser("heidi");
     createNamespace("drafts", "heidi");
     MutualTls heidi = servers.join(token("user", "heidi"));
     Attributes file = create(heidi, file("drafts", "letter"));
-    long own = servers.onLeader(heidi, channel -> openSession(channel, "drafts"));
+    long userSession = servers.onLeader(heidi, channel -> openSession(channel, "drafts"));
     CommitFileRequest first =
         CommitFileRequest.newBuilder()
-            .setId(request(own, 1))
+            .setId(request(userSession, 1))
             .setNamespace("drafts")
             .setInode(file.getInode())
             .setReplace(true)
@@ -158,8 +159,8 @@ final class ThreeServersTest {
     StatReply committed = commit(heidi, first);
     assertEquals(file.getVersion() + 1, committed.getCommittedVersion());
 
-    long others = servers.onLeader(admin, channel -> openSession(channel, "drafts"));
-    commit(admin, first.toBuilder().setId(request(others, 1)).build());
+    long adminSession = servers.onLeader(admin, channel -> openSession(channel, "drafts"));
+    commit(admin, first.toBuilder().setId(request(adminSession, 1)).build());
     StatReply again = commit(heidi, first);
 
     assertEquals(committed.getCommittedVersion(), again.getCommittedVersion());
@@ -170,10 +171,10 @@ final class ThreeServersTest {
     return servers.onLeader(
         caller,
         channel -> {
-          long own = openSession(channel, file.getNamespace());
+          long userSession = openSession(channel, file.getNamespace());
           CreateFileRequest request =
               CreateFileRequest.newBuilder()
-                  .setId(request(own, 1))
+                  .setId(request(userSession, 1))
                   .setFile(file)
                   .setMode(0644)
                   .build();
@@ -203,7 +204,7 @@ final class ThreeServersTest {
   }
 
   @Test
-  void userMayNotAdministrate() throws Exception {
+  void userCannotCallAdminMethods() throws Exception {
     createUser("carol");
     MutualTls carol = servers.join(token("user", "carol"));
     CreateUserRequest request =
@@ -251,11 +252,11 @@ final class ThreeServersTest {
                     .whoAmI(WhoAmIRequest.getDefaultInstance()));
 
     assertEquals(Status.Code.UNAVAILABLE, refused.getStatus().getCode());
-    assertTrue(ErrorTrailer.detail(refused).isEmpty(), "no service has answered");
+    assertTrue(ErrorTrailer.detail(refused).isEmpty(), "the request must not reach a service");
   }
 
   @Test
-  void joinPortAnswersNothingButJoining() throws Exception {
+  void joinPortServesOnlyJoinService() throws Exception {
     Channel channel = servers.channel(servers.specs().get(0).joinPort(), servers.anonymous());
 
     StatusRuntimeException refused =
@@ -272,7 +273,7 @@ final class ThreeServersTest {
   @Test
   void storageNodeRegistersAndClockSkewIsRefused() throws Exception {
     MutualTls node = servers.join(token("storage", "s1"));
-    HeartbeatRequest beat =
+    HeartbeatRequest heartbeat =
         HeartbeatRequest.newBuilder()
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(servers.cluster())
@@ -286,7 +287,7 @@ final class ThreeServersTest {
             .setClockMillis(System.currentTimeMillis())
             .build();
 
-    HeartbeatReply reply = heartbeat(node, beat);
+    HeartbeatReply reply = heartbeat(node, heartbeat);
 
     assertTrue(reply.getNode() > 0);
     assertEquals(1, reply.getMacKeysCount());
@@ -297,26 +298,29 @@ final class ThreeServersTest {
         () ->
             heartbeat(
                 node,
-                beat.toBuilder()
+                heartbeat.toBuilder()
                     .setStarting(true)
-                    .setClockMillis(beat.getClockMillis() - 60_000)
+                    .setClockMillis(heartbeat.getClockMillis() - 60_000)
                     .build()));
     assertRefused(
-        ErrorCode.ROLE_REFUSED, () -> heartbeat(node, beat.toBuilder().setName("s2").build()));
+        ErrorCode.ROLE_REFUSED, () -> heartbeat(node, heartbeat.toBuilder().setName("s2").build()));
     assertRefused(
-        ErrorCode.ROLE_REFUSED, () -> heartbeat(node, beat.toBuilder().clearFormatLevel().build()));
+        ErrorCode.ROLE_REFUSED,
+        () -> heartbeat(node, heartbeat.toBuilder().clearFormatLevel().build()));
     assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "m1"));
-    HeartbeatRequest.Builder starts =
-        beat.toBuilder().setStarting(true).setClockMillis(System.currentTimeMillis());
-    assertEquals(reply.getNode(), heartbeat(node, starts.setRack("r2").build()).getNode());
-    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(node, starts.setSite("b").build()));
-    HeartbeatRequest twin = beat.toBuilder().setAddress("127.0.0.1:2").build();
-    assertTrue(servers.<Boolean>onLeader(node, channel -> refusedAsTwin(channel, twin)));
+    HeartbeatRequest.Builder starting =
+        heartbeat.toBuilder().setStarting(true).setClockMillis(System.currentTimeMillis());
+    assertEquals(reply.getNode(), heartbeat(node, starting.setRack("r2").build()).getNode());
+    assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(node, starting.setSite("b").build()));
+    HeartbeatRequest duplicate = heartbeat.toBuilder().setAddress("127.0.0.1:2").build();
+    assertTrue(
+        servers.<Boolean>onLeader(node, channel -> isRejectedAsDuplicate(channel, duplicate)));
   }
 
-  private static boolean refusedAsTwin(Channel channel, HeartbeatRequest beat) {
+  private static boolean isRejectedAsDuplicate(Channel channel, HeartbeatRequest heartbeat) {
     try {
-      return StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(beat).getNode() == 0;
+      return StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(heartbeat).getNode()
+          == 0;
     } catch (StatusRuntimeException e) {
       if (String.valueOf(e.getMessage()).contains("stop one of the two")) {
         return true;
@@ -325,13 +329,14 @@ final class ThreeServersTest {
     }
   }
 
-  private static HeartbeatReply heartbeat(MutualTls node, HeartbeatRequest beat)
+  private static HeartbeatReply heartbeat(MutualTls node, HeartbeatRequest heartbeat)
       throws IOException {
     return servers.onLeader(
-        node, channel -> StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(beat));
+        node,
+        channel -> StorageMembershipServiceGrpc.newBlockingStub(channel).heartbeat(heartbeat));
   }
 
-  private static synchronized RequestId next() {
+  private static synchronized RequestId nextRequestId() {
     return request(session, ++number);
   }
 
@@ -348,7 +353,8 @@ final class ThreeServersTest {
   }
 
   private static void createUser(String name) throws IOException {
-    CreateUserRequest request = CreateUserRequest.newBuilder().setId(next()).setName(name).build();
+    CreateUserRequest request =
+        CreateUserRequest.newBuilder().setId(nextRequestId()).setName(name).build();
     servers.onLeader(
         admin, channel -> ClusterServiceGrpc.newBlockingStub(channel).createUser(request));
   }
@@ -356,7 +362,7 @@ final class ThreeServersTest {
   private static NamespaceReply createNamespace(String name, String owner) throws IOException {
     CreateNamespaceRequest request =
         CreateNamespaceRequest.newBuilder()
-            .setId(next())
+            .setId(nextRequestId())
             .setNamespace(NamespaceInfo.newBuilder().setName(name).setOwner(owner))
             .build();
     return servers.onLeader(
@@ -365,7 +371,7 @@ final class ThreeServersTest {
 
   private static String token(String role, String name) throws IOException {
     CreateTokenRequest request =
-        CreateTokenRequest.newBuilder().setId(next()).setRole(role).setName(name).build();
+        CreateTokenRequest.newBuilder().setId(nextRequestId()).setRole(role).setName(name).build();
     return servers
         .onLeader(
             admin, channel -> ClusterServiceGrpc.newBlockingStub(channel).createToken(request))

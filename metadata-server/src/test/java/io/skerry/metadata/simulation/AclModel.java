@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Access control lists of the model: a map from whom to what.
+/// ACLs in the reference model, represented as maps from a subject key to permission bits.
 final class AclModel {
   private AclModel() {}
 
-  static String whom(Acl.Entry entry) {
+  static String subjectKey(Acl.Entry entry) {
     return switch (entry.tag()) {
       case OWNER -> "o";
       case USER -> "u" + entry.id();
@@ -21,39 +21,40 @@ final class AclModel {
     };
   }
 
-  static Map<String, Integer> list(List<Acl.Entry> entries) {
-    Map<String, Integer> list = new TreeMap<>();
-    entries.forEach(entry -> list.put(whom(entry), entry.permissions()));
-    return list;
+  static Map<String, Integer> toMap(List<Acl.Entry> entries) {
+    Map<String, Integer> acl = new TreeMap<>();
+    entries.forEach(entry -> acl.put(subjectKey(entry), entry.permissions()));
+    return acl;
   }
 
-  static boolean wellFormed(List<Acl.Entry> entries, Map<String, Integer> list) {
-    boolean basic = list.containsKey("o") && list.containsKey("G") && list.containsKey("x");
-    boolean named = list.keySet().stream().anyMatch(whom -> whom.length() > 1);
-    boolean whole = basic && (!named || list.containsKey("m"));
-    return entries.isEmpty() || (whole && list.size() == entries.size());
+  static boolean isWellFormed(List<Acl.Entry> entries, Map<String, Integer> acl) {
+    boolean basic = acl.containsKey("o") && acl.containsKey("G") && acl.containsKey("x");
+    boolean named = acl.keySet().stream().anyMatch(subject -> subject.length() > 1);
+    boolean complete = basic && (!named || acl.containsKey("m"));
+    return entries.isEmpty() || (complete && acl.size() == entries.size());
   }
 
-  /// What stands beside the permission bits.
-  static Map<String, Integer> beside(Map<String, Integer> list) {
-    Map<String, Integer> rights = new TreeMap<>(list);
-    rights.keySet().removeAll(List.of("o", "m", "x"));
-    return rights;
+  /// Returns the entries that the mode bits do not represent.
+  static Map<String, Integer> extendedEntries(Map<String, Integer> acl) {
+    Map<String, Integer> extended = new TreeMap<>(acl);
+    extended.keySet().removeAll(List.of("o", "m", "x"));
+    return extended;
   }
 
-  /// For who is not the owner.
-  static boolean may(Caller caller, ModelNode node, int bits) {
+  /// Evaluates the ACL for a caller other than the owner.
+  static boolean isAllowed(Caller caller, ModelNode node, int bits) {
     int mask = node.mode >> 3 & 7;
-    int named = node.rights.getOrDefault("u" + caller.uid(), -1);
+    int named = node.acl.getOrDefault("u" + caller.uid(), -1);
     if (named >= 0) {
       return (named & mask & bits) == bits;
     }
     boolean member = false;
-    for (Map.Entry<String, Integer> entry : node.rights.entrySet()) {
-      String whom = entry.getKey();
-      boolean group = whom.startsWith("g") || whom.equals("G");
+    for (Map.Entry<String, Integer> entry : node.acl.entrySet()) {
+      String subject = entry.getKey();
+      boolean group = subject.startsWith("g") || subject.equals("G");
       if (group
-          && caller.isInGroup(whom.equals("G") ? node.gid : Integer.parseInt(whom.substring(1)))) {
+          && caller.isInGroup(
+              subject.equals("G") ? node.gid : Integer.parseInt(subject.substring(1)))) {
         member = true;
         if ((entry.getValue() & mask & bits) == bits) {
           return true;

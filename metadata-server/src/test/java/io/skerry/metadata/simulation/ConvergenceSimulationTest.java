@@ -6,9 +6,9 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P9 without disks and wires: while nodes come and go, files are written and deleted, heartbeats
-/// are late or lost and leaders change, no divergence is found where there is none; and whatever is
-/// changed behind the cluster's back is found and put right.
+/// Tests P9 without disk or network I/O. Nodes fail and recover, files are written and deleted,
+/// heartbeats are delayed or lost, and leaders change. Anti-entropy must report no false
+/// inconsistency, and must detect and repair every out-of-band change.
 class ConvergenceSimulationTest {
   private static final int STEPS = 600;
   private static final int SEEDS = Integer.getInteger("seeds", 5);
@@ -31,12 +31,12 @@ class ConvergenceSimulationTest {
         -3585904906961202894L,
         -3158544722900151569L
       })
-  void disksAndRowsComeToAgree(long seed) {
+  void disksAndMetadataConverge(long seed) {
     simulate(seed);
   }
 
   @Test
-  void disksAndRowsComeToAgreeForAnySeed(TestReporter reporter) {
+  void disksAndMetadataConvergeForRandomSeeds(TestReporter reporter) {
     long first = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(first));
     for (long seed = first; seed < first + SEEDS; seed++) {
@@ -46,14 +46,14 @@ class ConvergenceSimulationTest {
 
   private static void simulate(long seed) {
     try {
-      RepairWorld world = new RepairWorld(seed);
+      SimulatedCluster cluster = new SimulatedCluster(seed);
       for (int step = 0; step < STEPS; step++) {
-        world.step();
+        cluster.step();
       }
-      world.calm();
+      cluster.heal();
       for (int round = 0; round < 3; round++) {
-        world.tamper();
-        world.calm();
+        cluster.tamper();
+        cluster.heal();
       }
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);

@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.FeedBatch;
@@ -24,112 +24,115 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// A copy of a tree that somebody keeps who took a place in the feed, listed the tree some time
-/// later, and follows since, at times far behind. Of what an event names it looks at the file as it
-/// is then, so whatever is not told stays wrong.
+/// A mirror of the tree maintained from the change feed. It takes a cursor, lists the tree some
+/// time later and then applies events, sometimes with a large lag. It refreshes only the inodes
+/// that events refer to, so a missing event leaves the mirror stale.
 final class FeedMirror {
   private final Random random;
   private final Map<InodeId, Map<Name, InodeId>> directories = new HashMap<>();
   private final Map<InodeId, List<Object>> files = new HashMap<>();
 
-  /// Directories that were listed, and what came into them since.
-  private final Set<InodeId> known = new HashSet<>();
+  /// Inodes that have been listed and not removed since.
+  private final Set<InodeId> listedInodes = new HashSet<>();
 
-  private long place;
+  private long cursor;
   private boolean listed;
 
   FeedMirror(Random random, StateReader state) {
     this.random = random;
-    this.place = FeedRetention.Bounds.of(state, Scene.NAMESPACE).last();
+    this.cursor = FeedRetention.Bounds.of(state, MetadataFixture.NAMESPACE).last();
   }
 
-  /// Number of the last event that was read.
-  long place() {
-    return place;
+  /// Returns the sequence number of the last event read.
+  long cursor() {
+    return cursor;
   }
 
-  /// Something else has happened: perhaps it looks.
+  /// Reads a few events, on one call in four.
   void step(StateReader state) {
     if (random.nextInt(4) == 0) {
       if (!listed) {
         listed = true;
         list(state, InodeId.ROOT);
       }
-      follow(state, 1 + random.nextInt(20));
+      poll(state, 1 + random.nextInt(20));
     }
   }
 
   private void list(StateReader state, InodeId directory) {
-    look(state, directory);
+    refresh(state, directory);
     Map<Name, InodeId> entries = new TreeMap<>();
-    for (Dentry entry : state.scan(Dentry.of(Scene.NAMESPACE, directory), 1 << 20)) {
+    for (Dentry entry : state.scan(Dentry.of(MetadataFixture.NAMESPACE, directory), 1 << 20)) {
       entries.put(entry.name(), entry.child());
       list(state, entry.child());
     }
     directories.put(directory, entries);
-    known.add(directory);
+    listedInodes.add(directory);
   }
 
-  private void follow(StateReader state, int limit) {
-    FollowFeed query = new FollowFeed(Scene.ADMIN, Scene.NAMESPACE, InodeId.ROOT, place, limit);
+  private void poll(StateReader state, int limit) {
+    FollowFeed query =
+        new FollowFeed(
+            MetadataFixture.ADMIN, MetadataFixture.NAMESPACE, InodeId.ROOT, cursor, limit);
     try {
       FollowFeed.Page page = query.execute(state);
       page.events().forEach(event -> apply(state, event));
-      place = page.last();
+      cursor = page.last();
     } catch (RejectedException e) {
       throw new AssertionError(e.text(), e);
     }
   }
 
-  private void apply(StateReader state, VisibleEvent seen) {
-    assertEquals(place + 1, seen.number(), "an event is missing");
-    place = seen.number();
-    InodeId inode = seen.event().subject().inode();
-    switch (seen.kind()) {
+  private void apply(StateReader state, VisibleEvent event) {
+    assertEquals(cursor + 1, event.number(), "an event is missing");
+    cursor = event.number();
+    InodeId inode = event.event().subject().inode();
+    switch (event.kind()) {
       case CREATED, LINKED, MOVED, EXCHANGED -> {
-        seen.from().ifPresent(from -> remove(from, inode));
-        entries(seen.path()).put(name(seen.path()), inode);
-        boolean unknown = seen.kind() == FeedBatch.Kind.CREATED || !known.contains(inode);
-        if (unknown && seen.event().subject().hasChildren()) {
-          list(state, inode); // it was in the trash: of what is in it nothing else is told
+        event.from().ifPresent(from -> remove(from, inode));
+        entries(event.path()).put(name(event.path()), inode);
+        boolean unknown = event.kind() == FeedBatch.Kind.CREATED || !listedInodes.contains(inode);
+        if (unknown && event.event().subject().hasChildren()) {
+          // Restored from the trash, which emits no events for descendants.
+          list(state, inode);
         }
       }
       case REMOVED -> {
-        remove(seen.path(), inode);
-        forget(inode);
+        remove(event.path(), inode);
+        invalidate(inode);
       }
       case CONTENT, ATTRIBUTES -> {}
     }
-    look(state, inode);
+    refresh(state, inode);
   }
 
-  /// Nothing is told of a removed tree. It may come back, and a part be moved out before it is
-  /// listed again.
-  private void forget(InodeId directory) {
-    if (known.remove(directory)) {
-      directories.getOrDefault(directory, Map.of()).values().forEach(this::forget);
+  /// Marks a removed tree as unlisted, because it emits no events. It may be restored, and part of
+  /// it moved elsewhere, before it is listed again.
+  private void invalidate(InodeId directory) {
+    if (listedInodes.remove(directory)) {
+      directories.getOrDefault(directory, Map.of()).values().forEach(this::invalidate);
     }
   }
 
-  private Map<Name, InodeId> entries(EntryPath way) {
-    return directories.computeIfAbsent(way.parent(), any -> new TreeMap<>());
+  private Map<Name, InodeId> entries(EntryPath path) {
+    return directories.computeIfAbsent(path.parent(), any -> new TreeMap<>());
   }
 
-  private void remove(EntryPath way, InodeId inode) {
-    entries(way).remove(name(way), inode);
+  private void remove(EntryPath path, InodeId inode) {
+    entries(path).remove(name(path), inode);
   }
 
-  private static Name name(EntryPath way) {
-    return new Name(way.path().substring(way.path().lastIndexOf('/') + 1));
+  private static Name name(EntryPath path) {
+    return new Name(path.path().substring(path.path().lastIndexOf('/') + 1));
   }
 
-  private void look(StateReader state, InodeId id) {
-    Optional<Inode> inode = state.get(Inode.key(Scene.NAMESPACE, id));
-    inode.ifPresentOrElse(it -> files.put(id, known(state, it)), () -> files.remove(id));
+  private void refresh(StateReader state, InodeId id) {
+    Optional<Inode> inode = state.get(Inode.key(MetadataFixture.NAMESPACE, id));
+    inode.ifPresentOrElse(it -> files.put(id, attributes(state, it)), () -> files.remove(id));
   }
 
-  /// What an owner of the copy would keep: of a directory not the times, which entries change.
-  private static List<Object> known(StateReader state, Inode inode) {
+  /// Returns the mirrored attributes. Excludes a directory's mtime, which changes with its entries.
+  private static List<Object> attributes(StateReader state, Inode inode) {
     return List.of(
         inode.type(),
         inode.ownership(),
@@ -139,34 +142,34 @@ final class FeedMirror {
         inode.linkTarget(),
         inode.extras().acl(),
         inode.extras().defaultAcl(),
-        state.scan(ExtendedAttribute.of(Scene.NAMESPACE, inode.id()), 1_000).stream()
+        state.scan(ExtendedAttribute.of(MetadataFixture.NAMESPACE, inode.id()), 1_000).stream()
             .map(row -> row.name() + row.value().length)
             .toList());
   }
 
-  /// Reads to the end; then the copy is the tree.
-  void compare(StateReader state) {
+  /// Reads all remaining events and asserts that the mirror matches the tree.
+  void assertMatches(StateReader state) {
     if (!listed) {
       return;
     }
-    while (place < FeedRetention.Bounds.of(state, Scene.NAMESPACE).last()) {
-      follow(state, 1_000);
+    while (cursor < FeedRetention.Bounds.of(state, MetadataFixture.NAMESPACE).last()) {
+      poll(state, 1_000);
     }
-    compare(state, InodeId.ROOT, "");
+    assertMatches(state, InodeId.ROOT, "");
   }
 
-  private void compare(StateReader state, InodeId id, String path) {
-    Inode inode = state.get(Inode.key(Scene.NAMESPACE, id)).orElseThrow();
-    assertEquals(known(state, inode), files.get(id), () -> "copy of /" + path);
+  private void assertMatches(StateReader state, InodeId id, String path) {
+    Inode inode = state.get(Inode.key(MetadataFixture.NAMESPACE, id)).orElseThrow();
+    assertEquals(attributes(state, inode), files.get(id), () -> "mirrored attributes of /" + path);
     if (!inode.isDirectory()) {
       return;
     }
     Map<Name, InodeId> entries = new TreeMap<>();
     state
-        .scan(Dentry.of(Scene.NAMESPACE, id), 1 << 20)
+        .scan(Dentry.of(MetadataFixture.NAMESPACE, id), 1 << 20)
         .forEach(entry -> entries.put(entry.name(), entry.child()));
     assertEquals(
-        entries, directories.getOrDefault(id, Map.of()), () -> "entries of the copy of /" + path);
-    entries.forEach((name, child) -> compare(state, child, path + name + "/"));
+        entries, directories.getOrDefault(id, Map.of()), () -> "mirrored entries of /" + path);
+    entries.forEach((name, child) -> assertMatches(state, child, path + name + "/"));
   }
 }

@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Owners, modes, access control lists and extended attributes of the model.
+/// Ownership, modes, ACLs and extended attributes in the reference model.
 final class ModelAttributes {
   private final ModelWalk paths;
 
@@ -32,7 +32,7 @@ final class ModelAttributes {
   }
 
   static void inherit(ModelNode directory, ModelNode node, Mode mode) {
-    Map<String, Integer> defaults = directory.defaults;
+    Map<String, Integer> defaults = directory.defaultAcl;
     if (defaults.isEmpty() || node.type == FileType.SYMBOLIC_LINK) {
       node.mode = mode.bits() & ~mode.umask();
       return;
@@ -41,14 +41,14 @@ final class ModelAttributes {
     int allowed = defaults.getOrDefault("o", 0) << 6 | group << 3 | defaults.getOrDefault("x", 0);
     node.mode = mode.bits() & (07000 | allowed);
     if (defaults.containsKey("m")) {
-      node.rights = AclModel.beside(defaults);
+      node.acl = AclModel.extendedEntries(defaults);
     }
-    if (node.directory()) {
-      node.defaults = new TreeMap<>(defaults);
+    if (node.isDirectory()) {
+      node.defaultAcl = new TreeMap<>(defaults);
     }
   }
 
-  /// The node if its owner or mode is another now.
+  /// Applies the command and returns the node if its ownership or mode changed.
   Optional<ModelNode> set(SetAttributes c) {
     ModelNode node = paths.find(c.caller(), c.target());
     AttributeChange change = c.change();
@@ -58,9 +58,9 @@ final class ModelAttributes {
     if (change.uid().isPresent() || change.gid().isPresent()) {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
       ModelRules.check(uid == node.uid || c.caller().superuser(), NOT_PERMITTED);
-      boolean joins = gid == node.gid || c.caller().superuser() || c.caller().isInGroup(gid);
-      ModelRules.check(joins, NOT_PERMITTED);
-      mode = node.directory() ? mode : ModelRules.withoutSetId(c.caller(), node);
+      boolean gidAllowed = gid == node.gid || c.caller().superuser() || c.caller().isInGroup(gid);
+      ModelRules.check(gidAllowed, NOT_PERMITTED);
+      mode = node.isDirectory() ? mode : ModelRules.withoutSetId(c.caller(), node);
     }
     if (change.mode().isPresent()) {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
@@ -70,7 +70,7 @@ final class ModelAttributes {
     }
     if (change.atimeNow() && change.mtimeNow()) {
       ModelRules.check(
-          ModelRules.owns(c.caller(), node) || ModelRules.may(c.caller(), node, 2),
+          ModelRules.owns(c.caller(), node) || ModelRules.isAllowed(c.caller(), node, 2),
           PERMISSION_DENIED);
     } else if (change.atimeNow() || change.mtimeNow() || change.mtimeNanos().isPresent()) {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
@@ -82,39 +82,40 @@ final class ModelAttributes {
     return changed ? Optional.of(node) : Optional.empty();
   }
 
-  /// The node if its own rights are others now.
+  /// Applies the command and returns the node if its access ACL, rather than its default ACL, was
+  /// set.
   Optional<ModelNode> setAcl(SetAcl c) {
     ModelNode node = paths.find(c.caller(), c.target());
     ModelRules.check(node.type != FileType.SYMBOLIC_LINK, NOT_SUPPORTED);
     ModelRules.check(c.entries().size() <= 64, NO_SPACE);
-    Map<String, Integer> list = AclModel.list(c.entries());
-    ModelRules.check(AclModel.wellFormed(c.entries(), list), INVALID_ARGUMENT);
-    ModelRules.check(!c.isDefault() || node.directory() || list.isEmpty(), PERMISSION_DENIED);
+    Map<String, Integer> acl = AclModel.toMap(c.entries());
+    ModelRules.check(AclModel.isWellFormed(c.entries(), acl), INVALID_ARGUMENT);
+    ModelRules.check(!c.isDefault() || node.isDirectory() || acl.isEmpty(), PERMISSION_DENIED);
     ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
     if (c.isDefault()) {
-      node.defaults = list;
+      node.defaultAcl = acl;
       return Optional.empty();
     }
-    node.rights = list.containsKey("m") ? AclModel.beside(list) : new TreeMap<>();
-    if (!list.isEmpty()) {
-      int group = list.getOrDefault("m", list.getOrDefault("G", 0));
+    node.acl = acl.containsKey("m") ? AclModel.extendedEntries(acl) : new TreeMap<>();
+    if (!acl.isEmpty()) {
+      int group = acl.getOrDefault("m", acl.getOrDefault("G", 0));
       node.mode =
           (node.mode & 07000)
-              | list.getOrDefault("o", 0) << 6
+              | acl.getOrDefault("o", 0) << 6
               | group << 3
-              | list.getOrDefault("x", 0);
+              | acl.getOrDefault("x", 0);
     }
     boolean member = c.caller().superuser() || c.caller().isInGroup(node.gid);
     node.mode &= member ? 07777 : 05777;
     return Optional.of(node);
   }
 
-  private ModelNode attributed(Caller caller, FileTarget target) {
+  private ModelNode findForAttributeWrite(Caller caller, FileTarget target) {
     ModelNode node = paths.find(caller, target);
-    ModelRules.check(node.directory() || node.type == FileType.REGULAR, NOT_PERMITTED);
-    boolean sticky = node.directory() && (node.mode & 01000) != 0;
+    ModelRules.check(node.isDirectory() || node.type == FileType.REGULAR, NOT_PERMITTED);
+    boolean sticky = node.isDirectory() && (node.mode & 01000) != 0;
     ModelRules.check(!sticky || ModelRules.owns(caller, node), NOT_PERMITTED);
-    ModelRules.check(ModelRules.may(caller, node, 2), PERMISSION_DENIED);
+    ModelRules.check(ModelRules.isAllowed(caller, node, 2), PERMISSION_DENIED);
     return node;
   }
 
@@ -126,12 +127,12 @@ final class ModelAttributes {
   void setAttribute(SetExtendedAttribute c) {
     checkName(c.name());
     ModelRules.check(c.value().length <= 64 << 10, TOO_BIG);
-    ModelNode node = attributed(c.caller(), c.target());
-    boolean there = node.attributes.containsKey(c.name());
+    ModelNode node = findForAttributeWrite(c.caller(), c.target());
+    boolean exists = node.attributes.containsKey(c.name());
     ModelRules.check(
-        c.precondition() != SetExtendedAttribute.Precondition.ABSENT || !there, ALREADY_EXISTS);
+        c.precondition() != SetExtendedAttribute.Precondition.ABSENT || !exists, ALREADY_EXISTS);
     ModelRules.check(
-        c.precondition() != SetExtendedAttribute.Precondition.PRESENT || there, NO_DATA);
+        c.precondition() != SetExtendedAttribute.Precondition.PRESENT || exists, NO_DATA);
     Map<String, Integer> after = new TreeMap<>(node.attributes);
     after.put(c.name(), c.value().length);
     int bytes =
@@ -142,7 +143,7 @@ final class ModelAttributes {
 
   void removeAttribute(RemoveExtendedAttribute c) {
     checkName(c.name());
-    ModelNode node = attributed(c.caller(), c.target());
+    ModelNode node = findForAttributeWrite(c.caller(), c.target());
     ModelRules.check(node.attributes.remove(c.name()) != null, NO_DATA);
   }
 }

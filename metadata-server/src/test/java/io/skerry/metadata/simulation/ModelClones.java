@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Clones of files and trees in the model.
+/// File and tree clones in the reference model.
 final class ModelClones {
   private final ModelTree tree;
   private final ModelWalk paths;
@@ -31,71 +31,78 @@ final class ModelClones {
     this.paths = paths;
   }
 
-  void file(CloneFile c, Outcome outcome) {
-    boolean refused = outcome instanceof Outcome.Rejected real && real.code() == CAPABILITY_REFUSED;
-    ModelNode source = ModelRules.regular(paths.findToRead(c.caller(), c.source(), refused));
-    ModelRules.check(ModelRules.may(c.caller(), source, 4), PERMISSION_DENIED);
+  void cloneFile(CloneFile c, Outcome outcome) {
+    boolean rejected =
+        outcome instanceof Outcome.Rejected actual && actual.code() == CAPABILITY_REFUSED;
+    ModelNode source =
+        ModelRules.requireRegular(paths.findToRead(c.caller(), c.source(), rejected));
+    ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
     ModelRules.check(!c.target().names().isEmpty(), ALREADY_EXISTS);
     ModelNode node = tree.create(c.caller(), c.target(), FileType.REGULAR, c.mode(), outcome);
-    fill(node, source, ModelTree.done(outcome).ids().get(2));
+    copyData(node, source, ModelTree.requireSuccess(outcome).ids().get(2));
   }
 
-  private static void fill(ModelNode node, ModelNode source, long key) {
+  private static void copyData(ModelNode node, ModelNode source, long key) {
     node.bytes = source.bytes.clone();
     node.version = 2;
     node.key = key;
   }
 
-  /// New inodes and keys are numbered as they come: directory by directory, by name.
-  void tree(CloneTree c, Outcome outcome) {
+  /// Assigns inode and key IDs in the order of the real command: breadth first, sorted by name.
+  void cloneTree(CloneTree c, Outcome outcome) {
     ModelNode source = paths.find(c.caller(), c.source());
-    ModelRules.check(source.directory(), NOT_A_DIRECTORY);
-    ModelWalk.Spot spot = paths.spot(c.caller(), c.target(), ALREADY_EXISTS);
-    ModelRules.check(!source.isSameOrAbove(spot.directory()), INVALID_ARGUMENT);
-    ModelRules.check(spot.node().isEmpty(), ALREADY_EXISTS);
-    ModelRules.check(ModelRules.may(c.caller(), spot.directory(), 3), PERMISSION_DENIED);
+    ModelRules.check(source.isDirectory(), NOT_A_DIRECTORY);
+    ModelWalk.Location location = paths.locate(c.caller(), c.target(), ALREADY_EXISTS);
+    ModelRules.check(!source.isSelfOrAncestorOf(location.directory()), INVALID_ARGUMENT);
+    ModelRules.check(location.node().isEmpty(), ALREADY_EXISTS);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), location.directory(), 3), PERMISSION_DENIED);
     List<ModelNode> all = new ArrayList<>(List.of(source));
     for (int i = 0; i < all.size(); i++) {
       all.addAll(all.get(i).children.values());
     }
     all.forEach(node -> requireCopyable(c.caller(), node));
-    tree.sessions.checkRoom();
-    long id = ModelTree.done(outcome).ids().get(0);
-    long key = ModelTree.done(outcome).ids().get(1);
-    Deque<Copy> rest = new ArrayDeque<>(List.of(new Copy(source, copy(c, source, spot, id))));
-    while (!rest.isEmpty()) {
-      Copy next = rest.remove();
+    tree.sessions.checkInodeQuota();
+    long id = ModelTree.requireSuccess(outcome).ids().get(0);
+    long key = ModelTree.requireSuccess(outcome).ids().get(1);
+    Deque<Copy> queue = new ArrayDeque<>(List.of(new Copy(source, copy(c, source, location, id))));
+    while (!queue.isEmpty()) {
+      Copy next = queue.remove();
       for (Map.Entry<Name, ModelNode> entry : next.original.children.entrySet()) {
         ModelNode child = entry.getValue();
         id++;
-        ModelNode made =
-            copy(c, child, new ModelWalk.Spot(next.made, entry.getKey(), Optional.empty()), id);
-        if (child.directory()) {
-          rest.add(new Copy(child, made));
+        ModelNode cloned =
+            copy(
+                c,
+                child,
+                new ModelWalk.Location(next.cloned, entry.getKey(), Optional.empty()),
+                id);
+        if (child.isDirectory()) {
+          queue.add(new Copy(child, cloned));
         } else if (child.type == FileType.REGULAR) {
-          fill(made, child, key);
+          copyData(cloned, child, key);
           key++;
         }
       }
     }
   }
 
-  private record Copy(ModelNode original, ModelNode made) {}
+  private record Copy(ModelNode original, ModelNode cloned) {}
 
   private static void requireCopyable(Caller caller, ModelNode node) {
     boolean device = node.type == FileType.CHARACTER_DEVICE || node.type == FileType.BLOCK_DEVICE;
     ModelRules.check(!device || caller.superuser(), NOT_PERMITTED);
-    int rights = node.directory() ? 5 : node.type == FileType.REGULAR ? 4 : 0;
-    ModelRules.check(rights == 0 || ModelRules.may(caller, node, rights), PERMISSION_DENIED);
+    int permissions = node.isDirectory() ? 5 : node.type == FileType.REGULAR ? 4 : 0;
+    ModelRules.check(
+        permissions == 0 || ModelRules.isAllowed(caller, node, permissions), PERMISSION_DENIED);
   }
 
-  private ModelNode copy(CloneTree c, ModelNode node, ModelWalk.Spot place, long id) {
+  private ModelNode copy(CloneTree c, ModelNode node, ModelWalk.Location location, long id) {
     boolean link = node.type == FileType.SYMBOLIC_LINK;
-    int group = node.rights.getOrDefault("G", 7);
+    int group = node.acl.getOrDefault("G", 7);
     int bits = node.type == FileType.REGULAR ? node.mode & 01777 : node.mode;
     Mode mode = link ? Mode.of(0777) : new Mode(bits & (~070 | group << 3), c.umask());
-    ModelNode made = tree.born(c.caller(), place, node.type, mode, id);
-    made.text = node.text;
-    return made;
+    ModelNode cloned = tree.addNode(c.caller(), location, node.type, mode, id);
+    cloned.linkTarget = node.linkTarget;
+    return cloned;
   }
 }

@@ -12,6 +12,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.lock.LockRequest;
+import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.InodeId;
@@ -25,29 +26,29 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Locks as a textbook has them: for each owner and byte one letter. Files have few bytes here, the
-/// last of which stands for all that come.
+/// A naive lock model that stores one state character per owner and byte. Files have only `BYTES`
+/// bytes, the last of which represents all higher offsets.
 final class ModelLocks {
   static final int BYTES = 24;
 
-  /// Locks on one file.
-  static final int MAX_FILE = 1_024;
+  /// Maximum number of locks on one file.
+  static final int MAX_LOCKS_PER_FILE = 1_024;
 
-  /// A session that nobody has.
-  static final long NOBODY = 1L << 40;
+  /// A session ID that is never issued.
+  static final long UNKNOWN_SESSION = 1L << 40;
 
   private static final char NONE = '-';
   private static final char SHARED = 's';
   private static final char EXCLUSIVE = 'x';
 
   private final ModelWalk paths;
-  private final Map<Held, char[]> bytes = new HashMap<>();
-  private final Map<Long, Map<Long, Long>> holdings = new TreeMap<>();
-  private final Map<Long, Set<Long>> ever = new TreeMap<>();
+  private final Map<LockKey, char[]> bytes = new HashMap<>();
+  private final Map<Long, Map<Long, Long>> fencingTokens = new TreeMap<>();
+  private final Map<Long, Set<Long>> issuedTokens = new TreeMap<>();
 
-  private record Held(long inode, Lock.Owner owner) {}
+  private record LockKey(long inode, Lock.Owner owner) {}
 
-  /// The bytes from one to another, as the core names them.
+  /// Converts an inclusive range of model bytes to a lock range.
   static Lock.Range range(int first, int last) {
     return new Lock.Range(first, last == BYTES - 1 ? Long.MAX_VALUE : last);
   }
@@ -60,142 +61,144 @@ final class ModelLocks {
     this.paths = paths;
   }
 
-  void take(AcquireLock c, Outcome outcome) {
+  void acquire(AcquireLock c, Outcome outcome) {
     checkSession(c.request().owner().session());
-    ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
+    ModelNode node = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
     boolean writes = c.request().exclusive() && c.request().owner().kind() == Lock.Kind.RANGE;
-    String opened = c.target().openProof().name();
-    boolean open = writes ? opened.endsWith("_TO_WRITE") : !opened.equals("NO");
-    boolean may = ModelRules.may(c.caller(), node, 2);
-    boolean reads = !writes && ModelRules.may(c.caller(), node, 4);
-    ModelRules.check(open || may || reads, PERMISSION_DENIED);
-    checkFree(node.id, c.request());
+    FileTarget.OpenProof proof = c.target().openProof();
+    boolean open =
+        writes ? ModelRules.FOR_WRITE.contains(proof) : proof != FileTarget.OpenProof.NONE;
+    boolean canWrite = ModelRules.isAllowed(c.caller(), node, 2);
+    boolean readSuffices = !writes && ModelRules.isAllowed(c.caller(), node, 4);
+    ModelRules.check(open || canWrite || readSuffices, PERMISSION_DENIED);
+    checkNoConflict(node.id, c.request());
     grant(node.id, c.request(), outcome);
   }
 
-  private void checkFree(long inode, LockRequest wish) {
-    Lock.Range range = wish.range();
-    for (Map.Entry<Held, char[]> entry : bytes.entrySet()) {
-      Held held = entry.getKey();
+  private void checkNoConflict(long inode, LockRequest request) {
+    Lock.Range range = request.range();
+    for (Map.Entry<LockKey, char[]> entry : bytes.entrySet()) {
+      LockKey key = entry.getKey();
       boolean other =
-          held.inode == inode
-              && held.owner.kind() == wish.owner().kind()
-              && !held.owner.equals(wish.owner());
+          key.inode == inode
+              && key.owner.kind() == request.owner().kind()
+              && !key.owner.equals(request.owner());
       for (int i = (int) range.start(); other && i <= last(range); i++) {
-        char there = entry.getValue()[i];
-        ModelRules.check(there == NONE || (there == SHARED && !wish.exclusive()), LOCKED);
+        char state = entry.getValue()[i];
+        ModelRules.check(state == NONE || (state == SHARED && !request.exclusive()), LOCKED);
       }
     }
   }
 
-  private void grant(long inode, LockRequest wish, Outcome outcome) {
-    Lock.Range range = wish.range();
-    fill(inode, wish.owner(), range, wish.exclusive() ? EXCLUSIVE : SHARED);
-    long fence = ModelTree.done(outcome).ids().get(1);
-    long session = wish.owner().session();
-    holdings.computeIfAbsent(session, s -> new TreeMap<>()).putIfAbsent(inode, fence);
-    ever.computeIfAbsent(session, s -> new TreeSet<>()).add(fence);
+  private void grant(long inode, LockRequest request, Outcome outcome) {
+    Lock.Range range = request.range();
+    fill(inode, request.owner(), range, request.exclusive() ? EXCLUSIVE : SHARED);
+    long fence = ModelTree.requireSuccess(outcome).ids().get(1);
+    long session = request.owner().session();
+    fencingTokens.computeIfAbsent(session, s -> new TreeMap<>()).putIfAbsent(inode, fence);
+    issuedTokens.computeIfAbsent(session, s -> new TreeSet<>()).add(fence);
   }
 
   void release(ReleaseLocks c) {
     checkSession(c.owner().session());
     fill(c.inode().value(), c.owner(), c.range(), NONE);
-    boolean none =
+    boolean allReleased =
         bytes.entrySet().stream()
             .filter(entry -> entry.getKey().inode == c.inode().value())
             .filter(entry -> entry.getKey().owner.session() == c.owner().session())
             .allMatch(entry -> new String(entry.getValue()).chars().allMatch(b -> b == NONE));
-    if (none) {
-      holdings.getOrDefault(c.owner().session(), new TreeMap<>()).remove(c.inode().value());
+    if (allReleased) {
+      fencingTokens.getOrDefault(c.owner().session(), new TreeMap<>()).remove(c.inode().value());
     }
   }
 
   static void checkSession(long session) {
-    ModelRules.check(session != NOBODY, SESSION_LOST);
+    ModelRules.check(session != UNKNOWN_SESSION, SESSION_LOST);
   }
 
-  private void fill(long inode, Lock.Owner owner, Lock.Range range, char with) {
-    char[] own =
+  private void fill(long inode, Lock.Owner owner, Lock.Range range, char state) {
+    char[] before =
         bytes.computeIfAbsent(
-            new Held(inode, owner), h -> String.valueOf(NONE).repeat(BYTES).toCharArray());
-    char[] after = own.clone();
-    Arrays.fill(after, (int) range.start(), last(range) + 1, with);
+            new LockKey(inode, owner), h -> String.valueOf(NONE).repeat(BYTES).toCharArray());
+    char[] after = before.clone();
+    Arrays.fill(after, (int) range.start(), last(range) + 1, state);
     int locks =
         bytes.entrySet().stream()
             .filter(entry -> entry.getKey().inode == inode)
             .mapToInt(entry -> count(entry.getValue()))
             .sum();
-    ModelRules.check(locks - count(own) + count(after) <= MAX_FILE, TOO_MANY_LOCKS);
-    bytes.put(new Held(inode, owner), after);
+    ModelRules.check(locks - count(before) + count(after) <= MAX_LOCKS_PER_FILE, TOO_MANY_LOCKS);
+    bytes.put(new LockKey(inode, owner), after);
   }
 
-  /// Equal letters in a row are one lock.
-  private static int count(char[] letters) {
+  /// Counts locks. A run of equal states is one lock.
+  private static int count(char[] states) {
     int count = 0;
     for (int i = 0; i < BYTES; i++) {
-      if (letters[i] != NONE && (i == 0 || letters[i] != letters[i - 1])) {
+      if (states[i] != NONE && (i == 0 || states[i] != states[i - 1])) {
         count++;
       }
     }
     return count;
   }
 
-  void end(long session) {
-    bytes.keySet().removeIf(held -> held.owner.session() == session);
-    holdings.remove(session);
-    ever.remove(session);
+  void endSession(long session) {
+    bytes.keySet().removeIf(key -> key.owner.session() == session);
+    fencingTokens.remove(session);
+    issuedTokens.remove(session);
   }
 
-  boolean holds(long session, long holding) {
-    return holdings.getOrDefault(session, Map.of()).containsValue(holding);
+  boolean isTokenValid(long session, long token) {
+    return fencingTokens.getOrDefault(session, Map.of()).containsValue(token);
   }
 
-  /// Every fence that the session was ever given.
-  List<Long> ever(long session) {
-    return List.copyOf(ever.getOrDefault(session, Set.of()));
+  /// Returns every fencing token ever issued to the session.
+  List<Long> issuedTokens(long session) {
+    return List.copyOf(issuedTokens.getOrDefault(session, Set.of()));
   }
 
-  /// The rows say the same, and are as few as can be.
-  void compare(MemoryStore store) {
+  /// Asserts that the lock rows match the model and are fully coalesced.
+  void assertMatches(MemoryStore store) {
     List<String> expected = new ArrayList<>();
-    bytes.forEach((held, letters) -> expected.addAll(runs(held, new String(letters))));
+    bytes.forEach((key, states) -> expected.addAll(runs(key, new String(states))));
     List<Lock> rows = store.all(Lock.class);
     List<String> actual = new ArrayList<>();
     rows.forEach(
         lock ->
-            actual.add(text(lock.inode().value(), lock.owner(), lock.range(), lock.exclusive())));
+            actual.add(format(lock.inode().value(), lock.owner(), lock.range(), lock.exclusive())));
     expected.sort(Comparator.naturalOrder());
     actual.sort(Comparator.naturalOrder());
     assertEquals(expected, actual);
-    compareHoldings(store, rows);
+    assertFencesMatch(store, rows);
   }
 
-  private void compareHoldings(MemoryStore store, List<Lock> rows) {
-    Map<Long, Integer> ofSession = new TreeMap<>();
-    Map<Long, Integer> ofHolding = new TreeMap<>();
+  private void assertFencesMatch(MemoryStore store, List<Lock> rows) {
+    Map<Long, Integer> locksBySession = new TreeMap<>();
+    Map<Long, Integer> locksByToken = new TreeMap<>();
     for (Lock lock : rows) {
-      ofSession.merge(lock.owner().session(), 1, Integer::sum);
-      ofHolding.merge(lock.fencingToken(), 1, Integer::sum);
+      locksBySession.merge(lock.owner().session(), 1, Integer::sum);
+      locksByToken.merge(lock.fencingToken(), 1, Integer::sum);
       assertEquals(
-          holdings.getOrDefault(lock.owner().session(), Map.of()).get(lock.inode().value()),
+          fencingTokens.getOrDefault(lock.owner().session(), Map.of()).get(lock.inode().value()),
           lock.fencingToken());
     }
-    Map<Long, Integer> counted = new TreeMap<>();
-    store.all(LockFence.class).forEach(row -> counted.put(row.number(), row.locks()));
-    assertEquals(ofHolding, counted);
+    Map<Long, Integer> recorded = new TreeMap<>();
+    store.all(LockFence.class).forEach(row -> recorded.put(row.number(), row.locks()));
+    assertEquals(locksByToken, recorded);
     for (Session session : store.all(Session.class)) {
-      assertEquals(ofSession.getOrDefault(session.id(), 0), session.locks(), session::toString);
+      assertEquals(
+          locksBySession.getOrDefault(session.id(), 0), session.locks(), session::toString);
     }
   }
 
-  private static List<String> runs(Held held, String letters) {
+  private static List<String> runs(LockKey key, String states) {
     List<String> runs = new ArrayList<>();
     int start = 0;
     for (int i = 1; i <= BYTES; i++) {
-      if (i == BYTES || letters.charAt(i) != letters.charAt(start)) {
-        if (letters.charAt(start) != NONE) {
-          boolean exclusive = letters.charAt(start) == EXCLUSIVE;
-          runs.add(text(held.inode, held.owner, range(start, i - 1), exclusive));
+      if (i == BYTES || states.charAt(i) != states.charAt(start)) {
+        if (states.charAt(start) != NONE) {
+          boolean exclusive = states.charAt(start) == EXCLUSIVE;
+          runs.add(format(key.inode, key.owner, range(start, i - 1), exclusive));
         }
         start = i;
       }
@@ -203,7 +206,7 @@ final class ModelLocks {
     return runs;
   }
 
-  private static String text(long inode, Lock.Owner owner, Lock.Range range, boolean exclusive) {
+  private static String format(long inode, Lock.Owner owner, Lock.Range range, boolean exclusive) {
     return "%s of %s %s %b".formatted(new InodeId(inode), owner, range, exclusive);
   }
 }

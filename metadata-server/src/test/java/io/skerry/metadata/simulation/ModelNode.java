@@ -10,17 +10,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A file, directory or link of the model: plain mutable fields and pointers.
+/// An inode in the reference model, with plain mutable fields.
 final class ModelNode {
   final long id;
   final FileType type;
   final Map<Name, ModelNode> children = new TreeMap<>();
 
-  /// The directories that name it, one for each name.
-  final List<ModelNode> homes = new ArrayList<>();
+  /// The parent directory of each hard link.
+  final List<ModelNode> parents = new ArrayList<>();
 
-  /// Of a symbolic link.
-  String text = "";
+  /// The target, if this is a symbolic link.
+  String linkTarget = "";
 
   int uid;
   int gid;
@@ -28,69 +28,70 @@ final class ModelNode {
   long version = 1;
   long key;
 
-  /// Of each byte the chunk's number and the place in it; 0 is a hole.
+  /// For each byte, its chunk number and chunk offset packed into one value. Zero is a hole.
   long[] bytes = new long[0];
 
-  /// Rights beside the bits: "u1001" and "g3000" for who is named, "G" for the owning group.
-  Map<String, Integer> rights = new TreeMap<>();
+  /// ACL entries that the mode does not represent. Keys are "u1001" for a named user, "g3000" for a
+  /// named group and "G" for the owning group.
+  Map<String, Integer> acl = new TreeMap<>();
 
-  /// The same that new entries start with, and "o" for the owner, "m" for the mask, "x" for others.
-  Map<String, Integer> defaults = new TreeMap<>();
+  /// The default ACL. Also uses the keys "o" for the owner, "m" for the mask and "x" for others.
+  Map<String, Integer> defaultAcl = new TreeMap<>();
 
   final Map<String, Integer> attributes = new TreeMap<>();
 
-  /// The nearest directory with a quota that counts it; 0 for none.
+  /// ID of the nearest directory whose quota covers this node, or 0.
   long quota;
 
-  /// Without a name, but below a tree that was deleted, or open when it lost the last one: it may
-  /// be there still, or not.
-  boolean limbo;
+  /// Whether the node is unreachable but may not have been purged yet, because it is in a deleted
+  /// tree or was open when its last link was removed.
+  boolean awaitingPurge;
 
-  /// Names that trees have of it that were deleted: they may be there still, or not.
-  int hidden;
+  /// Number of links in deleted trees, which may or may not have been purged.
+  int deletedTreeLinks;
 
-  /// Names that only its count knows of.
-  int pretended;
+  /// Number of links added to the link count without directory entries.
+  int fakeLinks;
 
-  /// If it is in the trash itself.
-  Optional<ModelTrash.Thing> trashed = Optional.empty();
+  /// The trash entry, if this node is the root of one.
+  Optional<ModelTrash.Item> trashEntry = Optional.empty();
 
   ModelNode(long id, FileType type) {
     this.id = id;
     this.type = type;
   }
 
-  /// A directory that names it; none of the root and of what is gone.
+  /// Returns the parent of the first link, or empty for the root and for unlinked nodes.
   Optional<ModelNode> parent() {
-    return homes.isEmpty() ? Optional.empty() : Optional.of(homes.getFirst());
+    return parents.isEmpty() ? Optional.empty() : Optional.of(parents.getFirst());
   }
 
-  boolean directory() {
+  boolean isDirectory() {
     return type == FileType.DIRECTORY;
   }
 
   void write(long base, NewChunk chunk) {
-    int[] places = places(chunk);
-    int end = (int) base + Arrays.stream(places).max().orElseThrow() + 1;
+    int[] offsets = fileOffsets(chunk);
+    int end = (int) base + Arrays.stream(offsets).max().orElseThrow() + 1;
     bytes = Arrays.copyOf(bytes, Math.max(bytes.length, end));
-    for (int i = 0; i < places.length; i++) {
-      bytes[(int) base + places[i]] = chunk.chunk().low() << 16 | i;
+    for (int i = 0; i < offsets.length; i++) {
+      bytes[(int) base + offsets[i]] = chunk.chunk().low() << 16 | i;
     }
   }
 
-  /// Where each byte of a chunk goes.
-  static int[] places(NewChunk chunk) {
-    int[] places = new int[chunk.length()];
-    Arrays.setAll(places, i -> (int) chunk.offset() + i);
-    for (NewChunk.ExtentMapping jump : chunk.mappings()) {
-      for (int i = jump.chunkOffset(); i < places.length; i++) {
-        places[i] = (int) jump.offset() + i - jump.chunkOffset();
+  /// Returns the file offset of each byte of a chunk.
+  static int[] fileOffsets(NewChunk chunk) {
+    int[] offsets = new int[chunk.length()];
+    Arrays.setAll(offsets, i -> (int) chunk.offset() + i);
+    for (NewChunk.ExtentMapping mapping : chunk.mappings()) {
+      for (int i = mapping.chunkOffset(); i < offsets.length; i++) {
+        offsets[i] = (int) mapping.offset() + i - mapping.chunkOffset();
       }
     }
-    return places;
+    return offsets;
   }
 
-  boolean isSameOrAbove(ModelNode other) {
+  boolean isSelfOrAncestorOf(ModelNode other) {
     for (ModelNode node = other; ; node = node.parent().orElseThrow()) {
       if (node == this) {
         return true;
@@ -101,9 +102,9 @@ final class ModelNode {
     }
   }
 
-  void append(long[] more) {
+  void append(long[] data) {
     int end = bytes.length;
-    bytes = Arrays.copyOf(bytes, end + more.length);
-    System.arraycopy(more, 0, bytes, end, more.length);
+    bytes = Arrays.copyOf(bytes, end + data.length);
+    System.arraycopy(data, 0, bytes, end, data.length);
   }
 }

@@ -6,7 +6,7 @@ import static io.skerry.proto.types.ErrorCode.NOT_A_DIRECTORY;
 import static io.skerry.proto.types.ErrorCode.NOT_PERMITTED;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.Rename;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
@@ -20,39 +20,41 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// Which directory with a quota counts what in the model. No tree is large here, so everything may
-/// move but files that have names in two.
+/// Tracks which directory quota covers each node of the reference model. Trees are small here, so
+/// only hard links can prevent a move between quotas.
 final class ModelQuotas {
   private ModelQuotas() {}
 
-  /// Now and then the namespace may have nothing but its root, for a step or two.
-  static void change(Random random, ModelSessions model, Consumer<Command> service) {
-    if (random.nextInt(model.full ? 2 : 100) == 0) {
-      model.full = !model.full;
+  /// Occasionally sets the namespace quota to one inode, for about two steps.
+  static void maybeToggleInodeQuota(Random random, ModelSessions model, Consumer<Command> service) {
+    if (random.nextInt(model.quotaExhausted ? 2 : 100) == 0) {
+      model.quotaExhausted = !model.quotaExhausted;
       service.accept(
-          NamespaceUpdates.quota(Scene.ADMIN, "demo", new Namespace.Quota(0, model.full ? 1 : 0)));
+          NamespaceUpdates.quota(
+              MetadataFixture.ADMIN, "demo", new Namespace.Quota(0, model.quotaExhausted ? 1 : 0)));
     }
   }
 
   static void set(SetDirectoryQuota c, ModelWalk paths, Outcome outcome) {
     ModelRules.check(c.caller().superuser(), NOT_PERMITTED);
     ModelNode node = paths.find(c.caller(), c.directory());
-    ModelRules.check(node.directory(), NOT_A_DIRECTORY);
+    ModelRules.check(node.isDirectory(), NOT_A_DIRECTORY);
     ModelRules.check(node.id != 1, INVALID_ARGUMENT);
     if (node.quota != node.id && !c.limits().equals(Namespace.Quota.NONE)) {
-      List<ModelNode> named = files(node).toList();
-      boolean refused = ModelTree.refusal(outcome).equals(Optional.of(CROSS_NAMESPACE));
-      for (ModelNode file : named) {
-        ModelRules.check(Collections.frequency(named, file) == file.homes.size(), CROSS_NAMESPACE);
-        ModelRules.check(!refused || file.hidden == 0, CROSS_NAMESPACE);
+      List<ModelNode> links = files(node).toList();
+      boolean rejected = ModelTree.errorOf(outcome).equals(Optional.of(CROSS_NAMESPACE));
+      for (ModelNode file : links) {
+        ModelRules.check(
+            Collections.frequency(links, file) == file.parents.size(), CROSS_NAMESPACE);
+        ModelRules.check(!rejected || file.deletedTreeLinks == 0, CROSS_NAMESPACE);
       }
-      count(node, node.id);
+      assign(node, node.id);
     }
   }
 
-  /// Each once for every name that it has below a node, but for trees with quotas of their own.
+  /// Returns the files under `node`, once per link, skipping subtrees that have their own quota.
   private static Stream<ModelNode> files(ModelNode node) {
-    if (!node.directory()) {
+    if (!node.isDirectory()) {
       return Stream.of(node);
     }
     return node.quota == node.id
@@ -60,39 +62,41 @@ final class ModelQuotas {
         : node.children.values().stream().flatMap(ModelQuotas::files);
   }
 
-  /// The same for what is moved, and for what comes back for it.
-  static void requireCountable(Rename c, ModelWalk.Spot from, ModelWalk.Spot to, Outcome outcome) {
-    requireCountable(from.node().orElseThrow(), to.directory().quota, outcome);
+  /// Checks the source of a rename and, for an exchange, also the target.
+  static void requireReassignable(
+      Rename c, ModelWalk.Location from, ModelWalk.Location to, Outcome outcome) {
+    requireReassignable(from.node().orElseThrow(), to.directory().quota, outcome);
     if (c.mode() == Rename.RenameMode.EXCHANGE) {
-      requireCountable(to.node().orElseThrow(), from.directory().quota, outcome);
+      requireReassignable(to.node().orElseThrow(), from.directory().quota, outcome);
     }
   }
 
-  /// Whether all of it can be counted by another directory.
-  static void requireCountable(ModelNode node, long quota, Outcome outcome) {
+  /// Checks that the subtree can be reassigned to another quota.
+  static void requireReassignable(ModelNode node, long quota, Outcome outcome) {
     if (node.quota != quota) {
-      // Whether a name in a deleted tree still counts, nobody can say.
-      boolean refused = ModelTree.refusal(outcome).equals(Optional.of(CROSS_NAMESPACE));
-      ErrorCode otherwise = CROSS_NAMESPACE;
-      ModelRules.check(!several(node, 0), otherwise);
-      ModelRules.check(!refused || !several(node, 1), otherwise);
+      // Links in deleted trees may or may not have been purged, so accept either outcome.
+      boolean rejected = ModelTree.errorOf(outcome).equals(Optional.of(CROSS_NAMESPACE));
+      ErrorCode error = CROSS_NAMESPACE;
+      ModelRules.check(!hasMultipleLinks(node, 0), error);
+      ModelRules.check(!rejected || !hasMultipleLinks(node, 1), error);
     }
   }
 
-  /// @param hidden whether names in deleted trees count
-  private static boolean several(ModelNode node, int hidden) {
-    if (node.directory()) {
+  /// @param deletedLinkWeight 1 to count links in deleted trees, 0 to ignore them
+  private static boolean hasMultipleLinks(ModelNode node, int deletedLinkWeight) {
+    if (node.isDirectory()) {
       return node.quota != node.id
-          && node.children.values().stream().anyMatch(child -> several(child, hidden));
+          && node.children.values().stream()
+              .anyMatch(child -> hasMultipleLinks(child, deletedLinkWeight));
     }
-    return node.homes.size() + hidden * node.hidden > 1;
+    return node.parents.size() + deletedLinkWeight * node.deletedTreeLinks > 1;
   }
 
-  /// Has it counted by another directory, with all below it but for trees with quotas of their own.
-  static void count(ModelNode node, long quota) {
-    if (node.quota != node.id || !node.directory()) {
+  /// Assigns the subtree to a quota, skipping subtrees that have their own.
+  static void assign(ModelNode node, long quota) {
+    if (node.quota != node.id || !node.isDirectory()) {
       node.quota = quota;
-      node.children.values().forEach(child -> count(child, quota));
+      node.children.values().forEach(child -> assign(child, quota));
     }
   }
 }

@@ -13,7 +13,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// Changes of the model's contents that bring no new chunks.
+/// Data operations of the reference model that add no chunks.
 final class ModelRanges {
   private final ModelWalk paths;
   private final ModelSessions sessions;
@@ -25,8 +25,8 @@ final class ModelRanges {
 
   void punch(PunchHole c) {
     ModelRules.check(c.length() > 0 || c.extend(), INVALID_ARGUMENT);
-    ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
-    mayWrite(c.caller(), c.target(), c.session(), node);
+    ModelNode node = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
+    checkWritable(c.caller(), c.target(), c.session(), node);
     if (c.extend() && c.offset() + c.length() > node.bytes.length) {
       node.bytes = Arrays.copyOf(node.bytes, (int) (c.offset() + c.length()));
     } else if (c.length() == 0) {
@@ -35,49 +35,50 @@ final class ModelRanges {
     for (long i = c.offset(); i < Math.min(c.offset() + c.length(), node.bytes.length); i++) {
       node.bytes[(int) i] = 0;
     }
-    changed(c.caller(), node);
+    markModified(c.caller(), node);
   }
 
   void truncate(Truncate c) {
     ModelRules.check(c.size() <= 1L << 60, ErrorCode.FILE_TOO_LARGE);
-    ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
-    mayWrite(c.caller(), c.target(), c.session(), node);
+    ModelNode node = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
+    checkWritable(c.caller(), c.target(), c.session(), node);
     if (c.size() != node.bytes.length) {
       node.bytes = Arrays.copyOf(node.bytes, (int) c.size());
       node.version++;
     }
-    node.mode = ModelRules.afterWrite(c.caller(), node);
+    node.mode = ModelRules.modeAfterWrite(c.caller(), node);
   }
 
-  /// @param real how the real command was refused
-  void cloneRange(CloneRange c, Optional<ErrorCode> real) {
+  /// @param actualError the error that the real command returned, if any
+  void cloneRange(CloneRange c, Optional<ErrorCode> actualError) {
     ModelNode source =
-        paths.findToRead(c.caller(), c.source(), real.equals(Optional.of(CAPABILITY_REFUSED)));
-    ModelRules.regular(source);
-    ModelRules.check(ModelRules.may(c.caller(), source, 4), PERMISSION_DENIED);
-    ModelNode target = ModelRules.regular(paths.find(c.caller(), c.target()));
-    mayWrite(c.caller(), c.target(), c.session(), target);
+        paths.findToRead(
+            c.caller(), c.source(), actualError.equals(Optional.of(CAPABILITY_REFUSED)));
+    ModelRules.requireRegular(source);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
+    ModelNode target = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
+    checkWritable(c.caller(), c.target(), c.session(), target);
     int from = (int) c.offset();
     int to = (int) c.targetOffset();
     int length = (int) c.length();
     ModelRules.check(from + length <= source.bytes.length, INVALID_ARGUMENT);
     boolean overlaps = from < to + length && to < from + length;
     ModelRules.check(source != target || !overlaps, INVALID_ARGUMENT);
-    long[] stretch = Arrays.copyOfRange(source.bytes, from, from + length);
+    long[] range = Arrays.copyOfRange(source.bytes, from, from + length);
     target.bytes = Arrays.copyOf(target.bytes, Math.max(target.bytes.length, to + length));
-    System.arraycopy(stretch, 0, target.bytes, to, length);
-    changed(c.caller(), target);
+    System.arraycopy(range, 0, target.bytes, to, length);
+    markModified(c.caller(), target);
   }
 
-  private static void changed(Caller caller, ModelNode node) {
+  private static void markModified(Caller caller, ModelNode node) {
     node.version++;
-    node.mode = ModelRules.afterWrite(caller, node);
+    node.mode = ModelRules.modeAfterWrite(caller, node);
   }
 
-  private void mayWrite(Caller caller, FileTarget target, long session, ModelNode node) {
-    boolean writes =
-        target.openProof().name().endsWith("_TO_WRITE")
-            && (ModelRules.owns(caller, node) || sessions.holds(session, node.id));
-    ModelRules.check(writes || ModelRules.may(caller, node, 2), PERMISSION_DENIED);
+  private void checkWritable(Caller caller, FileTarget target, long session, ModelNode node) {
+    boolean openForWrite =
+        ModelRules.FOR_WRITE.contains(target.openProof())
+            && (ModelRules.owns(caller, node) || sessions.hasWriteHandle(session, node.id));
+    ModelRules.check(openForWrite || ModelRules.isAllowed(caller, node, 2), PERMISSION_DENIED);
   }
 }

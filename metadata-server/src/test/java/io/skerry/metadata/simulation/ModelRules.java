@@ -6,49 +6,58 @@ import static io.skerry.proto.types.ErrorCode.NO_SUCH_DEVICE;
 import static io.skerry.proto.types.ErrorCode.PERMISSION_DENIED;
 import static io.skerry.proto.types.ErrorCode.SYMBOLIC_LINK_LOOP;
 
+import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.util.Set;
 
-/// Who may do what in the model.
+/// Permission and file type checks of the reference model.
 final class ModelRules {
+  // Listed explicitly so that the model does not depend on the predicates under test.
+  static final Set<OpenProof> FOR_WRITE =
+      Set.of(OpenProof.LEASED_FOR_WRITE, OpenProof.RECENT_FOR_WRITE);
+  static final Set<OpenProof> EXPIRED = Set.of(OpenProof.LEASED, OpenProof.LEASED_FOR_WRITE);
+
   private ModelRules() {}
 
-  /// A rule of the model says no.
-  static final class No extends RuntimeException {
+  /// Thrown when the model rejects a command.
+  static final class RejectionException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     final ErrorCode code;
 
-    No(ErrorCode code) {
+    RejectionException(ErrorCode code) {
       super(code.text(), null, false, false);
       this.code = code;
     }
   }
 
-  static ModelNode regular(ModelNode node) {
-    check(!node.directory(), IS_A_DIRECTORY);
+  static ModelNode requireRegular(ModelNode node) {
+    check(!node.isDirectory(), IS_A_DIRECTORY);
     check(node.type != FileType.SYMBOLIC_LINK, SYMBOLIC_LINK_LOOP);
     check(node.type == FileType.REGULAR, NO_SUCH_DEVICE);
     return node;
   }
 
-  static void removable(Caller caller, ModelNode directory, ModelNode child) {
-    check(may(caller, directory, 3), PERMISSION_DENIED);
+  static void checkRemovable(Caller caller, ModelNode directory, ModelNode child) {
+    check(isAllowed(caller, directory, 3), PERMISSION_DENIED);
     boolean sticky = (directory.mode & 01000) != 0;
     check(!sticky || owns(caller, child) || owns(caller, directory), NOT_PERMITTED);
   }
 
-  /// Whether everything below could be removed name by name, by who may change modes of his own.
+  /// Returns whether the caller could delete all descendants one by one, using chmod on directories
+  /// that the caller owns.
   static boolean mayEmpty(Caller caller, ModelNode node) {
     boolean sticky = (node.mode & 01000) != 0;
     return node.children.values().stream()
         .allMatch(
             child ->
-                (owns(caller, node) || (may(caller, node, 7) && (!sticky || owns(caller, child))))
+                (owns(caller, node)
+                        || (isAllowed(caller, node, 7) && (!sticky || owns(caller, child))))
                     && mayEmpty(caller, child));
   }
 
-  static int afterWrite(Caller caller, ModelNode node) {
+  static int modeAfterWrite(Caller caller, ModelNode node) {
     return caller.superuser() ? node.mode : withoutSetId(caller, node);
   }
 
@@ -61,20 +70,20 @@ final class ModelRules {
     return caller.superuser() || caller.uid() == node.uid;
   }
 
-  static boolean may(Caller caller, ModelNode node, int bits) {
+  static boolean isAllowed(Caller caller, ModelNode node, int bits) {
     if (caller.superuser()) {
       return true;
     }
-    if (!node.rights.isEmpty() && caller.uid() != node.uid) {
-      return AclModel.may(caller, node, bits);
+    if (!node.acl.isEmpty() && caller.uid() != node.uid) {
+      return AclModel.isAllowed(caller, node, bits);
     }
     int shift = caller.uid() == node.uid ? 6 : caller.isInGroup(node.gid) ? 3 : 0;
     return (node.mode >> shift & bits) == bits;
   }
 
-  static void check(boolean holds, ErrorCode otherwise) {
-    if (!holds) {
-      throw new No(otherwise);
+  static void check(boolean condition, ErrorCode error) {
+    if (!condition) {
+      throw new RejectionException(error);
     }
   }
 }

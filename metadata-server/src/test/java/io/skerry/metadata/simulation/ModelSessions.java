@@ -20,46 +20,47 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What sessions hold: chunks, keys of files to come, rights to write.
+/// Session state in the reference model: allocated chunks, preallocated file keys and write
+/// handles.
 final class ModelSessions {
   /// A storage node that has left all placement groups.
   static final int FORMER_NODE = 5;
 
   private final Map<Long, Set<Long>> chunks = new TreeMap<>();
   private final Map<Long, Set<Long>> keys = new TreeMap<>();
-  private final Map<Long, List<Long>> writing = new TreeMap<>();
+  private final Map<Long, List<Long>> writeHandles = new TreeMap<>();
 
-  /// Size up to which the group keeps files itself.
+  /// Maximum size of inline files.
   int inlineBytes;
 
-  /// Whether the namespace has all the inodes that its quota allows.
-  boolean full;
+  /// Whether the inode quota of the namespace is exhausted.
+  boolean quotaExhausted;
 
-  /// File keys up to this number were lost with the key of the namespace.
-  long keysLost;
+  /// Highest file key ID that became unrecoverable when the namespace key was erased.
+  long lastErasedKey;
 
-  void checkRoom() {
-    ModelRules.check(!full, QUOTA_EXCEEDED);
+  void checkInodeQuota() {
+    ModelRules.check(!quotaExhausted, QUOTA_EXCEEDED);
   }
 
   void end(long session) {
     chunks.remove(session);
     keys.remove(session);
-    writing.remove(session);
+    writeHandles.remove(session);
   }
 
-  void allocate(long session, List<ChunkId> given) {
-    Set<Long> own = chunks.computeIfAbsent(session, s -> new TreeSet<>());
-    given.forEach(chunk -> own.add(chunk.low()));
+  void allocate(long session, List<ChunkId> allocated) {
+    Set<Long> sessionChunks = chunks.computeIfAbsent(session, s -> new TreeSet<>());
+    allocated.forEach(chunk -> sessionChunks.add(chunk.low()));
   }
 
-  /// Keys and chunks for files that will be made with their content.
-  void prepare(long session, Outcome.Done given) {
-    keys.computeIfAbsent(session, s -> new TreeSet<>()).addAll(given.ids());
-    allocate(session, given.chunks());
+  /// Records the keys and chunks preallocated for files that will be created with initial data.
+  void preallocate(long session, Outcome.Done allocated) {
+    keys.computeIfAbsent(session, s -> new TreeSet<>()).addAll(allocated.ids());
+    allocate(session, allocated.chunks());
   }
 
-  /// Numbers of chunks that the session may still commit.
+  /// Returns the numbers of the chunks that the session can still commit.
   Set<Long> chunks(long session) {
     return chunks.getOrDefault(session, Set.of());
   }
@@ -72,44 +73,44 @@ final class ModelSessions {
     ModelRules.check(keys(session).contains(key), NOT_ALLOCATED);
   }
 
-  void takeKey(long session, long key) {
+  void consumeKey(long session, long key) {
     keys(session).remove(key);
   }
 
-  /// @param key that has sealed them
-  /// @param before bytes that the file has and keeps
-  /// @param base what the chunks' offsets count from
-  void checkChunks(long session, long key, List<NewChunk> written, long before, long base) {
-    ModelRules.check(written.isEmpty() || key > keysLost, KEY_DESTROYED);
+  /// @param key ID of the file key that encrypts the chunks
+  /// @param retainedSize size of the existing data that the commit keeps
+  /// @param base file offset to which the chunk offsets are relative
+  void checkChunks(long session, long key, List<NewChunk> written, long retainedSize, long base) {
+    ModelRules.check(written.isEmpty() || key > lastErasedKey, KEY_DESTROYED);
     long end =
         written.stream()
-            .flatMapToInt(c -> Arrays.stream(ModelNode.places(c)))
+            .flatMapToInt(c -> Arrays.stream(ModelNode.fileOffsets(c)))
             .mapToLong(last -> base + last + 1)
             .max()
             .orElse(0);
     for (NewChunk chunk : written) {
       ModelRules.check(chunks(session).contains(chunk.chunk().low()), NOT_ALLOCATED);
       if (chunk.inline().isPresent()) {
-        ModelRules.check(Math.max(before, end) <= inlineBytes, NOT_INLINE);
+        ModelRules.check(Math.max(retainedSize, end) <= inlineBytes, NOT_INLINE);
         continue;
       }
       long replicas = chunk.receipts().stream().filter(r -> r.node() != FORMER_NODE).count();
-      boolean left = replicas < chunk.receipts().size();
-      ModelRules.check(replicas >= 2, left ? STALE_EPOCH : NOT_ENOUGH_REPLICAS);
+      boolean hasStaleReceipt = replicas < chunk.receipts().size();
+      ModelRules.check(replicas >= 2, hasStaleReceipt ? STALE_EPOCH : NOT_ENOUGH_REPLICAS);
     }
   }
 
-  void takeChunk(long session, long chunk) {
+  void consumeChunk(long session, long chunk) {
     chunks(session).remove(chunk);
   }
 
-  /// The session has opened a file of somebody else's for writing.
-  void hold(long session, long inode) {
-    writing.computeIfAbsent(session, s -> new ArrayList<>()).add(inode);
+  /// Records that the session opened another user's file for writing.
+  void addWriteHandle(long session, long inode) {
+    writeHandles.computeIfAbsent(session, s -> new ArrayList<>()).add(inode);
   }
 
   void close(CloseForWrite c) {
-    List<Long> opens = writing.getOrDefault(c.session(), new ArrayList<>());
+    List<Long> opens = writeHandles.getOrDefault(c.session(), new ArrayList<>());
     c.inodes().forEach(inode -> opens.remove(Long.valueOf(inode.value())));
   }
 
@@ -119,7 +120,7 @@ final class ModelSessions {
     c.keys().forEach(keys.getOrDefault(c.session(), new TreeSet<>())::remove);
   }
 
-  boolean holds(long session, long inode) {
-    return writing.getOrDefault(session, List.of()).contains(inode);
+  boolean hasWriteHandle(long session, long inode) {
+    return writeHandles.getOrDefault(session, List.of()).contains(inode);
   }
 }

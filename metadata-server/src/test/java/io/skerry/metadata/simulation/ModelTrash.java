@@ -18,30 +18,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The trash of the model: what has lost its last name, in the order in which it came.
+/// The trash in the reference model, ordered by deletion.
 final class ModelTrash {
-  /// Whether what is removed goes there.
-  boolean kept;
+  boolean enabled;
 
-  private final TreeMap<Long, Thing> things = new TreeMap<>();
+  private final TreeMap<Long, Item> entries = new TreeMap<>();
   private final ModelWalk paths;
-  private long last;
+  private long lastId;
 
-  /// Something without a name, and who took it from where.
-  static final class Thing {
+  /// A deleted node, with its original location and the user that deleted it.
+  static final class Item {
     final ModelNode node;
-    final ModelNode home;
+    final ModelNode parent;
     final Name name;
     final int uid;
     final long removedNanos;
 
-    /// Whether somebody has got other rights to its directory or one above since, or one was moved.
-    boolean doubtful;
+    /// Whether an ancestor has been moved or had its permissions changed since the deletion.
+    boolean accessChanged;
 
-    private Thing(ModelWalk.Spot spot, int uid, long removedNanos) {
-      this.node = spot.node().orElseThrow();
-      this.home = spot.directory();
-      this.name = spot.name();
+    private Item(ModelWalk.Location location, int uid, long removedNanos) {
+      this.node = location.node().orElseThrow();
+      this.parent = location.directory();
+      this.name = location.name();
       this.uid = uid;
       this.removedNanos = removedNanos;
     }
@@ -51,154 +50,165 @@ final class ModelTrash {
     this.paths = paths;
   }
 
-  /// A name is gone.
-  void take(Caller caller, long nowNanos, ModelWalk.Spot spot, Outcome outcome) {
-    ModelNode node = spot.node().orElseThrow();
-    long number = ModelTree.done(outcome).ids().get(1);
-    if (node.hidden == 0) {
-      assertEquals(kept && node.homes.isEmpty() ? last + 1 : 0, number, "number in the trash");
+  /// Handles the removal of a link and checks whether the real command created a trash entry.
+  void onUnlink(Caller caller, long nowNanos, ModelWalk.Location location, Outcome outcome) {
+    ModelNode node = location.node().orElseThrow();
+    long entryId = ModelTree.requireSuccess(outcome).ids().get(1);
+    if (node.deletedTreeLinks == 0) {
+      assertEquals(enabled && node.parents.isEmpty() ? lastId + 1 : 0, entryId, "trash entry ID");
     }
-    if (number == 0) {
+    if (entryId == 0) {
       return;
     }
-    assertEquals(++last, number);
-    node.hidden = 0; // no deleted tree has a name of it any more, or this was not the last one
-    node.limbo = true;
-    Thing thing = new Thing(spot, caller.uid(), nowNanos);
-    node.trashed = Optional.of(thing);
-    things.put(number, thing);
+    assertEquals(++lastId, entryId);
+    // This was the last link, so any links in deleted trees have been purged.
+    node.deletedTreeLinks = 0;
+    node.awaitingPurge = true;
+    Item entry = new Item(location, caller.uid(), nowNanos);
+    node.trashEntry = Optional.of(entry);
+    entries.put(entryId, entry);
   }
 
-  /// A directory has got other rights or another place.
-  void changed(ModelNode directory) {
-    for (Thing thing : things.values()) {
-      thing.doubtful =
-          thing.doubtful || way(thing.home).filter(way -> way.contains(directory)).isPresent();
+  /// Records that a directory was moved or had its permissions changed.
+  void onAccessChanged(ModelNode directory) {
+    for (Item entry : entries.values()) {
+      entry.accessChanged =
+          entry.accessChanged
+              || ancestors(entry.parent)
+                  .filter(ancestors -> ancestors.contains(directory))
+                  .isPresent();
     }
   }
 
-  /// A directory and all above it, which may be in the trash; empty if one is gone for good.
-  private Optional<List<ModelNode>> way(ModelNode directory) {
-    List<ModelNode> way = new ArrayList<>();
+  /// Returns the directory and its ancestors, including trashed ones, or empty if one of them was
+  /// permanently deleted.
+  private Optional<List<ModelNode>> ancestors(ModelNode directory) {
+    List<ModelNode> ancestors = new ArrayList<>();
     for (ModelNode node = directory; ; ) {
-      way.add(node);
+      ancestors.add(node);
       if (node.id == 1) {
-        return Optional.of(way);
+        return Optional.of(ancestors);
       }
-      Optional<ModelNode> above = node.trashed.map(thing -> thing.home).or(node::parent);
-      if (above.isEmpty()) {
+      Optional<ModelNode> next = node.trashEntry.map(entry -> entry.parent).or(node::parent);
+      if (next.isEmpty()) {
         return Optional.empty();
       }
-      node = above.get();
+      node = next.get();
     }
   }
 
-  private boolean decides(Caller caller, Thing thing) {
+  private boolean canAccess(Caller caller, Item entry) {
     if (caller.superuser()) {
       return true;
     }
-    ModelNode home = thing.home;
-    boolean owns = ModelRules.owns(caller, thing.node) || ModelRules.owns(caller, home);
-    return (thing.uid == caller.uid() || !thing.doubtful)
-        && ModelRules.may(caller, home, 3)
-        && ((home.mode & 01000) == 0 || owns)
-        && way(home)
-            .filter(way -> way.stream().skip(1).allMatch(n -> ModelRules.may(caller, n, 1)))
+    ModelNode parent = entry.parent;
+    boolean owns = ModelRules.owns(caller, entry.node) || ModelRules.owns(caller, parent);
+    return (entry.uid == caller.uid() || !entry.accessChanged)
+        && ModelRules.isAllowed(caller, parent, 3)
+        && ((parent.mode & 01000) == 0 || owns)
+        && ancestors(parent)
+            .filter(
+                ancestors ->
+                    ancestors.stream().skip(1).allMatch(n -> ModelRules.isAllowed(caller, n, 1)))
             .isPresent();
   }
 
   void restore(RestoreTrash c, Outcome outcome) {
-    Thing thing =
-        thing(c.number())
-            .filter(it -> decides(c.caller(), it))
-            .orElseThrow(() -> new ModelRules.No(NOT_FOUND));
-    ModelNode node = thing.node;
-    boolean inPlace =
-        way(thing.home).filter(way -> way.stream().allMatch(n -> n.trashed.isEmpty())).isPresent();
-    ModelRules.check(c.target().isPresent() || inPlace, NOT_FOUND);
-    ModelWalk.Spot spot =
+    Item entry =
+        entry(c.number())
+            .filter(it -> canAccess(c.caller(), it))
+            .orElseThrow(() -> new ModelRules.RejectionException(NOT_FOUND));
+    ModelNode node = entry.node;
+    boolean parentExists =
+        ancestors(entry.parent)
+            .filter(ancestors -> ancestors.stream().allMatch(n -> n.trashEntry.isEmpty()))
+            .isPresent();
+    ModelRules.check(c.target().isPresent() || parentExists, NOT_FOUND);
+    ModelWalk.Location location =
         c.target().isPresent()
-            ? paths.spot(c.caller(), c.target().get(), ALREADY_EXISTS)
-            : new ModelWalk.Spot(
-                thing.home, thing.name, Optional.ofNullable(thing.home.children.get(thing.name)));
-    ModelRules.check(spot.node().isEmpty(), ALREADY_EXISTS);
-    ModelRules.check(ModelRules.may(c.caller(), spot.directory(), 3), PERMISSION_DENIED);
-    boolean moves = node.directory() && spot.directory() != thing.home;
-    ModelRules.check(!moves || ModelRules.may(c.caller(), node, 2), PERMISSION_DENIED);
-    ModelQuotas.requireCountable(node, spot.directory().quota, outcome);
+            ? paths.locate(c.caller(), c.target().get(), ALREADY_EXISTS)
+            : new ModelWalk.Location(
+                entry.parent,
+                entry.name,
+                Optional.ofNullable(entry.parent.children.get(entry.name)));
+    ModelRules.check(location.node().isEmpty(), ALREADY_EXISTS);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), location.directory(), 3), PERMISSION_DENIED);
+    boolean moves = node.isDirectory() && location.directory() != entry.parent;
+    ModelRules.check(!moves || ModelRules.isAllowed(c.caller(), node, 2), PERMISSION_DENIED);
+    ModelQuotas.requireReassignable(node, location.directory().quota, outcome);
     if (moves) {
-      changed(node);
+      onAccessChanged(node);
     }
-    leave(c.number());
-    ModelTree.name(spot, node);
-    node.children.values().forEach(child -> back(node, child));
+    remove(c.number());
+    ModelTree.addLink(location, node);
+    node.children.values().forEach(child -> markRestored(node, child));
   }
 
-  /// What is below something that was deleted.
-  static void toLimbo(ModelNode directory, ModelNode node) {
-    if (node.directory()) {
-      node.limbo = true;
-      node.children.values().forEach(child -> toLimbo(node, child));
+  /// Marks a child of a deleted directory, and its descendants, as deleted.
+  static void markDeleted(ModelNode directory, ModelNode node) {
+    if (node.isDirectory()) {
+      node.awaitingPurge = true;
+      node.children.values().forEach(child -> markDeleted(node, child));
     } else {
-      node.homes.remove(directory);
-      node.hidden++;
-      node.limbo = node.homes.isEmpty();
+      node.parents.remove(directory);
+      node.deletedTreeLinks++;
+      node.awaitingPurge = node.parents.isEmpty();
     }
   }
 
-  /// What is below something that is restored is there again, too.
-  private static void back(ModelNode directory, ModelNode node) {
-    node.limbo = false;
-    if (node.directory()) {
-      node.children.values().forEach(child -> back(node, child));
+  /// Marks a child of a restored directory, and its descendants, as reachable again.
+  private static void markRestored(ModelNode directory, ModelNode node) {
+    node.awaitingPurge = false;
+    if (node.isDirectory()) {
+      node.children.values().forEach(child -> markRestored(node, child));
     } else {
-      node.homes.add(directory);
-      node.hidden--;
+      node.parents.add(directory);
+      node.deletedTreeLinks--;
     }
   }
 
-  private Optional<Thing> thing(long number) {
-    return Optional.ofNullable(things.get(number));
+  private Optional<Item> entry(long entryId) {
+    return Optional.ofNullable(entries.get(entryId));
   }
 
-  List<Long> numbers() {
-    return List.copyOf(things.keySet());
+  List<Long> entryIds() {
+    return List.copyOf(entries.keySet());
   }
 
-  private void leave(long number) {
-    thing(number).orElseThrow().node.trashed = Optional.empty();
-    things.remove(number);
+  private void remove(long entryId) {
+    entry(entryId).orElseThrow().node.trashEntry = Optional.empty();
+    entries.remove(entryId);
   }
 
   void empty(EmptyTrash c, Outcome outcome) {
     ModelRules.check(c.numbers().size() <= EmptyTrash.MAX_ENTRIES, INVALID_ARGUMENT);
-    List<Long> going =
+    List<Long> deletable =
         c.numbers().stream()
             .distinct()
-            .filter(number -> thing(number).filter(it -> mayEmpty(c.caller(), it)).isPresent())
+            .filter(entryId -> entry(entryId).filter(it -> mayEmpty(c.caller(), it)).isPresent())
             .toList();
-    assertEquals(going.size(), ModelTree.done(outcome).ids().get(0));
-    going.forEach(this::leave);
+    assertEquals(deletable.size(), ModelTree.requireSuccess(outcome).ids().get(0));
+    deletable.forEach(this::remove);
   }
 
-  private boolean mayEmpty(Caller caller, Thing thing) {
-    ModelNode node = thing.node;
-    boolean remover = caller.superuser() || caller.uid() == thing.uid;
-    return decides(caller, thing)
-        && (node.children.isEmpty() || (remover && ModelRules.may(caller, node, 3)));
+  private boolean mayEmpty(Caller caller, Item entry) {
+    ModelNode node = entry.node;
+    boolean remover = caller.superuser() || caller.uid() == entry.uid;
+    return canAccess(caller, entry)
+        && (node.children.isEmpty() || (remover && ModelRules.isAllowed(caller, node, 3)));
   }
 
-  /// The oldest go, up to the first that is too young.
+  /// Expires entries oldest first, stopping at the first one that is not due.
   void expire(ExpireTrash c) {
     List<Long> due = new ArrayList<>();
-    for (Map.Entry<Long, Thing> oldest : things.entrySet()) {
+    for (Map.Entry<Long, Item> oldest : entries.entrySet()) {
       long removed = oldest.getValue().removedNanos;
-      boolean outlived = removed > c.nowNanos() && oldest.getKey() < c.witness();
-      if (due.size() == c.maxRows() || (removed >= c.beforeNanos() && !outlived)) {
+      boolean futureDated = removed > c.nowNanos() && oldest.getKey() < c.witness();
+      if (due.size() == c.maxRows() || (removed >= c.beforeNanos() && !futureDated)) {
         break;
       }
       due.add(oldest.getKey());
     }
-    due.forEach(this::leave);
+    due.forEach(this::remove);
   }
 }

@@ -55,19 +55,19 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What the namespace should do, written as plainly as possible. The simulation compares every
-/// outcome of the real commands, and the whole tree, with it.
+/// A deliberately simple reference model of a namespace. The simulation compares every command
+/// outcome, and the whole tree, against it.
 final class ModelTree {
   static final int MAX_LINKS = 65_000;
 
-  /// Every node that was ever made.
+  /// Every node ever created, by inode ID.
   final NavigableMap<Long, ModelNode> nodes = new TreeMap<>();
 
   final ModelNode root = new ModelNode(1, FileType.DIRECTORY);
 
   final ModelSessions sessions = new ModelSessions();
 
-  /// Files that somebody has open, and had when they lost their last name.
+  /// IDs of open files. Each was opened before its last link was removed.
   final Set<Long> open = new TreeSet<>();
 
   private final ModelWalk paths = new ModelWalk(root, nodes, open);
@@ -84,20 +84,20 @@ final class ModelTree {
     nodes.put(root.id, root);
   }
 
-  /// Does the same; takes new ids from the outcome.
+  /// Applies a command to the model, taking new IDs from the real outcome.
   ///
-  /// @return why the command should have been refused, if it should
+  /// @return the expected error, or empty if the command should succeed
   Optional<ErrorCode> execute(NamespaceCommand command, Outcome outcome) {
-    paths.begin(refusal(outcome));
+    paths.begin(errorOf(outcome));
     try {
       switch (command) {
         case MakeDirectory c ->
             create(c.caller(), c.target(), FileType.DIRECTORY, c.mode(), outcome);
         case MakeSymbolicLink c -> symbolicLink(c, outcome);
         case MakeNode c -> create(c.caller(), c.target(), c.type(), c.mode(), outcome);
-        case MakeLink c -> link(c, refusal(outcome));
+        case MakeLink c -> link(c, errorOf(outcome));
         case PunchHole c -> ranges.punch(c);
-        case SetAcl c -> attributes.setAcl(c).ifPresent(trash::changed);
+        case SetAcl c -> attributes.setAcl(c).ifPresent(trash::onAccessChanged);
         case SetExtendedAttribute c -> attributes.setAttribute(c);
         case RemoveExtendedAttribute c -> attributes.removeAttribute(c);
         case CreateFile c -> createFile(c, outcome);
@@ -105,11 +105,11 @@ final class ModelTree {
         case ReleaseAllocations c -> sessions.release(c);
         case CloseForWrite c -> sessions.close(c);
         case CommitFile c -> commit(c);
-        case CloneFile c -> clones.file(c, outcome);
-        case CloneTree c -> clones.tree(c, outcome);
+        case CloneFile c -> clones.cloneFile(c, outcome);
+        case CloneTree c -> clones.cloneTree(c, outcome);
         case Concatenate c -> concatenate(c, outcome);
         case Truncate c -> ranges.truncate(c);
-        case CloneRange c -> ranges.cloneRange(c, refusal(outcome));
+        case CloneRange c -> ranges.cloneRange(c, errorOf(outcome));
         case Rename c -> rename(c, outcome);
         case Unlink c -> unlink(c.caller(), c.nowNanos(), c.target(), false, outcome);
         case RemoveDirectory c -> unlink(c.caller(), c.nowNanos(), c.target(), true, outcome);
@@ -117,89 +117,92 @@ final class ModelTree {
         case DeleteTree c -> deleteTree(c, outcome);
         case RestoreTrash c -> trash.restore(c, outcome);
         case EmptyTrash c -> trash.empty(c, outcome);
-        case SetAttributes c -> attributes.set(c).ifPresent(trash::changed);
-        case AcquireLock c -> locks.take(c, outcome);
+        case SetAttributes c -> attributes.set(c).ifPresent(trash::onAccessChanged);
+        case AcquireLock c -> locks.acquire(c, outcome);
         case ReleaseLocks c -> locks.release(c);
       }
       return Optional.empty();
-    } catch (ModelRules.No no) {
-      return Optional.of(no.code);
+    } catch (ModelRules.RejectionException rejection) {
+      return Optional.of(rejection.code);
     }
   }
 
   ModelNode create(Caller caller, FileTarget target, FileType type, Mode mode, Outcome outcome) {
-    ModelWalk.Spot spot = free(caller, target, type);
-    sessions.checkRoom();
-    return born(caller, spot, type, mode, done(outcome).ids().get(0));
+    ModelWalk.Location location = resolveForCreate(caller, target, type);
+    sessions.checkInodeQuota();
+    return addNode(caller, location, type, mode, requireSuccess(outcome).ids().get(0));
   }
 
   private void symbolicLink(MakeSymbolicLink c, Outcome outcome) {
     ModelRules.check(c.linkTarget().length() <= 4_096, ErrorCode.NAME_TOO_LONG);
     ModelNode node = create(c.caller(), c.target(), FileType.SYMBOLIC_LINK, Mode.of(0777), outcome);
-    node.text = c.linkTarget();
+    node.linkTarget = c.linkTarget();
   }
 
-  private ModelWalk.Spot free(Caller caller, FileTarget target, FileType type) {
-    ErrorCode onRoot = type == FileType.REGULAR ? IS_A_DIRECTORY : ALREADY_EXISTS;
-    ModelWalk.Spot spot =
+  private ModelWalk.Location resolveForCreate(Caller caller, FileTarget target, FileType type) {
+    ErrorCode rootError = type == FileType.REGULAR ? IS_A_DIRECTORY : ALREADY_EXISTS;
+    ModelWalk.Location location =
         type == FileType.REGULAR
-            ? paths.walk(caller, target, target.follow(), onRoot)
-            : paths.spot(caller, target, onRoot);
-    ModelRules.check(spot.node().isEmpty(), ALREADY_EXISTS);
-    ModelRules.check(ModelRules.may(caller, spot.directory(), 3), PERMISSION_DENIED);
+            ? paths.walk(caller, target, target.follow(), rootError)
+            : paths.locate(caller, target, rootError);
+    ModelRules.check(location.node().isEmpty(), ALREADY_EXISTS);
+    ModelRules.check(ModelRules.isAllowed(caller, location.directory(), 3), PERMISSION_DENIED);
     boolean device = type == FileType.CHARACTER_DEVICE || type == FileType.BLOCK_DEVICE;
     ModelRules.check(!device || caller.superuser(), NOT_PERMITTED);
-    return spot;
+    return location;
   }
 
-  ModelNode born(Caller caller, ModelWalk.Spot spot, FileType type, Mode mode, long id) {
+  ModelNode addNode(Caller caller, ModelWalk.Location location, FileType type, Mode mode, long id) {
     ModelNode node = new ModelNode(id, type);
     node.uid = caller.uid();
-    boolean inherits = (spot.directory().mode & 02000) != 0;
-    node.gid = inherits ? spot.directory().gid : caller.gid();
-    ModelAttributes.inherit(spot.directory(), node, mode);
+    boolean inherits = (location.directory().mode & 02000) != 0;
+    node.gid = inherits ? location.directory().gid : caller.gid();
+    ModelAttributes.inherit(location.directory(), node, mode);
     boolean member = caller.superuser() || caller.isInGroup(node.gid);
-    if (!node.directory() && !member && (node.mode & 02010) == 02010) {
+    if (!node.isDirectory() && !member && (node.mode & 02010) == 02010) {
       node.mode &= ~02000;
     }
-    if (inherits && node.directory()) {
+    if (inherits && node.isDirectory()) {
       node.mode |= 02000;
     }
-    name(spot, node);
+    addLink(location, node);
     nodes.put(node.id, node);
     return node;
   }
 
-  private void link(MakeLink c, Optional<ErrorCode> real) {
-    ModelNode node = paths.findToLink(c.caller(), c.existing(), real);
-    ModelWalk.Spot spot = paths.spot(c.caller(), c.target(), ALREADY_EXISTS);
-    ModelRules.check(spot.node().isEmpty(), ALREADY_EXISTS);
+  private void link(MakeLink c, Optional<ErrorCode> actualError) {
+    ModelNode node = paths.findToLink(c.caller(), c.existing(), actualError);
+    ModelWalk.Location location = paths.locate(c.caller(), c.target(), ALREADY_EXISTS);
+    ModelRules.check(location.node().isEmpty(), ALREADY_EXISTS);
     boolean plain = node.type == FileType.REGULAR && (node.mode & 04000) == 0;
-    boolean safe = plain && (node.mode & 02010) != 02010 && ModelRules.may(c.caller(), node, 6);
+    boolean safe =
+        plain && (node.mode & 02010) != 02010 && ModelRules.isAllowed(c.caller(), node, 6);
     ModelRules.check(ModelRules.owns(c.caller(), node) || safe, NOT_PERMITTED);
-    ModelRules.check(ModelRules.may(c.caller(), spot.directory(), 3), PERMISSION_DENIED);
-    ModelRules.check(!node.directory(), NOT_PERMITTED);
-    // In a deleted tree it may still have its name.
-    ModelRules.check(!node.limbo || !real.equals(Optional.of(NOT_FOUND)), NOT_FOUND);
-    ModelRules.check(node.homes.size() + node.pretended < MAX_LINKS, TOO_MANY_LINKS);
-    ModelRules.check(node.quota == spot.directory().quota, CROSS_NAMESPACE);
-    name(spot, node);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), location.directory(), 3), PERMISSION_DENIED);
+    ModelRules.check(!node.isDirectory(), NOT_PERMITTED);
+    // The file may still have a link in a deleted tree.
+    ModelRules.check(!node.awaitingPurge || !actualError.equals(Optional.of(NOT_FOUND)), NOT_FOUND);
+    ModelRules.check(node.parents.size() + node.fakeLinks < MAX_LINKS, TOO_MANY_LINKS);
+    ModelRules.check(node.quota == location.directory().quota, CROSS_NAMESPACE);
+    addLink(location, node);
   }
 
   private void createFile(CreateFile c, Outcome outcome) {
-    ModelWalk.Spot spot = free(c.caller(), c.target(), FileType.REGULAR);
+    ModelWalk.Location location = resolveForCreate(c.caller(), c.target(), FileType.REGULAR);
     if (c.initialData() instanceof CreateFile.Content content) {
       sessions.checkKey(content.session(), content.fileKey());
       sessions.checkChunks(content.session(), content.fileKey(), content.chunks(), 0, 0);
     }
-    sessions.checkRoom();
-    ModelNode node = born(c.caller(), spot, FileType.REGULAR, c.mode(), done(outcome).ids().get(0));
-    node.key = done(outcome).ids().get(1);
+    sessions.checkInodeQuota();
+    ModelNode node =
+        addNode(
+            c.caller(), location, FileType.REGULAR, c.mode(), requireSuccess(outcome).ids().get(0));
+    node.key = requireSuccess(outcome).ids().get(1);
     switch (c.initialData()) {
       case CreateFile.Empty empty ->
-          sessions.allocate(empty.allocation().session(), done(outcome).chunks());
+          sessions.allocate(empty.allocation().session(), requireSuccess(outcome).chunks());
       case CreateFile.Content content -> {
-        sessions.takeKey(content.session(), content.fileKey());
+        sessions.consumeKey(content.session(), content.fileKey());
         if (!content.chunks().isEmpty()) {
           write(c.caller(), node, content.session(), content.chunks(), 0);
         }
@@ -211,162 +214,175 @@ final class ModelTree {
       Caller caller, ModelNode node, long session, List<NewChunk> chunks, long base) {
     for (NewChunk chunk : chunks) {
       node.write(base, chunk);
-      sessions.takeChunk(session, chunk.chunk().low());
+      sessions.consumeChunk(session, chunk.chunk().low());
     }
     node.version++;
-    node.mode = ModelRules.afterWrite(caller, node);
+    node.mode = ModelRules.modeAfterWrite(caller, node);
   }
 
   private void openForWrite(OpenForWrite c, Outcome outcome) {
-    ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
-    ModelRules.check(ModelRules.may(c.caller(), node, 2), PERMISSION_DENIED);
+    ModelNode node = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
+    ModelRules.check(ModelRules.isAllowed(c.caller(), node, 2), PERMISSION_DENIED);
     if (!ModelRules.owns(c.caller(), node)) {
-      sessions.hold(c.request().session(), node.id);
+      sessions.addWriteHandle(c.request().session(), node.id);
     }
-    sessions.allocate(c.request().session(), done(outcome).chunks());
-    node.key = done(outcome).ids().get(1); // another one, if fewer may read the file now
+    sessions.allocate(c.request().session(), requireSuccess(outcome).chunks());
+    node.key =
+        requireSuccess(outcome).ids().get(1); // The key changes if read access was restricted.
   }
 
   private void commit(CommitFile c) {
-    ModelNode node = ModelRules.regular(paths.numbered(c.caller(), c.inode()));
-    boolean writer = ModelRules.owns(c.caller(), node) || sessions.holds(c.session(), node.id);
+    ModelNode node = ModelRules.requireRegular(paths.byId(c.caller(), c.inode()));
+    boolean writer =
+        ModelRules.owns(c.caller(), node) || sessions.hasWriteHandle(c.session(), node.id);
     ModelRules.check(writer, PERMISSION_DENIED);
     ModelRules.check(c.ifVersion() == 0 || c.ifVersion() == node.version, VERSION_CONFLICT);
     ModelRules.check(c.chunks().isEmpty() || c.fileKey() == node.key, INVALID_ARGUMENT);
-    boolean instead = c.writeMode() == CommitFile.WriteMode.REPLACE;
+    boolean replace = c.writeMode() == CommitFile.WriteMode.REPLACE;
     long base = c.writeMode() == CommitFile.WriteMode.APPEND ? node.bytes.length : 0;
     sessions.checkChunks(
-        c.session(), c.fileKey(), c.chunks(), instead ? 0 : node.bytes.length, base);
-    if (c.chunks().isEmpty() && !instead) {
+        c.session(), c.fileKey(), c.chunks(), replace ? 0 : node.bytes.length, base);
+    if (c.chunks().isEmpty() && !replace) {
       return;
     }
-    node.bytes = instead ? new long[0] : node.bytes;
+    node.bytes = replace ? new long[0] : node.bytes;
     write(c.caller(), node, c.session(), c.chunks(), base);
   }
 
   private void concatenate(Concatenate c, Outcome outcome) {
-    ModelNode file = ModelRules.regular(paths.find(c.caller(), c.target()));
-    ModelRules.check(ModelRules.may(c.caller(), file, 2), PERMISSION_DENIED);
-    ModelWalk.Spot spot = paths.spot(c.caller(), c.sources().get(0), INVALID_ARGUMENT);
-    ModelNode source = spot.node().orElseThrow(() -> new ModelRules.No(NOT_FOUND));
-    ModelRules.regular(source);
+    ModelNode file = ModelRules.requireRegular(paths.find(c.caller(), c.target()));
+    ModelRules.check(ModelRules.isAllowed(c.caller(), file, 2), PERMISSION_DENIED);
+    ModelWalk.Location location = paths.locate(c.caller(), c.sources().get(0), INVALID_ARGUMENT);
+    ModelNode source =
+        location.node().orElseThrow(() -> new ModelRules.RejectionException(NOT_FOUND));
+    ModelRules.requireRegular(source);
     ModelRules.check(source != file, INVALID_ARGUMENT);
-    // Whether a name in a deleted tree still counts, nobody can say.
-    source.hidden = refusal(outcome).equals(Optional.of(INVALID_ARGUMENT)) ? source.hidden : 0;
-    ModelRules.check(source.homes.size() == 1 && source.hidden == 0, INVALID_ARGUMENT);
-    ModelRules.check(ModelRules.may(c.caller(), source, 4), PERMISSION_DENIED);
-    ModelRules.removable(c.caller(), spot.directory(), source);
+    // Links in deleted trees may or may not have been purged, so accept either outcome.
+    source.deletedTreeLinks =
+        errorOf(outcome).equals(Optional.of(INVALID_ARGUMENT)) ? source.deletedTreeLinks : 0;
+    ModelRules.check(source.parents.size() == 1 && source.deletedTreeLinks == 0, INVALID_ARGUMENT);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), source, 4), PERMISSION_DENIED);
+    ModelRules.checkRemovable(c.caller(), location.directory(), source);
     file.append(source.bytes);
     source.bytes = new long[0];
     source.version++;
-    drop(spot);
+    removeLink(location);
     file.version++;
-    file.mode = ModelRules.afterWrite(c.caller(), file);
+    file.mode = ModelRules.modeAfterWrite(c.caller(), file);
   }
 
   private void rename(Rename c, Outcome outcome) {
-    ModelWalk.Spot from = paths.spot(c.caller(), c.source(), INVALID_ARGUMENT);
-    ModelWalk.Spot to = paths.spot(c.caller(), c.target(), INVALID_ARGUMENT);
+    ModelWalk.Location from = paths.locate(c.caller(), c.source(), INVALID_ARGUMENT);
+    ModelWalk.Location to = paths.locate(c.caller(), c.target(), INVALID_ARGUMENT);
     boolean exchange = c.mode() == Rename.RenameMode.EXCHANGE;
-    ModelNode moved = from.node().orElseThrow(() -> new ModelRules.No(NOT_FOUND));
+    ModelNode moved = from.node().orElseThrow(() -> new ModelRules.RejectionException(NOT_FOUND));
     ModelRules.check(
         c.mode() != Rename.RenameMode.NO_REPLACE || to.node().isEmpty(), ALREADY_EXISTS);
     ModelRules.check(!exchange || to.node().isPresent(), NOT_FOUND);
-    ModelRules.check(!moved.directory() || !moved.isSameOrAbove(to.directory()), INVALID_ARGUMENT);
-    boolean above =
-        to.node().filter(o -> o.directory() && o.isSameOrAbove(from.directory())).isPresent();
-    ModelRules.check(!above, exchange ? INVALID_ARGUMENT : DIRECTORY_NOT_EMPTY);
+    ModelRules.check(
+        !moved.isDirectory() || !moved.isSelfOrAncestorOf(to.directory()), INVALID_ARGUMENT);
+    boolean targetIsAncestor =
+        to.node()
+            .filter(o -> o.isDirectory() && o.isSelfOrAncestorOf(from.directory()))
+            .isPresent();
+    ModelRules.check(!targetIsAncestor, exchange ? INVALID_ARGUMENT : DIRECTORY_NOT_EMPTY);
     if (to.node().equals(from.node())) {
       return;
     }
-    ModelRules.removable(c.caller(), from.directory(), moved);
+    ModelRules.checkRemovable(c.caller(), from.directory(), moved);
     if (to.node().isPresent()) {
-      ModelNode over = to.node().get();
-      ModelRules.removable(c.caller(), to.directory(), over);
-      ModelRules.check(exchange || !moved.directory() || over.directory(), NOT_A_DIRECTORY);
-      ModelRules.check(exchange || moved.directory() || !over.directory(), IS_A_DIRECTORY);
+      ModelNode replaced = to.node().get();
+      ModelRules.checkRemovable(c.caller(), to.directory(), replaced);
+      ModelRules.check(exchange || !moved.isDirectory() || replaced.isDirectory(), NOT_A_DIRECTORY);
+      ModelRules.check(exchange || moved.isDirectory() || !replaced.isDirectory(), IS_A_DIRECTORY);
     }
-    ModelRules.check(ModelRules.may(c.caller(), to.directory(), 3), PERMISSION_DENIED);
+    ModelRules.check(ModelRules.isAllowed(c.caller(), to.directory(), 3), PERMISSION_DENIED);
     if (from.directory() != to.directory()) {
       ModelRules.check(
-          !moved.directory() || ModelRules.may(c.caller(), moved, 2), PERMISSION_DENIED);
-      boolean back = !exchange || !to.node().get().directory();
-      ModelRules.check(back || ModelRules.may(c.caller(), to.node().get(), 2), PERMISSION_DENIED);
+          !moved.isDirectory() || ModelRules.isAllowed(c.caller(), moved, 2), PERMISSION_DENIED);
+      boolean skipTargetCheck = !exchange || !to.node().get().isDirectory();
+      ModelRules.check(
+          skipTargetCheck || ModelRules.isAllowed(c.caller(), to.node().get(), 2),
+          PERMISSION_DENIED);
     }
     ModelRules.check(
         exchange || to.node().isEmpty() || to.node().get().children.isEmpty(), DIRECTORY_NOT_EMPTY);
-    ModelQuotas.requireCountable(c, from, to, outcome);
-    drop(from);
+    ModelQuotas.requireReassignable(c, from, to, outcome);
+    removeLink(from);
     if (to.node().isPresent()) {
-      drop(to);
+      removeLink(to);
       if (!exchange) {
-        trash.take(c.caller(), c.nowNanos(), to, outcome);
+        trash.onUnlink(c.caller(), c.nowNanos(), to, outcome);
       }
     }
-    name(to, moved);
+    addLink(to, moved);
     if (exchange) {
-      name(from, to.node().get());
+      addLink(from, to.node().get());
     }
     if (from.directory() != to.directory()) {
-      trash.changed(moved);
-      to.node().filter(other -> exchange).ifPresent(trash::changed);
+      trash.onAccessChanged(moved);
+      to.node().filter(other -> exchange).ifPresent(trash::onAccessChanged);
     }
   }
 
-  static void name(ModelWalk.Spot spot, ModelNode node) {
-    spot.directory().children.put(spot.name(), node);
-    node.homes.add(spot.directory());
-    node.limbo = false;
-    ModelQuotas.count(node, spot.directory().quota);
+  static void addLink(ModelWalk.Location location, ModelNode node) {
+    location.directory().children.put(location.name(), node);
+    node.parents.add(location.directory());
+    node.awaitingPurge = false;
+    ModelQuotas.assign(node, location.directory().quota);
   }
 
-  /// The name goes; what has no other goes with it.
-  private void drop(ModelWalk.Spot spot) {
-    ModelNode node = spot.node().orElseThrow();
-    spot.directory().children.remove(spot.name());
-    node.homes.remove(spot.directory());
-    node.limbo = node.homes.isEmpty() && (node.hidden > 0 || open.contains(node.id));
+  /// Removes a link. Removing the last one makes the node unreachable.
+  private void removeLink(ModelWalk.Location location) {
+    ModelNode node = location.node().orElseThrow();
+    location.directory().children.remove(location.name());
+    node.parents.remove(location.directory());
+    node.awaitingPurge =
+        node.parents.isEmpty() && (node.deletedTreeLinks > 0 || open.contains(node.id));
   }
 
-  /// @param directory what it must be; empty: anything, with all below
-  private ModelWalk.Spot remove(Caller caller, FileTarget target, Optional<Boolean> directory) {
-    ModelWalk.Spot spot = paths.spot(caller, target, INVALID_ARGUMENT);
-    ModelNode node = spot.node().orElseThrow(() -> new ModelRules.No(NOT_FOUND));
-    ModelRules.removable(caller, spot.directory(), node);
+  /// @param directory whether the target must or must not be a directory; empty for a recursive
+  ///   deletion of any type
+  private ModelWalk.Location remove(Caller caller, FileTarget target, Optional<Boolean> directory) {
+    ModelWalk.Location location = paths.locate(caller, target, INVALID_ARGUMENT);
+    ModelNode node =
+        location.node().orElseThrow(() -> new ModelRules.RejectionException(NOT_FOUND));
+    ModelRules.checkRemovable(caller, location.directory(), node);
     if (directory.isPresent()) {
-      ModelRules.check(directory.get() || !node.directory(), IS_A_DIRECTORY);
-      ModelRules.check(!directory.get() || node.directory(), NOT_A_DIRECTORY);
+      ModelRules.check(directory.get() || !node.isDirectory(), IS_A_DIRECTORY);
+      ModelRules.check(!directory.get() || node.isDirectory(), NOT_A_DIRECTORY);
       ModelRules.check(node.children.isEmpty(), DIRECTORY_NOT_EMPTY);
     }
-    ModelRules.check(node.children.isEmpty() || ModelRules.may(caller, node, 3), PERMISSION_DENIED);
+    ModelRules.check(
+        node.children.isEmpty() || ModelRules.isAllowed(caller, node, 3), PERMISSION_DENIED);
     ModelRules.check(ModelRules.mayEmpty(caller, node), PERMISSION_DENIED);
-    drop(spot);
-    node.children.values().forEach(child -> ModelTrash.toLimbo(node, child));
-    return spot;
+    removeLink(location);
+    node.children.values().forEach(child -> ModelTrash.markDeleted(node, child));
+    return location;
   }
 
   private void unlink(
       Caller caller, long nowNanos, FileTarget target, boolean directory, Outcome outcome) {
-    trash.take(caller, nowNanos, remove(caller, target, Optional.of(directory)), outcome);
+    trash.onUnlink(caller, nowNanos, remove(caller, target, Optional.of(directory)), outcome);
   }
 
   private void deleteTree(DeleteTree c, Outcome outcome) {
-    ModelWalk.Spot spot = remove(c.caller(), c.target(), Optional.empty());
+    ModelWalk.Location location = remove(c.caller(), c.target(), Optional.empty());
     if (!c.skipTrash()) {
-      trash.take(c.caller(), c.nowNanos(), spot, outcome);
+      trash.onUnlink(c.caller(), c.nowNanos(), location, outcome);
     }
   }
 
-  static Optional<ErrorCode> refusal(Outcome outcome) {
+  static Optional<ErrorCode> errorOf(Outcome outcome) {
     return outcome instanceof Outcome.Rejected rejected
         ? Optional.of(rejected.code())
         : Optional.empty();
   }
 
-  static Outcome.Done done(Outcome outcome) {
+  static Outcome.Done requireSuccess(Outcome outcome) {
     if (outcome instanceof Outcome.Done done) {
       return done;
     }
-    throw new AssertionError("should have been done: " + outcome);
+    throw new AssertionError("expected success, but got " + outcome);
   }
 }

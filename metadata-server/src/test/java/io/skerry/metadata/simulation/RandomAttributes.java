@@ -11,62 +11,65 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/// Draws changes of access control lists and extended attributes.
-record RandomAttributes(Random random, Living living, RandomTargets at) {
+/// Generates random ACL and extended attribute commands.
+record RandomAttributes(Random random, ModelSnapshot snapshot, RandomTargets targets) {
   private static final int MAX_VALUE_BYTES = 64 << 10;
 
-  private static final List<SetExtendedAttribute.Precondition> WHEN =
+  private static final List<SetExtendedAttribute.Precondition> PRECONDITIONS =
       List.of(
           SetExtendedAttribute.Precondition.ALWAYS,
           SetExtendedAttribute.Precondition.ALWAYS,
           SetExtendedAttribute.Precondition.ABSENT,
           SetExtendedAttribute.Precondition.PRESENT);
 
-  /// Now and then as large as can be, and then mostly where such a one is already.
+  /// Occasionally uses a maximum-size value, preferably on a node that already has one.
   SetExtendedAttribute set(long now, Caller caller) {
-    FileTarget target = at.some(chance(3) ? FileType.DIRECTORY : FileType.REGULAR);
+    FileTarget target = targets.ofType(chance(3) ? FileType.DIRECTORY : FileType.REGULAR);
     int bytes = chance(30) ? MAX_VALUE_BYTES + 1 : random.nextInt(100);
     if (chance(30)) {
       bytes = MAX_VALUE_BYTES;
-      List<ModelNode> heavy = living.those(node -> node.attributes.containsValue(MAX_VALUE_BYTES));
-      target = heavy.isEmpty() ? target : at.target(at.node(heavy));
+      List<ModelNode> withLargeValue =
+          snapshot.matching(node -> node.attributes.containsValue(MAX_VALUE_BYTES));
+      target = withLargeValue.isEmpty() ? target : targets.target(targets.node(withLargeValue));
     }
-    SetExtendedAttribute.Precondition when = WHEN.get(random.nextInt(WHEN.size()));
-    return new SetExtendedAttribute(now, caller, target, name(), new byte[bytes], when);
+    SetExtendedAttribute.Precondition precondition =
+        PRECONDITIONS.get(random.nextInt(PRECONDITIONS.size()));
+    return new SetExtendedAttribute(now, caller, target, name(), new byte[bytes], precondition);
   }
 
-  /// Seldom one that is as long as can be, or too long.
+  /// Returns an attribute name, which is occasionally at or above the length limit.
   private String name() {
     return chance(40)
         ? "user." + "x".repeat(250 + random.nextInt(2))
         : (chance(20) ? "trusted.a" : "user.a") + random.nextInt(3);
   }
 
-  /// Mostly of something that belongs to the caller; a default list mostly of a directory.
+  /// Usually targets a node that the caller owns, and a directory in the case of a default ACL.
   SetAcl setAcl(long now, Caller caller) {
-    boolean byDefault = chance(3);
-    List<ModelNode> own =
-        living.all.stream()
+    boolean isDefault = chance(3);
+    List<ModelNode> owned =
+        snapshot.all.stream()
             .filter(node -> node.uid == caller.uid() && node.type != FileType.SYMBOLIC_LINK)
-            .filter(node -> !byDefault || node.directory())
+            .filter(node -> !isDefault || node.isDirectory())
             .toList();
-    FileTarget target = own.isEmpty() || chance(6) ? at.any() : at.target(at.node(own));
-    return new SetAcl(now, caller, target, byDefault, entries());
+    FileTarget target =
+        owned.isEmpty() || chance(6) ? targets.any() : targets.target(targets.node(owned));
+    return new SetAcl(now, caller, target, isDefault, entries());
   }
 
-  /// Mostly one that is there.
+  /// Usually removes an existing attribute.
   RemoveExtendedAttribute remove(long now, Caller caller) {
-    List<ModelNode> having =
-        living.all.stream().filter(node -> !node.attributes.isEmpty()).toList();
-    if (having.isEmpty() || chance(6)) {
-      return new RemoveExtendedAttribute(now, caller, at.any(), name());
+    List<ModelNode> candidates =
+        snapshot.all.stream().filter(node -> !node.attributes.isEmpty()).toList();
+    if (candidates.isEmpty() || chance(6)) {
+      return new RemoveExtendedAttribute(now, caller, targets.any(), name());
     }
-    ModelNode node = at.node(having);
-    String present = node.attributes.keySet().iterator().next();
-    return new RemoveExtendedAttribute(now, caller, at.target(node), present);
+    ModelNode node = targets.node(candidates);
+    String existing = node.attributes.keySet().iterator().next();
+    return new RemoveExtendedAttribute(now, caller, targets.target(node), existing);
   }
 
-  /// A list that leaves most doors open, or none, or nonsense.
+  /// Returns an ACL that is usually permissive, and sometimes empty or invalid.
   private List<Acl.Entry> entries() {
     if (chance(6)) {
       return List.of();
@@ -82,7 +85,7 @@ record RandomAttributes(Random random, Living living, RandomTargets at) {
       entries.add(new Acl.Entry(Acl.Tag.GROUP, 3000, chance(4) ? random.nextInt(8) : 7));
     }
     if (named && chance(20)) {
-      // With them it has as many entries as it may, or one more.
+      // Pad the ACL to the entry limit, or to one entry more.
       for (int i = 58 + random.nextInt(2); i > 0; i--) {
         entries.add(new Acl.Entry(Acl.Tag.USER, 2000 + i, 7));
       }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CloneRange;
 import io.skerry.metadata.command.fs.CloneTree;
@@ -44,7 +44,7 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Draws commands that mostly make sense in the model's present tree, and sometimes do not.
+/// Generates random commands, most of which are valid for the current model tree.
 final class RandomCommands {
   private static final List<Integer> DIRECTORY_MODES =
       List.of(0777, 0777, 0775, 0755, 01777, 02775, 0700);
@@ -53,175 +53,192 @@ final class RandomCommands {
   private static final List<FileType> SPECIAL =
       List.of(FileType.FIFO, FileType.FIFO, FileType.SOCKET, FileType.CHARACTER_DEVICE);
 
-  /// None that a directory ever uses up: [SimulatedLimits] sets those.
+  /// Quotas that are never exhausted. [SimulatedLimits] sets tight ones.
   private static final List<Namespace.Quota> QUOTAS =
       List.of(
           new Namespace.Quota(1L << 40, 0), new Namespace.Quota(0, 1L << 40), Namespace.Quota.NONE);
 
-  /// With more of them some are deleted, so that every look at all of them is quick.
-  private static final int NODES_MANY = 300;
+  /// Node count above which subtrees are deleted, to keep full traversals fast.
+  private static final int PRUNE_THRESHOLD = 300;
 
   private final Random random;
   private final ModelTree model;
-  private final Scene fixture;
+  private final MetadataFixture fixture;
   private final RandomLocks locks;
   private final RandomTrash trash;
-  private Living living;
-  private RandomTargets at;
+  private ModelSnapshot snapshot;
+  private RandomTargets targets;
 
-  RandomCommands(Random random, ModelTree model, Scene fixture) {
+  RandomCommands(Random random, ModelTree model, MetadataFixture fixture) {
     this.random = random;
     this.model = model;
     this.fixture = fixture;
     this.locks = new RandomLocks(random);
     this.trash = new RandomTrash(random, model.trash);
-    living = new Living(model);
-    at = new RandomTargets(random, living, Scene.ALICE);
+    snapshot = new ModelSnapshot(model);
+    targets = new RandomTargets(random, snapshot, MetadataFixture.ALICE);
   }
 
-  /// Looks at the model's tree as it is now.
-  void look() {
-    living = new Living(model);
+  /// Takes a new snapshot of the model tree.
+  void refresh() {
+    snapshot = new ModelSnapshot(model);
   }
 
   NamespaceCommand next(Caller caller, long session) {
-    at = new RandomTargets(random, living, caller);
+    targets = new RandomTargets(random, snapshot, caller);
     long now = fixture.tick();
-    if (living.all.size() > NODES_MANY && chance(4)) {
-      return new DeleteTree(now, caller, at.some(FileType.DIRECTORY));
+    if (snapshot.all.size() > PRUNE_THRESHOLD && chance(4)) {
+      return new DeleteTree(now, caller, targets.ofType(FileType.DIRECTORY));
     }
     return switch (random.nextInt(35)) {
-      case 0, 1, 2 -> new MakeDirectory(now, caller, at.freeSpot(), mode(DIRECTORY_MODES));
+      case 0, 1, 2 -> new MakeDirectory(now, caller, targets.newPath(), mode(DIRECTORY_MODES));
       case 3, 4, 5, 6 ->
           new CreateFile(
               now,
               caller,
-              chance(10) ? at.followed(at.freeSpot()) : at.freeSpot(),
+              chance(10) ? targets.followed(targets.newPath()) : targets.newPath(),
               mode(FILE_MODES),
-              start(session));
+              initialData(session));
       case 7 -> symbolicLink(now, caller);
       case 8, 9, 10, 11 -> commit(now, caller, session);
       case 12 ->
           new OpenForWrite(
-              now, caller, at.followed(at.some(FileType.REGULAR)), fixture.key(), demand(session));
-      case 13 -> new Truncate(now, caller, at.followed(at.some(FileType.REGULAR)), size(), session);
+              now,
+              caller,
+              targets.followed(targets.ofType(FileType.REGULAR)),
+              fixture.key(),
+              allocation(session));
+      case 13 ->
+          new Truncate(
+              now, caller, targets.followed(targets.ofType(FileType.REGULAR)), size(), session);
       case 14, 15 -> rename(now, caller);
-      case 16 -> new Unlink(now, caller, chance(6) ? at.any() : at.some(FileType.REGULAR));
-      case 17 -> new RemoveDirectory(now, caller, at.emptyDirectory());
+      case 16 ->
+          new Unlink(now, caller, chance(6) ? targets.any() : targets.ofType(FileType.REGULAR));
+      case 17 -> new RemoveDirectory(now, caller, targets.emptyDirectory());
       case 18 ->
           chance(3)
-              ? new DeleteTree(now, caller, at.any(), /* forGood= */ chance(4))
-              : new Unlink(now, caller, at.some(FileType.SYMBOLIC_LINK));
-      case 19, 20, 21 -> content(now, caller, session);
-      case 22, 23, 24, 25 -> beside(now, caller);
-      case 26 -> chance(4) ? release(caller, session) : reopen(now, caller);
-      case 27 -> chance(2) ? reopen(now, caller) : close(caller, session);
-      case 28, 29, 30 -> locks.next(caller, session, living, at);
-      case 31, 32 -> trash.next(now, caller, at);
+              ? new DeleteTree(now, caller, targets.any(), /* forGood= */ chance(4))
+              : new Unlink(now, caller, targets.ofType(FileType.SYMBOLIC_LINK));
+      case 19, 20, 21 -> dataCommand(now, caller, session);
+      case 22, 23, 24, 25 -> attributeCommand(now, caller);
+      case 26 -> chance(4) ? release(caller, session) : relaxPermissions(now, caller);
+      case 27 -> chance(2) ? relaxPermissions(now, caller) : close(caller, session);
+      case 28, 29, 30 -> locks.next(caller, session, snapshot, targets);
+      case 31, 32 -> trash.next(now, caller, targets);
       default ->
           new SetAttributes(
               now,
               caller,
-              chance(6) ? at.followed(at.ownNotRoot()) : at.ownNotRoot(),
+              chance(6) ? targets.followed(targets.ownedNonRoot()) : targets.ownedNonRoot(),
               attributes());
     };
   }
 
   private NamespaceCommand close(Caller caller, long session) {
-    List<InodeId> some =
-        living.of(FileType.REGULAR).stream()
+    List<InodeId> inodes =
+        snapshot.of(FileType.REGULAR).stream()
             .filter(node -> chance(4))
             .map(node -> new InodeId(node.id))
             .toList();
-    return new CloseForWrite(caller, session, Scene.NAMESPACE, some);
+    return new CloseForWrite(caller, session, MetadataFixture.NAMESPACE, inodes);
   }
 
-  /// With the number before each, which may be committed or another session's.
+  /// Also releases the predecessor of each ID, which may be committed or belong to another session.
   private NamespaceCommand release(Caller caller, long session) {
     List<ChunkId> chunks =
-        mine(session).stream()
-            .flatMap(own -> Stream.of(own - 1, own))
-            .map(number -> ChunkId.of(Scene.INCARNATION, 1, number))
+        someAllocatedChunks(session).stream()
+            .flatMap(id -> Stream.of(id - 1, id))
+            .map(number -> ChunkId.of(MetadataFixture.INCARNATION, 1, number))
             .toList();
     List<Long> keys =
         model.sessions.keys(session).stream()
             .limit(1)
-            .flatMap(own -> Stream.of(own - 1, own))
+            .flatMap(id -> Stream.of(id - 1, id))
             .toList();
     return new ReleaseAllocations(
-        fixture.nowMillis(), caller, session, Scene.NAMESPACE, chunks, keys);
+        fixture.nowMillis(), caller, session, MetadataFixture.NAMESPACE, chunks, keys);
   }
 
   private long size() {
     return chance(30) ? CommitFile.MAX_FILE_BYTES + 1 : random.nextInt(1_200);
   }
 
-  /// New names, holes and other ways to share and give back what is written.
-  private NamespaceCommand content(long now, Caller caller, long session) {
-    FileTarget file = chance(8) ? at.any() : at.some(FileType.REGULAR);
+  /// Returns a link, clone, concatenate or punch-hole command.
+  private NamespaceCommand dataCommand(long now, Caller caller, long session) {
+    FileTarget file = chance(8) ? targets.any() : targets.ofType(FileType.REGULAR);
     return switch (random.nextInt(9)) {
       case 8 ->
           new CloneTree(
               now,
               caller,
-              chance(8) ? at.any() : at.some(FileType.DIRECTORY),
-              at.freeSpot(),
+              chance(8) ? targets.any() : targets.ofType(FileType.DIRECTORY),
+              targets.newPath(),
               pick(List.of(0, 022)),
               chance(2),
               fixture::key);
       case 0 -> {
         int length = chance(4) ? 0 : random.nextInt(300);
         yield new PunchHole(
-            now, caller, at.followed(file), random.nextInt(500), length, session, chance(2));
+            now, caller, targets.followed(file), random.nextInt(500), length, session, chance(2));
       }
-      case 1, 2 -> new MakeLink(now, caller, file, at.freeSpot());
-      case 3 -> new Concatenate(now, caller, at.followed(file), List.of(at.unshared()));
+      case 1, 2 -> new MakeLink(now, caller, file, targets.newPath());
+      case 3 ->
+          new Concatenate(
+              now, caller, targets.followed(file), List.of(targets.fileWithKnownLinks()));
       case 4, 5 -> cloneRange(now, caller, session);
-      default -> new CloneFile(now, caller, file, at.freeSpot(), mode(FILE_MODES), fixture.key());
+      default ->
+          new CloneFile(now, caller, file, targets.newPath(), mode(FILE_MODES), fixture.key());
     };
   }
 
-  /// Mostly of what is there, now and then within one file.
+  /// Usually clones a valid range, sometimes within one file.
   private CloneRange cloneRange(long now, Caller caller, long session) {
-    List<ModelNode> full = living.those(node -> node.bytes.length > 1);
-    ModelNode node = full.isEmpty() ? model.root : at.node(full);
+    List<ModelNode> nonEmpty = snapshot.matching(node -> node.bytes.length > 1);
+    ModelNode node = nonEmpty.isEmpty() ? model.root : targets.node(nonEmpty);
     int offset = random.nextInt(Math.max(1, node.bytes.length));
     int length = 1 + random.nextInt(Math.max(1, node.bytes.length - offset + (chance(8) ? 9 : 0)));
-    FileTarget source = chance(4) ? at.number(node) : at.target(node);
-    FileTarget target = chance(6) ? at.target(node) : at.some(FileType.REGULAR);
+    FileTarget source = chance(4) ? targets.byId(node) : targets.target(node);
+    FileTarget target = chance(6) ? targets.target(node) : targets.ofType(FileType.REGULAR);
     int to = random.nextInt(900);
     return new CloneRange(
-        now, caller, at.followed(source), offset, length, at.followed(target), to, session);
+        now,
+        caller,
+        targets.followed(source),
+        offset,
+        length,
+        targets.followed(target),
+        to,
+        session);
   }
 
-  /// A directory that is closed to some is opened to all, so that they do not lock each other out.
-  private NamespaceCommand reopen(long now, Caller caller) {
-    List<ModelNode> closed = living.closed(caller);
-    if (closed.isEmpty()) {
-      return new MakeDirectory(now, caller, at.freeSpot(), Mode.of(0777));
+  /// Makes a restricted directory accessible to all users, so that they do not lock each other out.
+  private NamespaceCommand relaxPermissions(long now, Caller caller) {
+    List<ModelNode> restricted = snapshot.restrictedDirectories(caller);
+    if (restricted.isEmpty()) {
+      return new MakeDirectory(now, caller, targets.newPath(), Mode.of(0777));
     }
-    // Most are closed by what is above them.
-    ModelNode node = closed.get(Math.min(random.nextInt(4), closed.size() - 1));
-    FileTarget target = new FileTarget(Scene.NAMESPACE, new InodeId(node.id), List.of());
-    if (!node.rights.isEmpty()) {
+    // Prefer the first entries, because most directories are blocked by an ancestor.
+    ModelNode node = restricted.get(Math.min(random.nextInt(4), restricted.size() - 1));
+    FileTarget target = new FileTarget(MetadataFixture.NAMESPACE, new InodeId(node.id), List.of());
+    if (!node.acl.isEmpty()) {
       return new SetAcl(now, caller, target, /* byDefault= */ false, List.of());
     }
     OptionalInt none = OptionalInt.empty();
-    OptionalLong never = OptionalLong.empty();
+    OptionalLong noTime = OptionalLong.empty();
     AttributeChange open =
-        new AttributeChange(OptionalInt.of(0777), none, none, never, never, false, false);
+        new AttributeChange(OptionalInt.of(0777), none, none, noTime, noTime, false, false);
     return new SetAttributes(now, caller, target, open);
   }
 
-  /// Special files and what stands beside an inode.
-  private NamespaceCommand beside(long now, Caller caller) {
-    RandomAttributes attributes = new RandomAttributes(random, living, at);
+  /// Returns a command for a special file, quota, ACL or extended attribute.
+  private NamespaceCommand attributeCommand(long now, Caller caller) {
+    RandomAttributes attributes = new RandomAttributes(random, snapshot, targets);
     return switch (random.nextInt(6)) {
       case 0 ->
           chance(2)
-              ? new SetDirectoryQuota(caller, at.some(FileType.DIRECTORY), pick(QUOTAS))
+              ? new SetDirectoryQuota(caller, targets.ofType(FileType.DIRECTORY), pick(QUOTAS))
               : new MakeNode(
-                  now, caller, at.freeSpot(), pick(SPECIAL), mode(FILE_MODES), 5L << 32 | 1);
+                  now, caller, targets.newPath(), pick(SPECIAL), mode(FILE_MODES), 5L << 32 | 1);
       case 1, 2 -> attributes.setAcl(now, caller);
       case 3 -> attributes.remove(now, caller);
       default -> attributes.set(now, caller);
@@ -233,47 +250,48 @@ final class RandomCommands {
   }
 
   private Rename rename(long now, Caller caller) {
-    Rename.RenameMode over = chance(6) ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE;
+    Rename.RenameMode mode = chance(6) ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE;
     if (chance(4)) {
-      return new Rename(now, caller, at.any(), at.any(), Rename.RenameMode.EXCHANGE);
+      return new Rename(now, caller, targets.any(), targets.any(), Rename.RenameMode.EXCHANGE);
     }
-    return new Rename(now, caller, at.any(), chance(3) ? at.any() : at.freeSpot(), over);
+    return new Rename(
+        now, caller, targets.any(), chance(3) ? targets.any() : targets.newPath(), mode);
   }
 
-  /// To something that is there, from the root of the cluster or from the link; to its own
-  /// directory; to nothing; or out of the namespace.
+  /// Returns a command for a symbolic link whose target is absolute, relative, `..`, dangling, too
+  /// long or in another namespace.
   private MakeSymbolicLink symbolicLink(long now, Caller caller) {
-    String path = at.any().names().stream().map(Name::value).collect(Collectors.joining("/"));
-    String text =
+    String path = targets.any().names().stream().map(Name::value).collect(Collectors.joining("/"));
+    String linkTarget =
         switch (random.nextInt(8)) {
           case 0 -> chance(4) ? "x".repeat(4_097) : "some/where";
           case 1 -> "..";
           case 2 -> "/elsewhere/x";
-          case 3 -> "./" + at.name();
+          case 3 -> "./" + targets.name();
           default -> "/demo/" + (path.isEmpty() ? "." : path);
         };
-    return new MakeSymbolicLink(now, caller, at.freeSpot(), text);
+    return new MakeSymbolicLink(now, caller, targets.newPath(), linkTarget);
   }
 
-  private AllocationRequest demand(long session) {
+  private AllocationRequest allocation(long session) {
     return new AllocationRequest(session, random.nextInt(4), random.nextLong(), List.of(), 0);
   }
 
   private NamespaceCommand commit(long now, Caller caller, long session) {
-    List<ModelNode> files = living.of(FileType.REGULAR);
+    List<ModelNode> files = snapshot.of(FileType.REGULAR);
     if (files.isEmpty()) {
-      return new Unlink(now, caller, at.freeSpot());
+      return new Unlink(now, caller, targets.newPath());
     }
-    List<ModelNode> own = files.stream().filter(node -> node.uid == caller.uid()).toList();
-    List<ModelNode> nameless = chance(8) ? living.nameless() : List.of();
+    List<ModelNode> owned = files.stream().filter(node -> node.uid == caller.uid()).toList();
+    List<ModelNode> unlinked = chance(8) ? snapshot.unlinkedFiles() : List.of();
     ModelNode file =
-        !nameless.isEmpty() ? pick(nameless) : pick(own.isEmpty() || chance(5) ? files : own);
+        !unlinked.isEmpty() ? pick(unlinked) : pick(owned.isEmpty() || chance(5) ? files : owned);
     long version = chance(4) ? file.version + (chance(3) ? 1 : 0) : 0;
     return new CommitFile(
         now,
         caller,
         session,
-        Scene.NAMESPACE,
+        MetadataFixture.NAMESPACE,
         new InodeId(file.id),
         file.key,
         newChunks(session),
@@ -287,84 +305,84 @@ final class RandomCommands {
   private List<NewChunk> newChunks(long session) {
     List<NewChunk> chunks = new ArrayList<>();
     long offset = random.nextInt(600);
-    for (long number : mine(session)) {
+    for (long number : someAllocatedChunks(session)) {
       int length = 1 + random.nextInt(200);
-      ChunkId chunk = ChunkId.of(Scene.INCARNATION, 1, number);
+      ChunkId chunk = ChunkId.of(MetadataFixture.INCARNATION, 1, number);
       int replicas = chance(40) ? 1 : 2 + random.nextInt(2);
-      // Mostly where the group keeps it; a file that is there already may be too large all the
-      // same.
+      // Mostly inline below the threshold. The existing file may still be too large.
       boolean inline = offset + length <= model.sessions.inlineBytes ? !chance(3) : chance(60);
       chunks.add(
           inline
-              ? Scene.inline(chunk, offset, length)
-              : stored(fixture.written(session, chunk, offset, length, replicas)));
+              ? MetadataFixture.inline(chunk, offset, length)
+              : maybeWithStaleReceipt(
+                  fixture.writtenChunk(session, chunk, offset, length, replicas)));
       offset += length + (chance(2) ? 0 : random.nextInt(100));
     }
     if (chance(40)) {
-      ChunkId foreign = ChunkId.of(Scene.INCARNATION, 1, 1L << 40);
-      chunks.add(fixture.written(session, foreign, offset, 5, 2));
+      ChunkId unallocated = ChunkId.of(MetadataFixture.INCARNATION, 1, 1L << 40);
+      chunks.add(fixture.writtenChunk(session, unallocated, offset, 5, 2));
     }
     return chunks.isEmpty() || !chance(3) ? chunks : scattered(chunks, offset + 5);
   }
 
-  /// The middle of one chunk lies behind all chunks.
+  /// Maps the middle third of one chunk to an offset after all chunks.
   private List<NewChunk> scattered(List<NewChunk> chunks, long end) {
-    int which = random.nextInt(chunks.size());
-    NewChunk whole = chunks.get(which);
-    int third = whole.length() / 3;
+    int index = random.nextInt(chunks.size());
+    NewChunk chunk = chunks.get(index);
+    int third = chunk.length() / 3;
     if (third > 0) {
-      NewChunk.ExtentMapping on = new NewChunk.ExtentMapping(third, end + random.nextInt(3));
-      NewChunk.ExtentMapping back = new NewChunk.ExtentMapping(2 * third, whole.offset() + third);
-      chunks.set(which, whole.withMappings(List.of(on, back)));
+      NewChunk.ExtentMapping middle = new NewChunk.ExtentMapping(third, end + random.nextInt(3));
+      NewChunk.ExtentMapping tail = new NewChunk.ExtentMapping(2 * third, chunk.offset() + third);
+      chunks.set(index, chunk.withMappings(List.of(middle, tail)));
     }
     return chunks;
   }
 
-  /// Now and then one of its copies was taken by a node that has left the placement group since.
-  private NewChunk stored(NewChunk chunk) {
+  /// Occasionally replaces a receipt with one from a node that has left the placement group.
+  private NewChunk maybeWithStaleReceipt(NewChunk chunk) {
     if (!chance(40)) {
       return chunk;
     }
     List<ChunkReceipt> receipts = new ArrayList<>(chunk.receipts());
-    ChunkReceipt was = receipts.removeLast();
+    ChunkReceipt original = receipts.removeLast();
     receipts.add(
         new ChunkReceipt(
-            was.incarnation(),
-            was.pg(),
-            was.epoch() - 1,
+            original.incarnation(),
+            original.pg(),
+            original.epoch() - 1,
             ModelSessions.FORMER_NODE,
-            was.chunk(),
-            was.length(),
-            was.checksum()));
+            original.chunk(),
+            original.length(),
+            original.checksum()));
     return new NewChunk(chunk.offset(), chunk.chunk(), chunk.length(), receipts);
   }
 
-  /// Empty, or with what was written before the file has a name.
-  private CreateFile.InitialData start(long session) {
+  /// Returns the initial data of a new file: none, or chunks written in advance.
+  private CreateFile.InitialData initialData(long session) {
     List<Long> keys = List.copyOf(model.sessions.keys(session));
     if (keys.isEmpty() || chance(2)) {
-      return new CreateFile.Empty(fixture.key(), demand(session));
+      return new CreateFile.Empty(fixture.key(), allocation(session));
     }
     long key = chance(30) ? 1L << 40 : pick(keys);
     return new CreateFile.Content(session, key, newChunks(session), 0);
   }
 
-  private List<Long> mine(long session) {
+  private List<Long> someAllocatedChunks(long session) {
     return model.sessions.chunks(session).stream().limit(random.nextInt(4)).toList();
   }
 
   private AttributeChange attributes() {
     OptionalInt none = OptionalInt.empty();
-    boolean moves = chance(3);
-    boolean now = !moves && chance(2);
+    boolean setsMtime = chance(3);
+    boolean touch = !setsMtime && chance(2);
     return new AttributeChange(
         chance(2) ? OptionalInt.of(pick(chance(2) ? DIRECTORY_MODES : FILE_MODES)) : none,
         chance(10) ? OptionalInt.of(1000 + random.nextInt(2)) : none,
         chance(4) ? OptionalInt.of(chance(2) ? 3000 : 1000) : none,
         OptionalLong.empty(),
-        moves ? OptionalLong.of(random.nextInt(1_000_000)) : OptionalLong.empty(),
-        now,
-        now && !chance(4));
+        setsMtime ? OptionalLong.of(random.nextInt(1_000_000)) : OptionalLong.empty(),
+        touch,
+        touch && !chance(4));
   }
 
   private boolean chance(int oneIn) {

@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.ReleaseLocks;
@@ -12,7 +12,7 @@ import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Random;
 
-/// Draws locks of few owners on few files, so that they meet.
+/// Generates random lock commands. Uses few owners and files to provoke conflicts.
 final class RandomLocks {
   private static final int OWNERS = 3;
   private static final int FILES = 3;
@@ -23,25 +23,27 @@ final class RandomLocks {
     this.random = random;
   }
 
-  NamespaceCommand next(Caller caller, long session, Living living, RandomTargets at) {
-    List<ModelNode> files = living.of(FileType.REGULAR);
+  NamespaceCommand next(
+      Caller caller, long session, ModelSnapshot snapshot, RandomTargets targets) {
+    List<ModelNode> files = snapshot.of(FileType.REGULAR);
     Lock.Owner owner = owner(session);
     if (files.isEmpty() || random.nextInt(20) == 0) {
-      LockRequest wish = new LockRequest(owner, range(owner), random.nextBoolean(), 7);
-      return new AcquireLock(caller, at.followed(at.any()), wish);
+      LockRequest request = new LockRequest(owner, range(owner), random.nextBoolean(), 7);
+      return new AcquireLock(caller, targets.followed(targets.any()), request);
     }
     ModelNode file = files.get(random.nextInt(Math.min(FILES, files.size())));
     if (random.nextInt(3) == 0) {
-      return new ReleaseLocks(caller, Scene.NAMESPACE, new InodeId(file.id), owner, range(owner));
+      return new ReleaseLocks(
+          caller, MetadataFixture.NAMESPACE, new InodeId(file.id), owner, range(owner));
     }
-    LockRequest wish = new LockRequest(owner, range(owner), random.nextInt(3) == 0, 7);
-    return new AcquireLock(caller, at.target(file), wish);
+    LockRequest request = new LockRequest(owner, range(owner), random.nextInt(3) == 0, 7);
+    return new AcquireLock(caller, targets.target(file), request);
   }
 
   private Lock.Owner owner(long session) {
-    long its = random.nextInt(30) == 0 ? ModelLocks.NOBODY : session;
+    long ownerSession = random.nextInt(30) == 0 ? ModelLocks.UNKNOWN_SESSION : session;
     Lock.Kind kind = random.nextInt(4) == 0 ? Lock.Kind.FILE : Lock.Kind.RANGE;
-    return new Lock.Owner(its, kind, random.nextInt(OWNERS));
+    return new Lock.Owner(ownerSession, kind, random.nextInt(OWNERS));
   }
 
   private Lock.Range range(Lock.Owner owner) {
@@ -49,7 +51,7 @@ final class RandomLocks {
       return Lock.Range.ALL;
     }
     int first = random.nextInt(ModelLocks.BYTES);
-    int more = random.nextInt(ModelLocks.BYTES - first);
-    return ModelLocks.range(first, first + (random.nextBoolean() ? more : more / 4));
+    int span = random.nextInt(ModelLocks.BYTES - first);
+    return ModelLocks.range(first, first + (random.nextBoolean() ? span : span / 4));
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;
@@ -11,127 +11,132 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/// Draws places in the model's present tree: mostly such that the actor can do something with,
-/// named from the root, from their directory, by a link to it, or by their number.
+/// Selects random targets in the model tree, preferring those that the actor can modify. A target
+/// is addressed from the root, from its parent, through a symbolic link or by inode ID.
 final class RandomTargets {
-  /// How often a place that the actor cannot change is drawn again.
-  private static final int REDRAWS = 8;
+  /// Maximum number of retries to find a node that the actor can modify.
+  private static final int MAX_RETRIES = 8;
 
-  private static final List<FileTarget.OpenProof> OPENED = List.of(FileTarget.OpenProof.values());
+  private static final List<FileTarget.OpenProof> OPEN_PROOFS =
+      List.of(FileTarget.OpenProof.values());
 
   private final Random random;
-  private final Living living;
+  private final ModelSnapshot snapshot;
   private final Caller actor;
 
-  RandomTargets(Random random, Living living, Caller actor) {
+  RandomTargets(Random random, ModelSnapshot snapshot, Caller actor) {
     this.random = random;
-    this.living = living;
+    this.snapshot = snapshot;
     this.actor = actor;
   }
 
-  /// A name that is not taken yet, mostly.
-  FileTarget freeSpot() {
-    ModelNode parent = node(living.of(FileType.DIRECTORY));
+  /// Returns a path that usually does not exist yet.
+  FileTarget newPath() {
+    ModelNode parent = node(snapshot.of(FileType.DIRECTORY));
     Name name = name();
     for (int i = 0; i < 4 && parent.children.containsKey(name); i++) {
       name = name();
     }
-    return below(parent, name);
+    return child(parent, name);
   }
 
   FileTarget emptyDirectory() {
     List<ModelNode> empty =
-        living.those(
-            node -> node.directory() && node.children.isEmpty() && node.parent().isPresent());
+        snapshot.matching(
+            node -> node.isDirectory() && node.children.isEmpty() && node.parent().isPresent());
     return empty.isEmpty() || chance(6) ? any() : target(node(empty));
   }
 
-  /// A file whose number of names is known: one that no deleted tree has named.
-  FileTarget unshared() {
-    List<ModelNode> fitting = living.those(n -> n.type == FileType.REGULAR && n.hidden == 0);
-    if (fitting.isEmpty()) {
-      return freeSpot();
+  /// Returns a file whose link count is known exactly, because it has no link in a deleted tree.
+  FileTarget fileWithKnownLinks() {
+    List<ModelNode> candidates =
+        snapshot.matching(n -> n.type == FileType.REGULAR && n.deletedTreeLinks == 0);
+    if (candidates.isEmpty()) {
+      return newPath();
     }
-    ModelNode node = node(fitting);
-    ModelNode home = pick(node.homes);
-    return below(home, Living.nameOf(home, node));
+    ModelNode node = node(candidates);
+    ModelNode directory = pick(node.parents);
+    return child(directory, ModelSnapshot.nameOf(directory, node));
   }
 
-  FileTarget some(FileType type) {
-    List<ModelNode> fitting = living.of(type);
-    List<ModelNode> nameless =
-        type == FileType.REGULAR && chance(20) ? living.nameless() : List.of();
-    if (!nameless.isEmpty()) {
-      return number(pick(nameless));
+  FileTarget ofType(FileType type) {
+    List<ModelNode> candidates = snapshot.of(type);
+    List<ModelNode> unlinked =
+        type == FileType.REGULAR && chance(20) ? snapshot.unlinkedFiles() : List.of();
+    if (!unlinked.isEmpty()) {
+      return byId(pick(unlinked));
     }
-    return fitting.isEmpty() || chance(12) ? any() : target(node(fitting));
+    return candidates.isEmpty() || chance(12) ? any() : target(node(candidates));
   }
 
-  /// Mostly one that belongs to the actor; never the root: whoever closes it ends the show.
-  FileTarget ownNotRoot() {
-    List<ModelNode> nodes = living.those(node -> node.parent().isPresent());
-    List<ModelNode> own = nodes.stream().filter(node -> ModelRules.owns(actor, node)).toList();
-    List<ModelNode> from = own.isEmpty() || chance(3) ? nodes : own;
-    return from.isEmpty() ? freeSpot() : target(node(from));
+  /// Returns a node that the actor usually owns. Excludes the root, because restricting it would
+  /// block all other commands.
+  FileTarget ownedNonRoot() {
+    List<ModelNode> nodes = snapshot.matching(node -> node.parent().isPresent());
+    List<ModelNode> owned = nodes.stream().filter(node -> ModelRules.owns(actor, node)).toList();
+    List<ModelNode> candidates = owned.isEmpty() || chance(3) ? nodes : owned;
+    return candidates.isEmpty() ? newPath() : target(node(candidates));
   }
 
   FileTarget any() {
-    return target(node(living.all));
+    return target(node(snapshot.all));
   }
 
   FileTarget target(ModelNode node) {
     if (node.parent().isEmpty()) {
-      return new FileTarget(Scene.NAMESPACE, InodeId.ROOT, List.of());
+      return new FileTarget(MetadataFixture.NAMESPACE, InodeId.ROOT, List.of());
     }
-    ModelNode parent = pick(node.homes);
-    return chance(25) ? number(node) : below(parent, Living.nameOf(parent, node));
+    ModelNode parent = pick(node.parents);
+    return chance(25) ? byId(node) : child(parent, ModelSnapshot.nameOf(parent, node));
   }
 
-  /// Of a file the actor may have proven to have it open.
-  FileTarget number(ModelNode node) {
+  /// Addresses a node by inode ID. For a file, may include proof that it is open.
+  FileTarget byId(ModelNode node) {
     boolean opened = node.type == FileType.REGULAR && chance(2);
     return new FileTarget(
-        Scene.NAMESPACE,
+        MetadataFixture.NAMESPACE,
         new InodeId(node.id),
         List.of(),
         false,
-        opened ? pick(OPENED) : FileTarget.OpenProof.NONE);
+        opened ? pick(OPEN_PROOFS) : FileTarget.OpenProof.NONE);
   }
 
-  /// The same, or a link that leads somewhere.
+  /// Returns `plain`, or sometimes a symbolic link, with link following enabled.
   FileTarget followed(FileTarget plain) {
-    FileTarget target = chance(4) ? some(FileType.SYMBOLIC_LINK) : plain;
+    FileTarget target = chance(4) ? ofType(FileType.SYMBOLIC_LINK) : plain;
     return new FileTarget(
         target.namespace(), target.base(), target.names(), true, target.openProof());
   }
 
-  /// Named from the root, or from the directory itself.
-  private FileTarget below(ModelNode parent, Name name) {
+  /// Addresses a child of `parent` from the root, from `parent` or through a symbolic link.
+  private FileTarget child(ModelNode parent, Name name) {
     if (chance(8)) {
-      return new FileTarget(Scene.NAMESPACE, new InodeId(parent.id), List.of(name));
+      return new FileTarget(MetadataFixture.NAMESPACE, new InodeId(parent.id), List.of(name));
     }
-    Optional<ModelNode> link = living.linkTo(parent);
+    Optional<ModelNode> link = snapshot.linkTo(parent);
     if (link.isPresent() && chance(2)) {
-      ModelNode home = pick(link.get().homes);
+      ModelNode directory = pick(link.get().parents);
       return new FileTarget(
-          Scene.NAMESPACE, new InodeId(home.id), List.of(Living.nameOf(home, link.get()), name));
+          MetadataFixture.NAMESPACE,
+          new InodeId(directory.id),
+          List.of(ModelSnapshot.nameOf(directory, link.get()), name));
     }
     List<Name> names = new ArrayList<>();
     names.add(name);
     for (ModelNode n = parent; n.parent().isPresent(); n = n.parent().get()) {
-      names.add(0, Living.nameOf(n.parent().get(), n));
+      names.add(0, ModelSnapshot.nameOf(n.parent().get(), n));
     }
-    return new FileTarget(Scene.NAMESPACE, InodeId.ROOT, names);
+    return new FileTarget(MetadataFixture.NAMESPACE, InodeId.ROOT, names);
   }
 
   Name name() {
     return new Name("n" + random.nextInt(12));
   }
 
-  /// Mostly one that the actor can do something with.
+  /// Picks a node, preferring those that the actor can modify.
   ModelNode node(List<ModelNode> nodes) {
     ModelNode node = pick(nodes);
-    for (int i = 0; i < REDRAWS && !Living.mayChange(actor, node); i++) {
+    for (int i = 0; i < MAX_RETRIES && !ModelSnapshot.canModify(actor, node); i++) {
       node = pick(nodes);
     }
     return node;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.RestoreTrash;
@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/// Draws what somebody wants back from the trash, or wants to be rid of.
+/// Generates random commands that restore, delete or expire trash entries.
 final class RandomTrash {
   private final Random random;
   private final ModelTrash trash;
@@ -22,37 +22,37 @@ final class RandomTrash {
     this.trash = trash;
   }
 
-  NamespaceCommand next(long now, Caller caller, RandomTargets at) {
+  NamespaceCommand next(long now, Caller caller, RandomTargets targets) {
     if (random.nextInt(4) == 0) {
-      List<Long> numbers = new ArrayList<>(List.of(number(), number()));
+      List<Long> entryIds = new ArrayList<>(List.of(entryId(), entryId()));
       if (random.nextInt(10) == 0) {
-        numbers = Collections.nCopies(EmptyTrash.MAX_ENTRIES + 1, number());
+        entryIds = Collections.nCopies(EmptyTrash.MAX_ENTRIES + 1, entryId());
       }
-      return new EmptyTrash(now, caller, Scene.NAMESPACE, numbers);
+      return new EmptyTrash(now, caller, MetadataFixture.NAMESPACE, entryIds);
     }
     boolean elsewhere = random.nextInt(3) == 0;
     return new RestoreTrash(
         now,
         caller,
-        Scene.NAMESPACE,
-        number(),
-        elsewhere ? Optional.of(at.freeSpot()) : Optional.empty());
+        MetadataFixture.NAMESPACE,
+        entryId(),
+        elsewhere ? Optional.of(targets.newPath()) : Optional.empty());
   }
 
-  /// Mostly of something that is there.
-  private long number() {
-    List<Long> numbers = trash.numbers();
-    return numbers.isEmpty() || random.nextInt(15) == 0
+  /// Returns an entry ID that usually exists.
+  private long entryId() {
+    List<Long> entryIds = trash.entryIds();
+    return entryIds.isEmpty() || random.nextInt(15) == 0
         ? 1 + random.nextInt(100)
-        : numbers.get(random.nextInt(numbers.size()));
+        : entryIds.get(random.nextInt(entryIds.size()));
   }
 
-  /// The service looks for what is old enough, at times by a clock that was set back.
+  /// Returns an expiry command, sometimes with a clock that has jumped backward.
   ExpireTrash expiry(long now) {
     long age = random.nextInt(3_000) * 1_000_000L;
     int rows = 1 + random.nextInt(5);
-    long witness = trash.numbers().stream().skip(2).findFirst().orElse(0L);
+    long witness = trash.entryIds().stream().skip(2).findFirst().orElse(0L);
     long clock = rows == 5 ? now - age : now;
-    return new ExpireTrash(clock, Scene.NAMESPACE, now - age, rows, witness);
+    return new ExpireTrash(clock, MetadataFixture.NAMESPACE, now - age, rows, witness);
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
@@ -16,53 +16,56 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What must hold of a simulated cluster, always or in the end.
-record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles files) {
-  /// The loss of a node must not cost two fragments of a chunk.
+/// Safety and liveness conditions of a [SimulatedCluster].
+record RepairChecks(
+    MemoryStore root, MetadataFixture fixture, SimulatedDisks disks, SimulatedFiles files) {
+  /// Asserts that no node stores two shards of a stripe.
   void checkStripes() {
     Map<Integer, Set<Integer>> nodes = new TreeMap<>();
     for (PlacementGroup group : root.all(PlacementGroup.class)) {
       Set<Integer> others = nodes.computeIfAbsent(group.stripe(), any -> new TreeSet<>());
       assertTrue(
           !group.isStriped() || group.holders().stream().allMatch(others::add),
-          () -> "two fragments on one node: " + group);
+          () -> "two shards on one node: " + group);
     }
   }
 
-  boolean usable(int node) {
+  boolean isUsable(int node) {
     return !disks.of(node).lost
         && root.get(Node.key(node)).orElseThrow().adminState() == Node.AdminState.SERVING;
   }
 
-  List<MissingReplica> owed() {
-    return data.store().all(MissingReplica.class).stream()
+  List<MissingReplica> missingReplicas() {
+    return fixture.store().all(MissingReplica.class).stream()
         .filter(missingReplica -> !disks.of(missingReplica.node()).lost)
         .toList();
   }
 
-  /// Whether every group has as many full members as it should, and only full disks lack chunks of
-  /// them.
-  boolean replaced() {
+  /// Returns whether every placement group has enough full members, and replicas are missing only
+  /// on disks without free space.
+  boolean areLostNodesReplaced() {
     return root.all(PlacementGroup.class).stream()
         .allMatch(
             group ->
-                group.fullNodes().stream().filter(this::usable).count() >= group.replicas()
+                group.fullNodes().stream().filter(this::isUsable).count() >= group.replicas()
                     && group.fullNodes().stream()
-                        .filter(node -> usable(node) && !disks.of(node).full)
+                        .filter(node -> isUsable(node) && !disks.of(node).full)
                         .allMatch(
                             node ->
-                                data.store()
+                                fixture
+                                    .store()
                                     .scan(MissingReplica.of(node, group.id()), 1)
                                     .isEmpty()));
   }
 
-  /// Whether every group has as many full members as it should, and nobody else but who is lost.
-  boolean whole() {
-    return owed().isEmpty()
+  /// Returns whether no replica is missing and every placement group has exactly its required full
+  /// members, apart from lost nodes.
+  boolean isFullyReplicated() {
+    return missingReplicas().isEmpty()
         && root.all(PlacementGroup.class).stream()
             .allMatch(
                 group ->
-                    group.fullNodes().stream().filter(this::usable).count() == group.replicas()
+                    group.fullNodes().stream().filter(this::isUsable).count() == group.replicas()
                         && group.members().stream()
                             .filter(member -> !disks.of(member.node()).lost)
                             .allMatch(member -> member.state() == State.FULL)
@@ -71,23 +74,27 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
                             .allMatch(member -> member.state() == State.SURPLUS));
   }
 
-  void checkEverything() {
-    for (Chunk chunk : data.store().all(Chunk.class)) {
+  void checkMembersHaveAllChunks() {
+    for (Chunk chunk : fixture.store().all(Chunk.class)) {
       if (chunk.hasNoReplicas()) {
         continue;
       }
       PlacementGroup group = files.group(chunk.id());
       for (int node : group.fullNodes()) {
-        assertTrue(disks.of(node).good(chunk.id()), () -> node + " lacks " + chunk);
+        assertTrue(
+            disks.of(node).hasGoodReplica(chunk.id()),
+            () -> node + " has no good replica of " + chunk);
       }
     }
   }
 
-  /// Every chunk is on as many disks as its group wants, whatever the rows say.
+  /// Asserts that the disks hold the required number of good replicas of each chunk, regardless of
+  /// the metadata.
   void checkReplicas() {
     for (ChunkId chunk : files.chunks()) {
-      long good = disks.nodes().stream().filter(node -> disks.of(node).good(chunk)).count();
-      assertTrue(good >= files.group(chunk).replicas(), () -> good + " copies of " + chunk);
+      long good =
+          disks.nodes().stream().filter(node -> disks.of(node).hasGoodReplica(chunk)).count();
+      assertTrue(good >= files.group(chunk).replicas(), () -> good + " replicas of " + chunk);
     }
   }
 }

@@ -8,49 +8,49 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Nodes fail, come back, are lost, drained, removed and added in any order, while files are
-/// written and deleted and data moves to emptier nodes. Tasks fail, disks fill up, and a node lies.
-/// No copy is deleted unless enough others hold the chunk, and once nothing fails any more every
-/// placement group becomes whole, with every chunk on all its members.
+/// Simulates nodes that fail, recover, are lost, drained, removed and added in random order, while
+/// files are written, deleted and rebalanced. Tasks fail, disks fill up and one node sends false
+/// reports. A replica may be deleted only if enough others exist, and every placement group must
+/// become fully replicated once the faults stop.
 class RepairSimulationTest {
   private static final int STEPS = 1_500;
   private static final int SEEDS = Integer.getInteger("seeds", 5);
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
-  void everyGroupBecomesWholeAndNothingIsLost(long seed) {
+  void clusterRecoversWithoutDataLoss(long seed) {
     simulate(seed);
   }
 
   @Test
-  void everyGroupBecomesWholeForAnySeed(TestReporter reporter) {
+  void clusterRecoversForRandomSeeds(TestReporter reporter) {
     long first = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(first));
     int moves = 0;
     for (long seed = first; seed < first + SEEDS; seed++) {
       moves += simulate(seed);
     }
-    assertTrue(moves > SEEDS / 4, "-Dseed=" + first + ": data moves, too: " + moves);
+    assertTrue(moves > SEEDS / 4, "-Dseed=" + first + ": too few rebalancing moves: " + moves);
   }
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void noCopyIsGivenUpForANodeThatKeepsNothing(long seed) {
-    RepairWorld world = new RepairWorld(seed);
-    world.drainBesideAnIdleNode();
-    world.calm();
+  void drainKeepsReplicasIfTargetFakesFetches(long seed) {
+    SimulatedCluster cluster = new SimulatedCluster(seed);
+    cluster.drainToNodeThatFakesTasks();
+    cluster.heal();
   }
 
-  /// Answers how many placement groups moved to even out nodes.
+  /// Returns the number of placement group moves started by rebalancing.
   private static int simulate(long seed) {
     try {
-      RepairWorld world = new RepairWorld(seed);
+      SimulatedCluster cluster = new SimulatedCluster(seed);
       for (int step = 0; step < STEPS; step++) {
-        world.step();
-        world.misbehave();
+        cluster.step();
+        cluster.injectFault();
       }
-      world.calm();
-      return world.moves();
+      cluster.heal();
+      return cluster.moves();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }

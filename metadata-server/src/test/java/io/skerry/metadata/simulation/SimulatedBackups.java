@@ -21,74 +21,75 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// Backups that somebody takes, completes and releases at random, each with what it knew when it
-/// was read: all of that must be there until its end, and nothing else for long.
+/// Begins, completes and releases backups at random. The chunks that a backup references must exist
+/// until it is released, and must be freed afterwards.
 final class SimulatedBackups {
-  private static final int BACKUPS_MANY = 4;
+  private static final int MAX_BACKUPS = 4;
 
   private final Random random;
 
-  /// What was alive when a backup was read.
-  private final TreeMap<Long, Set<ChunkId>> known = new TreeMap<>();
+  /// The chunks that were live when each backup was read, by backup ID.
+  private final TreeMap<Long, Set<ChunkId>> referencedChunks = new TreeMap<>();
 
   private final List<Backup> backups = new ArrayList<>();
-  private long last;
+  private long lastId;
 
-  /// Versions of the cluster map, higher than those that other commands make here.
-  private long changes = 1L << 40;
+  /// Cluster map version. Starts above any version that other commands produce.
+  private long mapVersion = 1L << 40;
 
   SimulatedBackups(Random random) {
     this.random = random;
   }
 
-  /// Something that the service does now, if anything.
+  /// Occasionally returns a backup command for the server to execute.
   Optional<Command> next(MemoryStore store, long nowMillis) {
     return switch (random.nextInt(60)) {
-      case 0 -> backups.size() < BACKUPS_MANY ? begin() : Optional.empty();
+      case 0 -> backups.size() < MAX_BACKUPS ? begin() : Optional.empty();
       case 1 -> complete();
-      case 2 -> end();
+      case 2 -> release();
       case 3, 4, 5 -> {
-        List<RetainedChunk> some = store.all(RetainedChunk.class);
-        int from = random.nextInt(some.size() + 1);
-        yield Optional.of(new ReleaseRetainedChunks(nowMillis, some.subList(from, some.size())));
+        List<RetainedChunk> retained = store.all(RetainedChunk.class);
+        int from = random.nextInt(retained.size() + 1);
+        yield Optional.of(
+            new ReleaseRetainedChunks(nowMillis, retained.subList(from, retained.size())));
       }
       default -> Optional.empty();
     };
   }
 
-  private Optional<Command> adopt() {
-    changes++;
-    return Optional.of(new ImportBackups(1, changes, backups));
+  private Optional<Command> importBackups() {
+    mapVersion++;
+    return Optional.of(new ImportBackups(1, mapVersion, backups));
   }
 
   private Optional<Command> begin() {
-    last++;
-    backups.add(new Backup(last, 0, 0, "", false));
-    return adopt();
+    lastId++;
+    backups.add(new Backup(lastId, 0, 0, "", false));
+    return importBackups();
   }
 
   private Optional<Command> complete() {
     if (backups.isEmpty() || random.nextBoolean()) {
       return Optional.empty();
     }
-    int which = random.nextInt(backups.size());
-    backups.set(which, backups.get(which).completed(0));
-    return adopt();
+    int index = random.nextInt(backups.size());
+    backups.set(index, backups.get(index).completed(0));
+    return importBackups();
   }
 
-  private Optional<Command> end() {
+  private Optional<Command> release() {
     if (backups.isEmpty()) {
       return Optional.empty();
     }
-    known.remove(backups.remove(random.nextInt(backups.size())).id());
-    return adopt();
+    referencedChunks.remove(backups.remove(random.nextInt(backups.size())).id());
+    return importBackups();
   }
 
-  /// Somewhen between beginning and completion the group is read.
+  /// Reads each incomplete backup at random times.
   void read(MemoryStore store) {
     for (Backup backup : backups) {
       if (!backup.complete() && random.nextInt(10) == 0) {
-        known.put(backup.id(), live(store));
+        referencedChunks.put(backup.id(), live(store));
       }
     }
   }
@@ -100,41 +101,42 @@ final class SimulatedBackups {
         .collect(Collectors.toCollection(TreeSet::new));
   }
 
-  /// Nothing that a backup knows is gone; what is dead and still there is counted.
+  /// Asserts that all referenced chunks exist and that retained chunks are accounted for.
   void check(MemoryStore store) {
-    known.forEach(
+    referencedChunks.forEach(
         (backup, chunks) ->
             chunks.forEach(
                 chunk ->
                     assertTrue(
                         store.get(Chunk.key(chunk)).isPresent(),
-                        () -> "backup " + backup + " has lost " + chunk)));
-    Set<ChunkId> held =
+                        () -> "backup " + backup + " references deleted chunk " + chunk)));
+    Set<ChunkId> retained =
         store.all(RetainedChunk.class).stream()
             .map(RetainedChunk::chunk)
             .collect(Collectors.toCollection(TreeSet::new));
     long bytes = 0;
-    List<Chunk> whole =
+    List<Chunk> nonShards =
         store.all(Chunk.class).stream().filter(chunk -> chunk.partOf().isEmpty()).toList();
-    for (Chunk chunk : whole) {
-      assertEquals(chunk.liveBytes() == 0, held.remove(chunk.id()), () -> "dead " + chunk);
+    for (Chunk chunk : nonShards) {
+      assertEquals(
+          chunk.liveBytes() == 0, retained.remove(chunk.id()), () -> "retention of " + chunk);
       bytes += chunk.liveBytes() == 0 ? chunk.length() : 0;
     }
-    assertEquals(Set.of(), held);
+    assertEquals(Set.of(), retained);
     assertEquals(
         bytes,
         store.get(Counter.key(Counter.Kind.RETAINED_BYTES, 0)).map(Counter::value).orElse(0L));
   }
 
-  /// Ends all backups; nothing may be held any more then.
+  /// Returns commands that release all backups and all retained chunks.
   List<Command> finish(MemoryStore store, long nowMillis) {
     backups.clear();
-    known.clear();
-    changes++;
-    List<Command> commands = new ArrayList<>(List.of(new ImportBackups(1, changes, backups)));
-    List<RetainedChunk> held = store.all(RetainedChunk.class);
-    for (int from = 0; from < held.size(); from += ReleaseRetainedChunks.MAX_CHUNKS) {
-      commands.add(new ReleaseRetainedChunks(nowMillis, held.subList(from, held.size())));
+    referencedChunks.clear();
+    mapVersion++;
+    List<Command> commands = new ArrayList<>(List.of(new ImportBackups(1, mapVersion, backups)));
+    List<RetainedChunk> retained = store.all(RetainedChunk.class);
+    for (int from = 0; from < retained.size(); from += ReleaseRetainedChunks.MAX_CHUNKS) {
+      commands.add(new ReleaseRetainedChunks(nowMillis, retained.subList(from, retained.size())));
     }
     return commands;
   }

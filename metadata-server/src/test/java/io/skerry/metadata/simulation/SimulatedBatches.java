@@ -11,20 +11,21 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/// Executes commands as the commit loop does: the second batch while the first is on its way, and
-/// perhaps applied already. The leader may die before either is committed.
-record SimulatedBatches(Random random, MemoryStore store, OpenFileLeases holds) {
-  /// @param commit takes the changes of a batch that is committed
-  /// @return the outcomes of what was committed: of the first submissions, all or none
+/// Executes two pipelined batches like the commit loop: the second runs while the first is being
+/// replicated, or has just been applied. The leader may crash before either commits.
+record SimulatedBatches(Random random, MemoryStore store, OpenFileLeases leases) {
+  /// @param commit receives the changes of each committed batch
+  /// @return the outcomes of the committed submissions, which are a possibly empty prefix
   List<Outcome> execute(List<Submission> submissions, Consumer<List<Change>> commit) {
-    int cut = random.nextInt(submissions.size() + 1);
-    Batch first = new Batch(store, holds);
-    List<Outcome> outcomes = execute(first, submissions.subList(0, cut));
+    int split = random.nextInt(submissions.size() + 1);
+    Batch first = new Batch(store, leases);
+    List<Outcome> outcomes = execute(first, submissions.subList(0, split));
     List<Change> changes = first.changes();
-    MemoryStore seen = random.nextInt(10) == 0 ? with(changes) : store;
-    Batch second = new Batch(first.pendingState(seen).orElseThrow(), holds);
-    List<Outcome> later = execute(second, submissions.subList(cut, submissions.size()));
-    // Before the first is committed: what the second reads is a view of then.
+    MemoryStore base = random.nextInt(10) == 0 ? with(changes) : store;
+    Batch second = new Batch(first.pendingState(base).orElseThrow(), leases);
+    List<Outcome> later = execute(second, submissions.subList(split, submissions.size()));
+    // Collect these before the first batch commits, because the second reads a view of the earlier
+    // state.
     List<Change> next = second.changes();
     if (random.nextInt(6) == 0) {
       return List.of();
@@ -43,7 +44,7 @@ record SimulatedBatches(Random random, MemoryStore store, OpenFileLeases holds) 
     return outcomes;
   }
 
-  /// The state once these changes are applied, too.
+  /// Returns a copy of the store with `changes` applied.
   private MemoryStore with(List<Change> changes) {
     MemoryStore after = store.copy();
     after.commit(1, changes);

@@ -3,7 +3,7 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
 import io.skerry.metadata.command.compaction.SplitExtent;
 import io.skerry.metadata.command.session.AllocateChunks;
@@ -26,40 +26,40 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/// A worker that writes stretches of files again, slowly: others change them in between. The model
-/// never hears of it, for it changes nothing that anybody can see.
+/// A worker that rewrites file ranges in two phases, between which users can modify them. It does
+/// not affect the reference model, because compaction is invisible to users.
 final class SimulatedCompaction {
   private static final Caller WORKER = new Caller("worker/w1", 0, 0, List.of(), true);
-  private static final int EXTENTS_MANY = 8;
+  private static final int MAX_EXTENTS = 8;
 
   private final Random random;
-  private final Scene fixture;
+  private final MetadataFixture fixture;
   private final Function<Command, Outcome> service;
 
-  /// What was written again, byte for byte: the first chunk that had it and the place there.
-  private final Map<Long, long[]> copied = new TreeMap<>();
+  /// For each byte of each rewritten chunk, the chunk and offset where it was first written.
+  private final Map<Long, long[]> origins = new TreeMap<>();
 
   private Optional<Plan> plan = Optional.empty();
   private long session;
 
-  /// @param key of the file when the worker got the task
+  /// @param key the file key at the time the task was assigned
   private record Plan(List<Extent> extents, long key, ChunkId chunk) {}
 
-  /// @param service carries out a command and commits it
-  SimulatedCompaction(Random random, Scene fixture, Function<Command, Outcome> service) {
+  /// @param service executes and commits a command
+  SimulatedCompaction(Random random, MetadataFixture fixture, Function<Command, Outcome> service) {
     this.random = random;
     this.fixture = fixture;
     this.service = service;
   }
 
-  /// Where a byte of an extent was written first, as the model has it.
+  /// Returns the origin of a byte of an extent, in the encoding that the model uses.
   long original(Extent extent, int offset) {
-    long[] copy = copied.get(extent.chunk().low());
-    int at = extent.chunkOffset() + offset;
-    return copy == null ? extent.chunk().low() << 16 | at : copy[at];
+    long[] origin = origins.get(extent.chunk().low());
+    int position = extent.chunkOffset() + offset;
+    return origin == null ? extent.chunk().low() << 16 | position : origin[position];
   }
 
-  /// Begins with a stretch, or ends.
+  /// Sometimes starts compacting a range or commits the one in progress.
   void step() {
     if (random.nextInt(3) != 0) {
       return;
@@ -77,24 +77,26 @@ final class SimulatedCompaction {
       return Optional.empty();
     }
     if (session == 0) {
-      session = done(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
+      session = runOk(new OpenSession(WORKER, fixture.nowMillis())).ids().get(0);
     }
     int from = random.nextInt(all.size());
     Extent first = all.get(from);
     if (random.nextInt(4) == 0) {
-      done(new SplitExtent(first, 1 + first.length() / 3));
+      runOk(new SplitExtent(first, 1 + first.length() / 3));
       return Optional.empty();
     }
     List<Extent> run = new ArrayList<>(List.of(first));
-    for (Extent next : all.subList(from + 1, Math.min(all.size(), from + EXTENTS_MANY))) {
+    for (Extent next : all.subList(from + 1, Math.min(all.size(), from + MAX_EXTENTS))) {
       if (!follows(run.get(run.size() - 1), next)) {
         break;
       }
       run.add(next);
     }
-    AllocationRequest demand = new AllocationRequest(session, 1, fixture.tick(), List.of(), 0);
+    AllocationRequest allocation = new AllocationRequest(session, 1, fixture.tick(), List.of(), 0);
     ChunkId chunk =
-        done(new AllocateChunks(WORKER, Scene.NAMESPACE, demand, List.of())).chunks().get(0);
+        runOk(new AllocateChunks(WORKER, MetadataFixture.NAMESPACE, allocation, List.of()))
+            .chunks()
+            .get(0);
     return file(first).map(file -> new Plan(run, file.fileKey(), chunk));
   }
 
@@ -102,7 +104,7 @@ final class SimulatedCompaction {
     return next.inode().equals(first.inode()) && next.offset() == first.end();
   }
 
-  private Outcome.Done done(Command command) {
+  private Outcome.Done runOk(Command command) {
     return (Outcome.Done) service.apply(command);
   }
 
@@ -115,54 +117,59 @@ final class SimulatedCompaction {
     Optional<Inode> before = file(first).filter(Inode::isAccessibleById);
     int length = plan.extents().stream().mapToInt(Extent::length).sum();
     long events = events();
-    Optional<ErrorCode> expected = refusal(plan, before);
+    Optional<ErrorCode> expected = expectedError(plan, before);
     Outcome outcome = service.apply(command(plan, length, before.map(Inode::size).orElse(0L)));
-    assertEquals(expected, ModelTree.refusal(outcome), plan::toString);
+    assertEquals(expected, ModelTree.errorOf(outcome), plan::toString);
     if (expected.isPresent()) {
       return;
     }
     Inode after = file(first).orElseThrow();
     assertEquals(before.orElseThrow().withExtras(after.extras()), after);
-    assertEquals(events, events(), "somebody was told");
+    assertEquals(events, events(), "compaction must not emit feed events");
     long[] bytes = new long[length];
-    int at = 0;
+    int position = 0;
     for (Extent extent : plan.extents()) {
       for (int i = 0; i < extent.length(); i++) {
-        bytes[at] = original(extent, i);
-        at++;
+        bytes[position] = original(extent, i);
+        position++;
       }
     }
-    copied.put(plan.chunk().low(), bytes);
+    origins.put(plan.chunk().low(), bytes);
   }
 
-  /// Whoever has written in between wins.
-  private Optional<ErrorCode> refusal(Plan plan, Optional<Inode> file) {
+  /// Returns the expected error, if any. A concurrent write takes precedence over compaction.
+  private Optional<ErrorCode> expectedError(Plan plan, Optional<Inode> file) {
     if (file.isEmpty()) {
       return Optional.of(ErrorCode.STALE);
     }
     Extent first = plan.extents().get(0);
-    List<Extent> now =
+    List<Extent> current =
         fixture.store().scan(Extent.of(first.namespace(), first.inode()), 1 << 20).stream()
             .filter(extent -> extent.offset() >= first.offset())
             .limit(plan.extents().size())
             .toList();
-    boolean same = now.equals(plan.extents()) && file.get().fileKey() == plan.key();
+    boolean same = current.equals(plan.extents()) && file.get().fileKey() == plan.key();
     return same ? Optional.empty() : Optional.of(ErrorCode.VERSION_CONFLICT);
   }
 
   private ReplaceExtents command(Plan plan, int length, long fileBytes) {
     Extent first = plan.extents().get(0);
     int inlineBytes =
-        fixture.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow().policy().inlineBytes();
+        fixture
+            .store()
+            .get(Namespace.key(MetadataFixture.NAMESPACE))
+            .orElseThrow()
+            .policy()
+            .inlineBytes();
     NewChunk chunk =
         fileBytes <= inlineBytes
-            ? Scene.inline(plan.chunk(), first.offset(), length)
-            : fixture.written(session, plan.chunk(), first.offset(), length, 3);
+            ? MetadataFixture.inline(plan.chunk(), first.offset(), length)
+            : fixture.writtenChunk(session, plan.chunk(), first.offset(), length, 3);
     return new ReplaceExtents(
         fixture.tick(),
         WORKER,
         session,
-        Scene.NAMESPACE,
+        MetadataFixture.NAMESPACE,
         first.inode(),
         plan.extents(),
         plan.key(),
@@ -172,7 +179,7 @@ final class SimulatedCompaction {
   private long events() {
     return fixture
         .store()
-        .get(Counter.key(Counter.Kind.FEED, Scene.NAMESPACE))
+        .get(Counter.key(Counter.Kind.FEED, MetadataFixture.NAMESPACE))
         .map(Counter::value)
         .orElse(0L);
   }

@@ -3,7 +3,7 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.Counter;
@@ -15,14 +15,14 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/// Rotations of the namespace's key at random, while file keys come and go: when a pass through
-/// them is done, none may be left under a former key, for that goes then. Seldom the key is
-/// destroyed, and the namespace goes on with a new one.
+/// Rotates the namespace key at random while file keys are created and deleted. After a rewrap
+/// pass, no file key may depend on a retired key, because retired keys are then dropped. Rarely,
+/// the namespace key is erased and replaced.
 final class SimulatedKeys {
   private static final byte[] KEY = new byte[40];
 
-  /// More file keys than there ever are.
-  private static final int WHOLE = 10_000;
+  /// A batch size that covers all file keys.
+  private static final int ALL_KEYS = 10_000;
 
   private final Random random;
   private final ModelSessions model;
@@ -33,63 +33,66 @@ final class SimulatedKeys {
     this.model = model;
   }
 
-  /// What the service does by itself while requests are on their way: at times a whole rotation.
-  void keepHouse(MemoryStore store, Consumer<Command> service) {
+  /// Runs background key operations, sometimes a complete rotation, while requests are in flight.
+  void step(MemoryStore store, Consumer<Command> service) {
     if (random.nextInt(2_000) == 0) {
-      service.accept(adoption(present(store).withKey(new byte[0], present(store).keyVersion())));
-      model.keysLost =
+      service.accept(
+          importNamespace(
+              currentNamespace(store).withKey(new byte[0], currentNamespace(store).keyVersion())));
+      model.lastErasedKey =
           store
-              .get(Counter.key(Counter.Kind.FILE_KEY, Scene.NAMESPACE))
+              .get(Counter.key(Counter.Kind.FILE_KEY, MetadataFixture.NAMESPACE))
               .map(Counter::value)
               .orElse(0L);
       service.accept(rotate(store));
     } else if (random.nextInt(30) == 0) {
       service.accept(rotate(store));
     }
-    int maxKeys = random.nextInt(4) == 0 ? WHOLE : 1 + random.nextInt(30);
+    int maxKeys = random.nextInt(4) == 0 ? ALL_KEYS : 1 + random.nextInt(30);
     if (random.nextInt(4) == 0) {
       RewrapFileKeys.next(
               store,
-              present(store),
+              currentNamespace(store),
               maxKeys,
-              key -> lost(key) ? Optional.empty() : Optional.of(KEY))
+              key -> isErased(key) ? Optional.empty() : Optional.of(KEY))
           .ifPresent(service);
     }
   }
 
   private Command rotate(MemoryStore store) {
     rotations++;
-    return adoption(present(store).withKey(KEY, present(store).keyVersion() + 1));
+    return importNamespace(
+        currentNamespace(store).withKey(KEY, currentNamespace(store).keyVersion() + 1));
   }
 
-  private boolean lost(FileKey key) {
-    return key.id() <= model.keysLost;
+  private boolean isErased(FileKey key) {
+    return key.id() <= model.lastErasedKey;
   }
 
-  private static Command adoption(Namespace anew) {
-    ImportClusterMap now = Scene.adoption(1);
-    return new ImportClusterMap(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew));
+  private static Command importNamespace(Namespace namespace) {
+    ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+    return new ImportClusterMap(5, 1, map.cluster(), 0, List.of(), List.of(), List.of(namespace));
   }
 
-  private static Namespace present(MemoryStore store) {
-    return store.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+  private static Namespace currentNamespace(MemoryStore store) {
+    return store.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
   }
 
-  /// Whether a request may have brought a file key that was wrapped before a rotation.
-  boolean rotated() {
+  /// Returns whether a request may carry a file key that was wrapped before a rotation.
+  boolean hasRotated() {
     return rotations > 0;
   }
 
   void check(MemoryStore store) {
-    Namespace namespace = present(store);
+    Namespace namespace = currentNamespace(store);
     boolean done = RewrapFileKeys.isComplete(store, namespace);
     for (FileKey key : store.all(FileKey.class)) {
       int version = key.wrapped().version();
       assertTrue(
-          (done && !lost(key))
+          (done && !isErased(key))
               ? version == namespace.keyVersion()
               : version <= namespace.keyVersion(),
-          () -> key + " is under version " + version + " after the pass for " + namespace);
+          () -> key + " is wrapped by version " + version + " after rewrapping " + namespace);
     }
   }
 }

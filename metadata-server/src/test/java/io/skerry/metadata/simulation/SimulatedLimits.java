@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.NamespaceCommand;
@@ -33,99 +33,108 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.function.Function;
 
-/// Brings a simulation to the limits that chance alone does not reach: quotas, the locks of a file
-/// and its names.
+/// Drives a simulation to limits that random commands do not reach: quotas, locks per file and
+/// links per file.
 final class SimulatedLimits {
-  /// How commands are made and carried out, one by one and outside of any request.
+  /// Generates and executes single commands, without request deduplication.
   interface Leader {
-    /// One like all others.
-    NamespaceCommand draw();
+    /// Returns a random user command.
+    NamespaceCommand randomCommand();
 
-    /// What it would change now.
-    List<Change> foresee(Command command);
+    /// Returns the changes that a command would make, without committing them.
+    List<Change> dryRun(Command command);
 
     Outcome execute(Command command);
 
-    /// Commits a row that no command has made.
+    /// Commits a row directly.
     void put(Row row);
   }
 
-  /// A quota under which a command would add something.
+  /// An increase in quota usage that a command would cause.
   ///
-  /// @param used afterwards
-  /// @param setting makes the command that sets its limits
-  /// @param usual its limits at other times
+  /// @param used the usage after the command
+  /// @param setter builds the command that sets the quota
+  /// @param original the limits to restore afterwards
   private record Growth(
-      Tally.Limit limit, long used, Function<Quota, Command> setting, Quota usual) {
+      OutcomeCoverage.Limit limit, long used, Function<Quota, Command> setter, Quota original) {
     Command allowing(long amount) {
-      return setting.apply(limit.ofBytes() ? new Quota(amount, 0) : new Quota(0, amount));
+      return setter.apply(limit.isByteLimit() ? new Quota(amount, 0) : new Quota(0, amount));
     }
   }
 
   private final Random random;
-  private final Scene fixture;
+  private final MetadataFixture fixture;
   private final ModelTree model;
   private final Leader leader;
-  private final Tally tally;
+  private final OutcomeCoverage coverage;
 
-  /// The session that has as many locks on a file as there can be; 0 for none.
-  private long crowd;
+  /// The session that has exhausted the lock limit of a file, or 0.
+  private long lockSession;
 
-  SimulatedLimits(Random random, Scene fixture, ModelTree model, Leader leader, Tally tally) {
+  SimulatedLimits(
+      Random random,
+      MetadataFixture fixture,
+      ModelTree model,
+      Leader leader,
+      OutcomeCoverage coverage) {
     this.random = random;
     this.fixture = fixture;
     this.model = model;
     this.leader = leader;
-    this.tally = tally;
+    this.coverage = coverage;
   }
 
   void step() {
-    if (!model.sessions.full && random.nextInt(4) == 0) {
-      underQuota(leader.draw());
+    if (!model.sessions.quotaExhausted && random.nextInt(4) == 0) {
+      checkQuotaBoundary(leader.randomCommand());
     }
     if (random.nextInt(200) == 0) {
-      files().stream().filter(file -> file.hidden == 0).findFirst().ifPresent(this::lastNames);
+      files().stream()
+          .filter(file -> file.deletedTreeLinks == 0)
+          .findFirst()
+          .ifPresent(this::checkLinkLimit);
     }
-    if (crowd == 0 && random.nextInt(3_000) == 0) {
-      files().stream().findFirst().ifPresent(this::crowd); // where others want locks, too
-    } else if (crowd != 0 && random.nextInt(30) == 0) {
-      disperse();
+    if (lockSession == 0 && random.nextInt(3_000) == 0) {
+      // Random lock commands also target the first file.
+      files().stream().findFirst().ifPresent(this::exhaustLocks);
+    } else if (lockSession != 0 && random.nextInt(30) == 0) {
+      releaseLocks();
     }
   }
 
   private List<ModelNode> files() {
-    return new Living(model).of(FileType.REGULAR);
+    return new ModelSnapshot(model).of(FileType.REGULAR);
   }
 
-  /// What adds something is refused by a quota that is short by one, and done under one that just
-  /// suffices. Nothing else is refused by any. The model cannot say how much is used while purges
-  /// go on; the rows say it, and [StateCheck] counts after them.
-  private void underQuota(NamespaceCommand command) {
+  /// Checks that a command that increases usage fails if the quota is short by one and is accepted
+  /// if it is exact, and that quotas do not affect other commands. The model cannot predict usage
+  /// during purges, so it is read from the rows, which [StateCheck] verifies.
+  private void checkQuotaBoundary(NamespaceCommand command) {
     List<Growth> growths = growths(command);
     if (growths.isEmpty()) {
-      done(ofNamespace(new Quota(1, 1)));
-      compared(command);
-      done(ofNamespace(Quota.NONE));
+      runOk(setNamespaceQuota(new Quota(1, 1)));
+      executeAndCompare(command);
+      runOk(setNamespaceQuota(Quota.NONE));
       return;
     }
     Growth growth = growths.get(random.nextInt(growths.size()));
-    // 0 is no limit, and a directory that was removed gets none.
+    // A limit of 0 means unlimited, and a quota cannot be set on a deleted directory.
     if (growth.used() > 1
         && leader.execute(growth.allowing(growth.used() - 1)) instanceof Outcome.Done) {
       assertEquals(
           Optional.of(ErrorCode.QUOTA_EXCEEDED),
-          ModelTree.refusal(leader.execute(command)),
+          ModelTree.errorOf(leader.execute(command)),
           () -> command + " under " + growth);
-      tally.usedUp(growth.limit());
-      done(growth.allowing(growth.used()));
-      compared(command);
-      done(growth.setting().apply(growth.usual()));
+      coverage.recordExhausted(growth.limit());
+      runOk(growth.allowing(growth.used()));
+      executeAndCompare(command);
+      runOk(growth.setter().apply(growth.original()));
     }
   }
 
   private List<Growth> growths(NamespaceCommand command) {
     List<Growth> growths = new ArrayList<>();
-    for (Change change : leader.foresee(command)) {
+    for (Change change : leader.dryRun(command)) {
       if (change instanceof Change.Put(Counter after)) {
         growth(after).ifPresent(growths::add);
       } else if (change instanceof Change.Put(DirectoryQuota after)) {
@@ -144,84 +153,98 @@ final class SimulatedLimits {
     if ((!bytes && after.kind() != Counter.Kind.INODES_LIVE) || after.value() <= before) {
       return Optional.empty();
     }
-    Tally.Limit limit = bytes ? Tally.Limit.NAMESPACE_BYTES : Tally.Limit.NAMESPACE_INODES;
-    return Optional.of(new Growth(limit, after.value(), SimulatedLimits::ofNamespace, Quota.NONE));
+    OutcomeCoverage.Limit limit =
+        bytes ? OutcomeCoverage.Limit.NAMESPACE_BYTES : OutcomeCoverage.Limit.NAMESPACE_INODES;
+    return Optional.of(
+        new Growth(limit, after.value(), SimulatedLimits::setNamespaceQuota, Quota.NONE));
   }
 
   private static List<Growth> growths(DirectoryQuota before, DirectoryQuota after) {
-    FileTarget directory = new FileTarget(Scene.NAMESPACE, after.directory(), List.of());
-    Function<Quota, Command> setting = to -> new SetDirectoryQuota(Scene.ADMIN, directory, to);
+    FileTarget directory = new FileTarget(MetadataFixture.NAMESPACE, after.directory(), List.of());
+    Function<Quota, Command> setter =
+        to -> new SetDirectoryQuota(MetadataFixture.ADMIN, directory, to);
     List<Growth> growths = new ArrayList<>();
     if (after.bytes() > before.bytes()) {
-      growths.add(new Growth(Tally.Limit.DIRECTORY_BYTES, after.bytes(), setting, before.limits()));
+      growths.add(
+          new Growth(
+              OutcomeCoverage.Limit.DIRECTORY_BYTES, after.bytes(), setter, before.limits()));
     }
     if (after.inodes() > before.inodes()) {
       growths.add(
-          new Growth(Tally.Limit.DIRECTORY_INODES, after.inodes(), setting, before.limits()));
+          new Growth(
+              OutcomeCoverage.Limit.DIRECTORY_INODES, after.inodes(), setter, before.limits()));
     }
     return growths;
   }
 
-  private static Command ofNamespace(Quota quota) {
-    return NamespaceUpdates.quota(Scene.ADMIN, "demo", quota);
+  private static Command setNamespaceQuota(Quota quota) {
+    return NamespaceUpdates.quota(MetadataFixture.ADMIN, "demo", quota);
   }
 
-  /// A file gets the last name that it may have, and not one more. The others are only counted for
-  /// that time: as rows they would make every look at the tree slow.
-  private void lastNames(ModelNode file) {
-    pretendNames(file, ModelTree.MAX_LINKS - 1 - file.homes.size());
-    InodeId home = new InodeId(file.homes.get(0).id);
+  /// Checks that a file accepts its last allowed link and rejects the next. The other links exist
+  /// only in the link count, temporarily, because real rows would slow down every traversal.
+  private void checkLinkLimit(ModelNode file) {
+    setFakeLinks(file, ModelTree.MAX_LINKS - 1 - file.parents.size());
+    InodeId parent = new InodeId(file.parents.get(0).id);
     for (int i = 0; i < 2; i++) {
       long now = fixture.tick();
-      FileTarget spot = new FileTarget(Scene.NAMESPACE, home, List.of(new Name("l" + now)));
-      compared(new MakeLink(now, Scene.ADMIN, number(file), spot));
+      FileTarget target =
+          new FileTarget(MetadataFixture.NAMESPACE, parent, List.of(new Name("l" + now)));
+      executeAndCompare(new MakeLink(now, MetadataFixture.ADMIN, byId(file), target));
     }
-    pretendNames(file, 0);
+    setFakeLinks(file, 0);
   }
 
-  private void pretendNames(ModelNode file, int count) {
-    Inode row = fixture.store().get(Inode.key(Scene.NAMESPACE, new InodeId(file.id))).orElseThrow();
-    leader.put(row.withLinks(row.links() - file.pretended + count));
-    file.pretended = count;
+  private void setFakeLinks(ModelNode file, int count) {
+    Inode row =
+        fixture
+            .store()
+            .get(Inode.key(MetadataFixture.NAMESPACE, new InodeId(file.id)))
+            .orElseThrow();
+    leader.put(row.withLinks(row.links() - file.fakeLinks + count));
+    file.fakeLinks = count;
   }
 
-  /// One owner after the other shares every second byte, unless somebody has it for himself.
-  private void crowd(ModelNode file) {
-    crowd = done(new OpenSession(Scene.ADMIN, fixture.nowMillis())).ids().get(0);
-    for (int i = 0; i < 4 * ModelLocks.MAX_FILE; i += 2) {
-      Lock.Owner owner = new Lock.Owner(crowd, Lock.Kind.RANGE, i / ModelLocks.BYTES);
-      int at = i % ModelLocks.BYTES;
-      LockRequest wish =
-          new LockRequest(owner, ModelLocks.range(at, at), /* exclusive= */ false, 7);
-      Optional<ErrorCode> code = compared(new AcquireLock(Scene.ADMIN, number(file), wish));
+  /// Acquires shared locks on every second byte, for successive owners, until the limit is reached.
+  /// Bytes with an exclusive lock are skipped.
+  private void exhaustLocks(ModelNode file) {
+    lockSession = runOk(new OpenSession(MetadataFixture.ADMIN, fixture.nowMillis())).ids().get(0);
+    for (int i = 0; i < 4 * ModelLocks.MAX_LOCKS_PER_FILE; i += 2) {
+      Lock.Owner owner = new Lock.Owner(lockSession, Lock.Kind.RANGE, i / ModelLocks.BYTES);
+      int offset = i % ModelLocks.BYTES;
+      LockRequest request =
+          new LockRequest(owner, ModelLocks.range(offset, offset), /* exclusive= */ false, 7);
+      Optional<ErrorCode> code =
+          executeAndCompare(new AcquireLock(MetadataFixture.ADMIN, byId(file), request));
       if (code.equals(Optional.of(ErrorCode.TOO_MANY_LOCKS))) {
         return;
       }
     }
   }
 
-  private void disperse() {
-    while (done(new EndSession(Caller.SERVICE, crowd, fixture.nowMillis())).ids().get(0) == 1) {
-      // Its locks end first.
+  private void releaseLocks() {
+    while (runOk(new EndSession(Caller.SERVICE, lockSession, fixture.nowMillis())).ids().get(0)
+        == 1) {
+      // Locks are released first, which can take several steps.
     }
-    model.locks.end(crowd);
-    crowd = 0;
+    model.locks.endSession(lockSession);
+    lockSession = 0;
   }
 
-  private static FileTarget number(ModelNode file) {
-    return new FileTarget(Scene.NAMESPACE, new InodeId(file.id), List.of());
+  private static FileTarget byId(ModelNode file) {
+    return new FileTarget(MetadataFixture.NAMESPACE, new InodeId(file.id), List.of());
   }
 
-  /// Carries it out, in the model, too.
-  private Optional<ErrorCode> compared(NamespaceCommand command) {
+  /// Executes a command and asserts that the model predicts the same outcome.
+  private Optional<ErrorCode> executeAndCompare(NamespaceCommand command) {
     Outcome outcome = leader.execute(command);
-    Optional<ErrorCode> code = ModelTree.refusal(outcome);
-    assertEquals(model.execute(command, outcome), code, () -> command + " gave " + outcome);
-    code.ifPresent(tally::occurred);
+    Optional<ErrorCode> code = ModelTree.errorOf(outcome);
+    assertEquals(model.execute(command, outcome), code, () -> command + " returned " + outcome);
+    code.ifPresent(coverage::recordError);
     return code;
   }
 
-  private Outcome.Done done(Command command) {
+  private Outcome.Done runOk(Command command) {
     return assertInstanceOf(Outcome.Done.class, leader.execute(command), command::toString);
   }
 }

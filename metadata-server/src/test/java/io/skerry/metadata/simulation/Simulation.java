@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.codec.LoggedRows;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
@@ -45,19 +45,21 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// One run of the simulation: callers with sessions, a leader that loses batches, two followers.
+/// One simulation run, with client sessions, a leader that can lose uncommitted batches, and two
+/// followers.
 final class Simulation {
   private static final List<Caller> CALLERS =
-      List.of(Scene.ALICE, Scene.ALICE, Scene.BOB, Scene.ADMIN);
+      List.of(
+          MetadataFixture.ALICE, MetadataFixture.ALICE, MetadataFixture.BOB, MetadataFixture.ADMIN);
 
-  /// Steps between looks at every row: more often while the tree is young.
+  /// Steps between full state checks. Checks are more frequent early in a run.
   private static final int CHECK_EVERY = 20;
 
   private static final int CHECK_LONG_RUNS_EVERY = 200;
 
   private final Random random;
   private final ModelTree model = new ModelTree();
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private final RandomCommands commands;
   private final List<Follower> followers = List.of(new Follower(), new Follower());
   private final Map<String, Client> clients = new HashMap<>();
@@ -65,19 +67,19 @@ final class Simulation {
   private final SimulatedBackups backups;
   private final SimulatedKeys keys;
   private final SimulatedCompaction compaction;
-  private final SimulatedCoding coding;
+  private final SimulatedErasureCoding erasureCoding;
   private final SimulatedBatches batches;
   private final SimulatedLimits limits;
-  private final Tally tally = new Tally();
-  private final RandomHolds holds = new RandomHolds(model.open);
+  private final OutcomeCoverage coverage = new OutcomeCoverage();
+  private final RandomLeases leases = new RandomLeases(model.open);
   private FeedMirror mirror;
   private int steps;
 
-  /// A caller with its session, its requests without answer, and some answers to ask for again.
+  /// A session with its pending requests and some completed ones to retry.
   private static final class Client {
     final long session;
-    final List<Submission> open = new ArrayList<>();
-    final List<Answer> responses = new ArrayList<>();
+    final List<Submission> pending = new ArrayList<>();
+    final List<Response> responses = new ArrayList<>();
     long number;
 
     Client(long session) {
@@ -85,16 +87,16 @@ final class Simulation {
     }
   }
 
-  private record Answer(Submission submission, Outcome outcome) {}
+  private record Response(Submission submission, Outcome outcome) {}
 
-  /// A replica, and the entries of the log that it has not applied yet.
+  /// A replica and the log entries that it has not applied yet.
   private static final class Follower {
     final MemoryStore store = new MemoryStore();
-    final Queue<List<Change>> behind = new ArrayDeque<>();
+    final Queue<List<Change>> unapplied = new ArrayDeque<>();
 
     void catchUp() {
-      while (!behind.isEmpty()) {
-        store.commit(store.appliedIndex() + 1, behind.remove());
+      while (!unapplied.isEmpty()) {
+        store.commit(store.appliedIndex() + 1, unapplied.remove());
       }
     }
   }
@@ -103,67 +105,67 @@ final class Simulation {
     random = new Random(seed);
     backups = new SimulatedBackups(new Random(seed));
     keys = new SimulatedKeys(new Random(seed), model.sessions);
-    compaction = new SimulatedCompaction(new Random(seed), fixture, this::service);
-    coding = new SimulatedCoding(new Random(seed), fixture, this::service);
-    batches = new SimulatedBatches(new Random(seed), fixture.store(), holds);
-    limits = new SimulatedLimits(new Random(seed), fixture, model, new Leading(), tally);
+    compaction = new SimulatedCompaction(new Random(seed), fixture, this::runAsService);
+    erasureCoding = new SimulatedErasureCoding(new Random(seed), fixture, this::runAsService);
+    batches = new SimulatedBatches(new Random(seed), fixture.store(), leases);
+    limits = new SimulatedLimits(new Random(seed), fixture, model, new LeaderAdapter(), coverage);
     model.sessions.inlineBytes = random.nextInt(4) == 0 ? 0 : random.nextInt(1_500);
-    fixture.keepInline(model.sessions.inlineBytes);
-    keepTrash(random.nextInt(3) != 0);
+    fixture.setInlineThreshold(model.sessions.inlineBytes);
+    setTrashEnabled(random.nextInt(3) != 0);
     commands = new RandomCommands(random, model, fixture);
-    // The scene has committed by itself; followers start from its rows.
+    // The fixture has already committed its setup, so initialize the followers from its rows.
     List<Change> start = new ArrayList<>();
     fixture.store().rows().forEach(row -> start.add(new Change.Put(row)));
     followers.forEach(follower -> follower.store.commit(0, start));
     mirror = new FeedMirror(random, fixture.store());
   }
 
-  /// What is removed can be brought back from now on, or not.
-  private void keepTrash(boolean kept) {
-    model.trash.kept = kept;
-    fixture.done(NamespaceUpdates.trash(Scene.ADMIN, "demo", kept ? 60 : 0));
+  private void setTrashEnabled(boolean enabled) {
+    model.trash.enabled = enabled;
+    fixture.runOk(NamespaceUpdates.trash(MetadataFixture.ADMIN, "demo", enabled ? 60 : 0));
   }
 
-  Tally tally() {
-    return tally;
+  OutcomeCoverage coverage() {
+    return coverage;
   }
 
   void step() {
     steps++;
     List<Submission> submissions = submissions();
-    keys.keepHouse(fixture.store(), this::service);
+    keys.step(fixture.store(), this::runAsService);
     List<Outcome> outcomes = batches.execute(submissions, this::commit);
     if (outcomes.isEmpty()) {
-      return; // the leader has died before it committed anything; everybody asks again
+      return; // the leader crashed before committing; clients retry
     }
-    if (thorough()) {
+    if (shouldRunExpensiveChecks()) {
       keys.check(fixture.store());
     }
     for (int i = 0; i < outcomes.size(); i++) {
       compare(submissions.get(i), outcomes.get(i));
     }
-    repeatSomething();
-    prepareSomething();
-    keepHouse();
-    follow();
+    retryRandomRequests();
+    maybePreallocate();
+    runBackgroundTasks();
+    advanceMirror();
     if (steps % (steps <= 400 ? CHECK_EVERY : CHECK_LONG_RUNS_EVERY) == 0) {
-      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+      StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
       backups.check(fixture.store());
-      new TreeCheck(fixture.store(), model, compaction).compare();
-      mirror.compare(fixture.store());
+      new TreeCheck(fixture.store(), model, compaction).assertMatches();
+      mirror.assertMatches(fixture.store());
     }
   }
 
-  /// Whether keys and encodings are checked in this step, which costs as much as the rules do.
-  private boolean thorough() {
+  /// Returns whether to check keys and encodings in this step, which costs as much as executing the
+  /// commands.
+  private boolean shouldRunExpensiveChecks() {
     return steps <= 1_000 || steps % 10 == 0;
   }
 
-  /// Somebody follows the feed; at times it is cut, or he begins anew.
-  private void follow() {
+  /// Advances the feed mirror, and occasionally trims the feed or restarts the mirror.
+  private void advanceMirror() {
     mirror.step(fixture.store());
     if (random.nextInt(40) == 0) {
-      service(new TrimFeed(Scene.NAMESPACE, mirror.place() - random.nextInt(10)));
+      runAsService(new TrimFeed(MetadataFixture.NAMESPACE, mirror.cursor() - random.nextInt(10)));
     }
     if (random.nextInt(100) == 0) {
       mirror = new FeedMirror(random, fixture.store());
@@ -172,23 +174,24 @@ final class Simulation {
 
   void finish() {
     model.open.clear();
-    // Every step is followed by a look at all rows, and a long run leaves more to do.
+    // Each step is followed by a full state check, so use larger steps after a long run.
     int rows = Math.max(50, steps / 20);
-    while (expire(new ExpireTrash(fixture.tick(), Scene.NAMESPACE, Long.MAX_VALUE, 2 * rows))
+    while (expire(
+            new ExpireTrash(fixture.tick(), MetadataFixture.NAMESPACE, Long.MAX_VALUE, 2 * rows))
         == 1) {
-      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+      StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     }
     assertEquals(List.of(), fixture.store().all(TrashedInode.class));
-    while (id(service(new PurgeStep(fixture.tick(), rows, PurgeStep.Start.BEGINNING))) == 1) {
-      StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+    while (id(runAsService(new PurgeStep(fixture.tick(), rows, PurgeStep.Start.BEGINNING))) == 1) {
+      StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     }
-    backups.finish(fixture.store(), fixture.nowMillis()).forEach(this::service);
-    StateCheck.check(fixture.store(), Scene.NAMESPACE, deleted);
+    backups.finish(fixture.store(), fixture.nowMillis()).forEach(this::runAsService);
+    StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     backups.check(fixture.store());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
     assertEquals(List.of(), fixture.store().all(DetachedInode.class));
-    new TreeCheck(fixture.store(), model, compaction).compare();
-    mirror.compare(fixture.store());
+    new TreeCheck(fixture.store(), model, compaction).assertMatches();
+    mirror.assertMatches(fixture.store());
     for (Follower follower : followers) {
       follower.catchUp();
       assertEquals(fixture.store().rows(), follower.store.rows());
@@ -200,10 +203,10 @@ final class Simulation {
   }
 
   private void commit(List<Change> changes) {
-    if (thorough()) {
-      LoggedRows.assertSame(changes);
+    if (shouldRunExpensiveChecks()) {
+      LoggedRows.assertRoundTrip(changes);
     }
-    followers.forEach(follower -> follower.behind.add(changes));
+    followers.forEach(follower -> follower.unapplied.add(changes));
     for (Change change : changes) {
       if (change instanceof Change.Delete(RowKey<?> key) && key.table() == Table.INLINE_BYTES) {
         ByteBuffer id = ByteBuffer.wrap(key.bytes());
@@ -215,7 +218,7 @@ final class Simulation {
   }
 
   private List<Submission> submissions() {
-    commands.look();
+    commands.refresh();
     List<Submission> submissions = new ArrayList<>();
     for (int i = 1 + random.nextInt(8); i > 0; i--) {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
@@ -224,36 +227,41 @@ final class Simulation {
       client.number++;
       RequestKey key =
           new RequestKey(
-              client.session, client.number, answeredBelow(client), holding(client.session));
-      client.open.add(new Submission(caller, Optional.of(key), command));
+              client.session,
+              client.number,
+              acknowledgedBelow(client),
+              randomFencingToken(client.session));
+      client.pending.add(new Submission(caller, Optional.of(key), command));
     }
-    clients.values().forEach(client -> submissions.addAll(client.open));
+    clients.values().forEach(client -> submissions.addAll(client.pending));
     return submissions;
   }
 
-  /// Sometimes a caller relies on a lock that it has, or once had.
-  private long holding(long session) {
-    List<Long> ever = model.locks.ever(session);
-    return ever.isEmpty() || random.nextInt(6) != 0 ? 0 : ever.get(random.nextInt(ever.size()));
+  /// Usually returns 0, and sometimes a current or expired fencing token of the session.
+  private long randomFencingToken(long session) {
+    List<Long> tokens = model.locks.issuedTokens(session);
+    return tokens.isEmpty() || random.nextInt(6) != 0
+        ? 0
+        : tokens.get(random.nextInt(tokens.size()));
   }
 
-  private static long answeredBelow(Client client) {
+  private static long acknowledgedBelow(Client client) {
     long below = client.number;
-    for (Submission open : client.open) {
-      below = Math.min(below, open.request().orElseThrow().number());
+    for (Submission submission : client.pending) {
+      below = Math.min(below, submission.request().orElseThrow().number());
     }
-    for (Answer response : client.responses) {
+    for (Response response : client.responses) {
       below = Math.min(below, response.submission.request().orElseThrow().number());
     }
     return below;
   }
 
   private Client client(Caller caller) {
-    return clients.computeIfAbsent(caller.principal(), name -> open(caller));
+    return clients.computeIfAbsent(caller.principal(), name -> openSession(caller));
   }
 
-  private Client open(Caller caller) {
-    Batch batch = new Batch(fixture.store(), holds);
+  private Client openSession(Caller caller) {
+    Batch batch = new Batch(fixture.store(), leases);
     Outcome outcome =
         batch.execute(
             new Submission(caller, Optional.empty(), new OpenSession(caller, fixture.nowMillis())));
@@ -264,27 +272,28 @@ final class Simulation {
   private void compare(Submission submission, Outcome actual) {
     NamespaceCommand command = (NamespaceCommand) submission.command();
     Client client = client(submission.caller());
-    client.open.remove(submission);
-    if (ModelTree.refusal(actual).equals(Optional.of(ErrorCode.RETRY)) && keys.rotated()) {
-      return; // it brought a key that was wrapped too early; the service wraps another one
+    client.pending.remove(submission);
+    if (ModelTree.errorOf(actual).equals(Optional.of(ErrorCode.RETRY)) && keys.hasRotated()) {
+      // The key was wrapped before a rotation. A real server would retry with a new one.
+      return;
     }
-    client.responses.add(new Answer(submission, actual));
+    client.responses.add(new Response(submission, actual));
     RequestKey key = submission.request().orElseThrow();
     boolean fenced =
-        key.fencingToken() != 0 && !model.locks.holds(key.session(), key.fencingToken());
+        key.fencingToken() != 0 && !model.locks.isTokenValid(key.session(), key.fencingToken());
     Optional<ErrorCode> expected =
         fenced ? Optional.of(ErrorCode.LOCK_LOST) : model.execute(command, actual);
-    Optional<ErrorCode> code = ModelTree.refusal(actual);
-    assertEquals(expected, code, () -> command + " gave " + actual);
-    tally.add(command, code);
+    Optional<ErrorCode> code = ModelTree.errorOf(actual);
+    assertEquals(expected, code, () -> command + " returned " + actual);
+    coverage.add(command, code);
   }
 
-  /// A caller that missed the answer asks again: same outcome, nothing changes (P8).
-  private void repeatSomething() {
+  /// P8: retries completed requests, which must return the same outcome and change nothing.
+  private void retryRandomRequests() {
     for (Client client : clients.values()) {
       if (!client.responses.isEmpty() && random.nextInt(2) == 0) {
-        Answer response = client.responses.get(random.nextInt(client.responses.size()));
-        Batch batch = new Batch(fixture.store(), holds);
+        Response response = client.responses.get(random.nextInt(client.responses.size()));
+        Batch batch = new Batch(fixture.store(), leases);
         assertEquals(response.outcome, batch.execute(response.submission));
         assertEquals(List.of(), batch.changes());
       }
@@ -294,48 +303,49 @@ final class Simulation {
     }
   }
 
-  /// A client gets chunks and keys for files that it will make with their content.
-  private void prepareSomething() {
+  /// Sometimes preallocates chunks and keys for files that will be created with initial data.
+  private void maybePreallocate() {
     if (random.nextInt(3) != 0) {
       return;
     }
     Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
     long session = client(caller).session;
-    AllocationRequest demand = new AllocationRequest(session, 2, fixture.tick(), List.of(), 0);
+    AllocationRequest allocation = new AllocationRequest(session, 2, fixture.tick(), List.of(), 0);
     Command command =
-        new AllocateChunks(caller, Scene.NAMESPACE, demand, Collections.nCopies(2, fixture.key()));
-    Batch batch = new Batch(fixture.store(), holds);
+        new AllocateChunks(
+            caller, MetadataFixture.NAMESPACE, allocation, Collections.nCopies(2, fixture.key()));
+    Batch batch = new Batch(fixture.store(), leases);
     Outcome outcome = batch.execute(new Submission(caller, Optional.empty(), command));
     commit(batch);
-    model.sessions.prepare(session, (Outcome.Done) outcome);
+    model.sessions.preallocate(session, (Outcome.Done) outcome);
   }
 
   private long expire(ExpireTrash command) {
-    long more = id(service(command));
+    long more = id(runAsService(command));
     model.trash.expire(command);
     return more;
   }
 
-  private void keepHouse() {
-    holds.openAndClose(model, random);
+  private void runBackgroundTasks() {
+    leases.openAndClose(model, random);
     if (random.nextInt(10) == 0) {
       expire(new RandomTrash(random, model.trash).expiry(fixture.tick()));
     }
-    ModelQuotas.change(random, model.sessions, this::service);
+    ModelQuotas.maybeToggleInodeQuota(random, model.sessions, this::runAsService);
     limits.step();
     compaction.step();
-    coding.step();
+    erasureCoding.step();
     backups.read(fixture.store());
-    backups.next(fixture.store(), fixture.nowMillis()).ifPresent(this::service);
+    backups.next(fixture.store(), fixture.nowMillis()).ifPresent(this::runAsService);
     if (random.nextInt(4) == 0) {
-      service(
+      runAsService(
           new PurgeStep(
               fixture.tick(), 16 + random.nextInt(30), randomPurgeStart(fixture.store())));
     }
     if (random.nextInt(5) == 0) {
       for (Garbage garbage : fixture.store().all(Garbage.class)) {
         int node = garbage.nodes().get(0);
-        service(new ConfirmTasks(node, List.of(garbage.chunk()), List.of()));
+        runAsService(new ConfirmTasks(node, List.of(garbage.chunk()), List.of()));
         if (garbage.nodes().size() == 1) {
           deleted.add(garbage.chunk());
         }
@@ -344,42 +354,42 @@ final class Simulation {
     if (random.nextInt(60) == 0) {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
       Client client = client(caller);
-      while (id(service(new EndSession(Caller.SERVICE, client.session, fixture.nowMillis())))
+      while (id(runAsService(new EndSession(Caller.SERVICE, client.session, fixture.nowMillis())))
           == 1) {
-        // Its locks end first.
+        // Locks are released first, which can take several steps.
       }
       model.sessions.end(client.session);
-      model.locks.end(client.session);
+      model.locks.endSession(client.session);
       clients.remove(caller.principal());
     }
   }
 
-  private Outcome service(Command command) {
-    Batch batch = new Batch(fixture.store(), holds);
+  private Outcome runAsService(Command command) {
+    Batch batch = new Batch(fixture.store(), leases);
     Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
     commit(batch);
     return outcome;
   }
 
-  /// What [SimulatedLimits] needs of this run.
-  private final class Leading implements SimulatedLimits.Leader {
+  /// Adapts this run for [SimulatedLimits].
+  private final class LeaderAdapter implements SimulatedLimits.Leader {
     @Override
-    public NamespaceCommand draw() {
+    public NamespaceCommand randomCommand() {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
-      commands.look();
+      commands.refresh();
       return commands.next(caller, client(caller).session);
     }
 
     @Override
-    public List<Change> foresee(Command command) {
-      Batch batch = new Batch(fixture.store(), holds);
+    public List<Change> dryRun(Command command) {
+      Batch batch = new Batch(fixture.store(), leases);
       batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
       return batch.changes();
     }
 
     @Override
     public Outcome execute(Command command) {
-      return service(command);
+      return runAsService(command);
     }
 
     @Override

@@ -14,59 +14,62 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/// Three replicas, one log of changes, and a naive model beside them.
+/// Runs random commands on three replicas and compares the results with a reference model.
 ///
-/// Leaders lose batches before they commit, callers repeat their requests, followers lag. Every
-/// outcome must be the model's, every replica must end equal, and what must hold of the rows holds.
-/// A failure names its seed; `-Dseed=` runs it again, `-Dcommands=` for longer or shorter.
+/// Leaders lose uncommitted batches, clients retry requests and followers lag. Every outcome must
+/// match the model, all replicas must end up identical, and the row invariants must hold. A failure
+/// prints its seed. Use `-Dseed=` to reproduce it and `-Dcommands=` to set the run length.
 @Order(1)
 @Execution(ExecutionMode.CONCURRENT)
 class SimulationTest {
-  /// Of users, each compared with the model. Those of the service and repetitions come on top.
+  /// Number of user commands per run, excluding background commands and retries.
   private static final int COMMANDS = Integer.getInteger("commands", 10_000);
 
   private static final int SEEDS = Math.min(10, Integer.getInteger("seeds", 4));
 
   @Test
-  void replicasAgreeWithTheModelAndEverythingOccurs() throws Exception {
-    Tally together = new Tally();
+  void replicasMatchModelAndAllOutcomesAreCovered() throws Exception {
+    OutcomeCoverage total = new OutcomeCoverage();
     try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
-      List<Future<Tally>> runs =
+      List<Future<OutcomeCoverage>> runs =
           LongStream.rangeClosed(1, SEEDS)
-              .mapToObj(seed -> threads.submit(() -> mostlyDone(seed)))
+              .mapToObj(seed -> threads.submit(() -> simulateAndCheckSuccessRate(seed)))
               .toList();
-      for (Future<Tally> run : runs) {
-        together.add(run.get());
+      for (Future<OutcomeCoverage> run : runs) {
+        total.add(run.get());
       }
     }
-    together.requireEverything();
+    total.assertComplete();
   }
 
   @Test
-  void replicasAgreeWithTheModelForAnySeed(TestReporter reporter) {
+  void replicasMatchModelForRandomSeed(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
     simulate(seed);
   }
 
-  /// Not asked of a seed by chance: a rare one would fail for no fault of the rules.
-  private static Tally mostlyDone(long seed) {
-    Tally tally = simulate(seed);
-    double done = tally.shareDone();
-    assertTrue(done >= 0.6, () -> "seed " + seed + ": only " + done + " of the commands succeeded");
-    return tally;
+  /// Also requires most commands to succeed. Used only for fixed seeds, because a random seed could
+  /// miss the threshold by chance.
+  private static OutcomeCoverage simulateAndCheckSuccessRate(long seed) {
+    OutcomeCoverage coverage = simulate(seed);
+    double successRate = coverage.successRate();
+    assertTrue(
+        successRate >= 0.6,
+        () -> "seed " + seed + ": only " + successRate + " of the commands succeeded");
+    return coverage;
   }
 
-  private static Tally simulate(long seed) {
+  private static OutcomeCoverage simulate(long seed) {
     Simulation simulation = new Simulation(seed);
     try {
-      while (simulation.tally().commands() < COMMANDS) {
+      while (simulation.coverage().commands() < COMMANDS) {
         simulation.step();
       }
       simulation.finish();
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
-    return simulation.tally();
+    return simulation.coverage();
   }
 }

@@ -32,7 +32,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What must hold in every committed state of one namespace, whatever happened before.
+/// Checks the invariants that hold in every committed state of a namespace.
 final class StateCheck {
   private final MemoryStore store;
   private final int namespace;
@@ -44,37 +44,38 @@ final class StateCheck {
     store.all(Inode.class).forEach(inode -> inodes.put(inode.id(), inode));
   }
 
-  /// @param deleted chunks whose deletion every node has confirmed, or that no node had
+  /// @param deleted chunks whose deletion all nodes have confirmed, and deleted inline chunks
   static void check(MemoryStore store, int namespace, Set<ChunkId> deleted) {
     StateCheck check = new StateCheck(store, namespace);
-    check.tree();
-    check.names();
-    check.extents();
-    check.holes();
-    check.chunks(deleted);
-    check.inline();
-    check.keys();
-    check.besides();
-    check.quotas();
-    check.examination();
+    check.checkTree();
+    check.checkBackReferences();
+    check.checkExtents();
+    check.checkHoles();
+    check.checkChunks(deleted);
+    check.checkInlineData();
+    check.checkKeys();
+    check.checkAclsAndAttributes();
+    check.checkQuotas();
+    check.checkFsck();
   }
 
-  /// What `skerry fsck` looks at is sound, too.
-  private void examination() {
-    FsckScan examination = new FsckScan(store);
-    while (!examination.isFinished()) {
-      assertEquals(List.of(), examination.step(1_000));
+  /// Asserts that `skerry fsck` has no findings.
+  private void checkFsck() {
+    FsckScan scan = new FsckScan(store);
+    while (!scan.isFinished()) {
+      assertEquals(List.of(), scan.step(1_000));
     }
   }
 
-  private void tree() {
+  private void checkTree() {
     Map<InodeId, Integer> entries = new TreeMap<>();
     Map<InodeId, Integer> directories = new TreeMap<>();
-    Map<InodeId, Integer> named = new TreeMap<>();
+    Map<InodeId, Integer> linkCounts = new TreeMap<>();
     for (Dentry entry : store.all(Dentry.class)) {
       Inode child = inode(entry.child());
-      int names = named.merge(entry.child(), 1, Integer::sum);
-      assertTrue(names == 1 || !child.isDirectory(), () -> "two names of " + child);
+      int names = linkCounts.merge(entry.child(), 1, Integer::sum);
+      assertTrue(
+          names == 1 || !child.isDirectory(), () -> "multiple dentries for directory " + child);
       assertEquals(child.type(), entry.type());
       entries.merge(entry.parent(), 1, Integer::sum);
       if (child.isDirectory()) {
@@ -87,65 +88,68 @@ final class StateCheck {
     store
         .all(TrashedInode.class)
         .forEach(
-            row -> assertTrue(detached.add(row.inode()), () -> "not only in the trash " + row));
+            row ->
+                assertTrue(
+                    detached.add(row.inode()),
+                    () -> "both trashed and detached, or trashed twice: " + row));
     for (Inode inode : inodes.values()) {
-      boolean gone = inode.links() == 0;
-      assertEquals(gone, detached.contains(inode.id()), () -> "detached " + inode);
-      boolean expected = !gone && !inode.id().equals(InodeId.ROOT);
-      assertEquals(expected, named.containsKey(inode.id()), () -> "name of " + inode);
+      boolean unlinked = inode.links() == 0;
+      assertEquals(unlinked, detached.contains(inode.id()), () -> "detached " + inode);
+      boolean expected = !unlinked && !inode.id().equals(InodeId.ROOT);
+      assertEquals(expected, linkCounts.containsKey(inode.id()), () -> "dentry of " + inode);
       int count = entries.getOrDefault(inode.id(), 0);
       assertEquals(count, inode.children(), () -> "children of " + inode);
       int links =
           inode.isDirectory()
               ? 2 + directories.getOrDefault(inode.id(), 0)
-              : named.getOrDefault(inode.id(), 0);
-      assertEquals(gone ? 0 : links, inode.links(), () -> "links of " + inode);
+              : linkCounts.getOrDefault(inode.id(), 0);
+      assertEquals(unlinked ? 0 : links, inode.links(), () -> "links of " + inode);
     }
     long live = store.get(Counter.key(Counter.Kind.INODES_LIVE, namespace)).orElseThrow().value();
     assertEquals(inodes.size(), live);
     long bytes = store.all(Extent.class).stream().mapToLong(Extent::length).sum();
-    long counted =
+    long recorded =
         store.get(Counter.key(Counter.Kind.BYTES_LIVE, namespace)).map(Counter::value).orElse(0L);
-    assertEquals(bytes, counted, "bytes in extents");
+    assertEquals(bytes, recorded, "bytes in extents");
   }
 
-  /// Inodes know every name that leads to them.
-  private void names() {
+  /// Asserts that the back references of inodes match the directory entries.
+  private void checkBackReferences() {
     Set<String> entries = new TreeSet<>();
     store
         .all(Dentry.class)
         .forEach(e -> entries.add(name(e.child(), e.parent(), e.name().value())));
-    Set<String> known = new TreeSet<>();
+    Set<String> backReferences = new TreeSet<>();
     for (Inode inode : inodes.values()) {
-      // One that was deleted with its tree keeps its last name until it is purged.
+      // An inode in a deleted tree keeps its last name until it is purged.
       if (!inode.extras().name().isEmpty() && (!inode.isDirectory() || inode.links() > 0)) {
-        known.add(name(inode.id(), new InodeId(inode.parent()), inode.extras().name()));
+        backReferences.add(name(inode.id(), new InodeId(inode.parent()), inode.extras().name()));
       }
     }
     store
         .all(LinkName.class)
-        .forEach(n -> known.add(name(n.inode(), n.parent(), n.name().value())));
-    assertEquals(entries, known, "names of inodes");
+        .forEach(n -> backReferences.add(name(n.inode(), n.parent(), n.name().value())));
+    assertEquals(entries, backReferences, "back references");
   }
 
   private static String name(InodeId inode, InodeId parent, String name) {
     return inode + " " + parent + "/" + name;
   }
 
-  private void extents() {
+  private void checkExtents() {
     Map<ChunkId, Long> live = new TreeMap<>();
     InodeId last = new InodeId(Long.MAX_VALUE);
     long end = 0;
     for (Extent extent : store.all(Extent.class)) {
       Inode file = inode(extent.inode());
       assertEquals(FileType.REGULAR, file.type());
-      long behind = extent.inode().equals(last) ? end : 0;
-      assertTrue(extent.length() > 0 && extent.offset() >= behind, () -> "overlap " + extent);
-      assertTrue(extent.end() <= file.size(), () -> "beyond the end " + extent);
+      long previousEnd = extent.inode().equals(last) ? end : 0;
+      assertTrue(extent.length() > 0 && extent.offset() >= previousEnd, () -> "overlap " + extent);
+      assertTrue(extent.end() <= file.size(), () -> "extent past end of file: " + extent);
       Chunk chunk = store.get(Chunk.key(extent.chunk())).orElseThrow();
       assertTrue(
           extent.chunkOffset() >= 0 && extent.chunkOffset() + extent.length() <= chunk.length(),
-          () -> extent + " beyond " + chunk);
+          () -> extent + " exceeds " + chunk);
       live.merge(extent.chunk(), (long) extent.length(), Long::sum);
       last = extent.inode();
       end = extent.end();
@@ -154,11 +158,11 @@ final class StateCheck {
       ChunkId referred = chunk.partOf().orElse(chunk.id());
       boolean alive = live.containsKey(referred);
       long expected = chunk.partOf().isEmpty() ? live.getOrDefault(referred, 0L) : 1;
-      assertEquals(alive ? expected : 0, chunk.liveBytes(), () -> "live " + chunk);
+      assertEquals(alive ? expected : 0, chunk.liveBytes(), () -> "live bytes of " + chunk);
     }
   }
 
-  private void holes() {
+  private void checkHoles() {
     Map<InodeId, Long> stored = new TreeMap<>();
     store.all(Extent.class).forEach(it -> stored.merge(it.inode(), (long) it.length(), Long::sum));
     for (Inode file : inodes.values()) {
@@ -169,96 +173,104 @@ final class StateCheck {
     }
   }
 
-  /// Every chunk id ever given out is in exactly one place.
-  private void chunks(Set<ChunkId> deleted) {
+  /// Asserts that every issued chunk ID is in exactly one state: allocated, committed, garbage or
+  /// deleted.
+  private void checkChunks(Set<ChunkId> deleted) {
     Set<ChunkId> all = new TreeSet<>(deleted);
     for (Allocation row : store.all(Allocation.class)) {
-      assertTrue(!row.isChunk() || all.add(row.chunk()), () -> "twice: " + row);
+      assertTrue(!row.isChunk() || all.add(row.chunk()), () -> "duplicate chunk ID: " + row);
     }
-    Set<ChunkId> coded = new TreeSet<>();
+    Set<ChunkId> erasureCoded = new TreeSet<>();
     for (Chunk row : store.all(Chunk.class)) {
       if (row.hasNoReplicas() && !row.isInline()) {
-        coded.add(row.id()); // its copies are garbage, or gone
+        erasureCoded.add(row.id()); // its replicas are garbage or already deleted
         all.add(row.id());
       } else {
-        assertTrue(all.add(row.id()), () -> "twice: " + row);
+        assertTrue(all.add(row.id()), () -> "duplicate chunk ID: " + row);
       }
     }
     for (Garbage row : store.all(Garbage.class)) {
-      assertTrue(all.add(row.chunk()) || coded.contains(row.chunk()), () -> "twice: " + row);
+      assertTrue(
+          all.add(row.chunk()) || erasureCoded.contains(row.chunk()),
+          () -> "duplicate chunk ID: " + row);
       assertFalse(row.nodes().isEmpty());
     }
-    long given = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
-    assertEquals(given, all.size(), "chunks forgotten");
+    long issued = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    assertEquals(issued, all.size(), "leaked chunk IDs");
     for (MissingReplica row : store.all(MissingReplica.class)) {
-      assertTrue(store.get(Chunk.key(row.chunk())).isPresent(), () -> "debt of nothing: " + row);
+      assertTrue(
+          store.get(Chunk.key(row.chunk())).isPresent(),
+          () -> "missing replica of an unknown chunk: " + row);
     }
   }
 
-  /// Just those chunks that no node has have their bytes here, and they are counted.
-  private void inline() {
+  /// Asserts that exactly the inline chunks have inline data, and that the usage counter matches.
+  private void checkInlineData() {
     Map<ChunkId, Chunk> chunks = new TreeMap<>();
     store.all(Chunk.class).stream()
         .filter(Chunk::isInline)
         .forEach(row -> chunks.put(row.id(), row));
-    List<InlineBytes> kept = store.all(InlineBytes.class);
-    assertEquals(List.copyOf(chunks.keySet()), kept.stream().map(InlineBytes::chunk).toList());
-    for (InlineBytes row : kept) {
+    List<InlineBytes> rows = store.all(InlineBytes.class);
+    assertEquals(List.copyOf(chunks.keySet()), rows.stream().map(InlineBytes::chunk).toList());
+    for (InlineBytes row : rows) {
       Chunk chunk = store.get(Chunk.key(row.chunk())).orElseThrow();
       assertEquals(chunk.length() + BlockLayout.TAG_BYTES, row.encrypted().length, row::toString);
       assertEquals(chunk.checksum(), BlockLayout.checksum(row.encrypted()), row::toString);
     }
-    long counted =
+    long recorded =
         store.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
-    assertEquals(chunks.values().stream().mapToLong(Chunk::length).sum(), counted);
+    assertEquals(chunks.values().stream().mapToLong(Chunk::length).sum(), recorded);
   }
 
-  private void keys() {
-    Map<Long, Long> uses = new TreeMap<>();
+  private void checkKeys() {
+    Map<Long, Long> refCounts = new TreeMap<>();
     store.all(Chunk.class).stream()
         .filter(chunk -> chunk.liveBytes() > 0 && chunk.partOf().isEmpty())
-        .forEach(chunk -> uses.merge(chunk.fileKey(), 1L, Long::sum));
-    Set<Long> lives = new TreeSet<>();
+        .forEach(chunk -> refCounts.merge(chunk.fileKey(), 1L, Long::sum));
+    Set<Long> keysInUse = new TreeSet<>();
     for (Inode inode : inodes.values()) {
       if (inode.fileKey() != 0) {
-        lives.add(inode.fileKey());
+        keysInUse.add(inode.fileKey());
       }
     }
     store.all(Allocation.class).stream()
         .filter(Allocation::isFileKey)
-        .forEach(row -> lives.add(row.chunk().low()));
+        .forEach(row -> keysInUse.add(row.chunk().low()));
     Set<Long> rows = new TreeSet<>();
     for (FileKey key : store.all(FileKey.class)) {
       rows.add(key.id());
-      assertEquals(uses.getOrDefault(key.id(), 0L), key.chunks(), () -> "uses of " + key);
-      assertEquals(lives.contains(key.id()), key.usedByFile(), () -> "life of " + key);
-      assertTrue(key.chunks() > 0 || key.usedByFile(), () -> "key left behind: " + key);
+      assertEquals(
+          refCounts.getOrDefault(key.id(), 0L), key.chunks(), () -> "reference count of " + key);
+      assertEquals(keysInUse.contains(key.id()), key.usedByFile(), () -> "usedByFile of " + key);
+      assertTrue(key.chunks() > 0 || key.usedByFile(), () -> "leaked key: " + key);
     }
-    assertTrue(rows.containsAll(uses.keySet()) && rows.containsAll(lives), "keys are missing");
+    assertTrue(
+        rows.containsAll(refCounts.keySet()) && rows.containsAll(keysInUse), "keys are missing");
   }
 
-  /// Every list is used as often as it counts, every attribute belongs to an inode that counts it.
-  private void besides() {
-    Map<Long, Long> uses = new TreeMap<>();
+  /// Checks ACL reference counts and the extended attribute size of each inode.
+  private void checkAclsAndAttributes() {
+    Map<Long, Long> refCounts = new TreeMap<>();
     Map<InodeId, Long> bytes = new TreeMap<>();
     for (ExtendedAttribute row : store.all(ExtendedAttribute.class)) {
-      long counts = 64L + row.name().length() + row.value().length;
-      bytes.merge(inode(row.inode()).id(), counts, Long::sum);
+      long size = 64L + row.name().length() + row.value().length;
+      bytes.merge(inode(row.inode()).id(), size, Long::sum);
     }
     for (Inode inode : inodes.values()) {
-      uses.merge(inode.extras().acl(), 1L, Long::sum);
-      uses.merge(inode.extras().defaultAcl(), 1L, Long::sum);
-      long counted = inode.extras().attributeBytes();
-      assertEquals(bytes.getOrDefault(inode.id(), 0L), counted, () -> "attributes of " + inode);
+      refCounts.merge(inode.extras().acl(), 1L, Long::sum);
+      refCounts.merge(inode.extras().defaultAcl(), 1L, Long::sum);
+      long recorded = inode.extras().attributeBytes();
+      assertEquals(bytes.getOrDefault(inode.id(), 0L), recorded, () -> "attributes of " + inode);
     }
-    uses.remove(0L);
-    Map<Long, Long> counted = new TreeMap<>();
-    store.all(Acl.class).forEach(acl -> counted.put(acl.id(), acl.refCount()));
-    assertEquals(uses, counted);
+    refCounts.remove(0L);
+    Map<Long, Long> recorded = new TreeMap<>();
+    store.all(Acl.class).forEach(acl -> recorded.put(acl.id(), acl.refCount()));
+    assertEquals(refCounts, recorded);
   }
 
-  /// Directories with quotas have what is below them; what has a name is counted by the nearest.
-  private void quotas() {
+  /// Asserts that quota usage matches each subtree and that every linked inode is assigned to the
+  /// nearest quota.
+  private void checkQuotas() {
     Map<Long, long[]> sums = new TreeMap<>();
     for (Inode inode : inodes.values()) {
       long bytes =
@@ -278,14 +290,15 @@ final class StateCheck {
       assertEquals(List.of(sum[0], sum[1]), List.of(row.bytes(), row.inodes()), row::toString);
       assertTrue(row.inodes() > 0, row::toString);
     }
-    long counted =
+    long recorded =
         store.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0)).map(Counter::value).orElse(0L);
-    assertEquals(rows.size(), counted);
+    assertEquals(rows.size(), recorded);
     for (Dentry entry : store.all(Dentry.class)) {
       Inode child = inode(entry.child());
-      boolean own = store.get(DirectoryQuota.key(namespace, child.id())).isPresent();
-      long above = inode(entry.parent()).extras().quota();
-      assertEquals(own ? child.id().value() : above, child.extras().quota(), child::toString);
+      boolean hasQuota = store.get(DirectoryQuota.key(namespace, child.id())).isPresent();
+      long parentQuota = inode(entry.parent()).extras().quota();
+      assertEquals(
+          hasQuota ? child.id().value() : parentQuota, child.extras().quota(), child::toString);
     }
   }
 

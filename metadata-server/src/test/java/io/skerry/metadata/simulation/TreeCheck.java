@@ -3,7 +3,7 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
@@ -17,49 +17,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Whether the rows say of every node what the model says.
+/// Asserts that the stored rows match the reference model for every node.
 record TreeCheck(MemoryStore store, ModelTree model, SimulatedCompaction compaction) {
-  void compare() {
-    model.locks.compare(store);
-    compare(model.root);
+  void assertMatches() {
+    model.locks.assertMatches(store);
+    assertMatches(model.root);
     model.nodes.values().stream()
-        .filter(node -> node.homes.isEmpty() && model.open.contains(node.id))
-        .forEach(this::compare);
+        .filter(node -> node.parents.isEmpty() && model.open.contains(node.id))
+        .forEach(this::assertMatches);
   }
 
-  private void compare(ModelNode node) {
-    Inode inode = store.get(Inode.key(Scene.NAMESPACE, new InodeId(node.id))).orElseThrow();
+  private void assertMatches(ModelNode node) {
+    Inode inode =
+        store.get(Inode.key(MetadataFixture.NAMESPACE, new InodeId(node.id))).orElseThrow();
     assertEquals(node.type, inode.type());
     assertEquals(
         new Inode.Ownership(node.uid, node.gid, node.mode), inode.ownership(), inode::toString);
     assertEquals(node.version, inode.version(), inode::toString);
     assertEquals(node.quota, inode.extras().quota(), inode::toString);
-    assertEquals(node.text, inode.linkTarget(), inode::toString);
-    compareRights(node, inode);
-    if (!node.directory() && node.hidden == 0) {
-      assertEquals(node.homes.size(), inode.links(), inode::toString);
+    assertEquals(node.linkTarget, inode.linkTarget(), inode::toString);
+    assertAclsAndAttributesMatch(node, inode);
+    if (!node.isDirectory() && node.deletedTreeLinks == 0) {
+      assertEquals(node.parents.size(), inode.links(), inode::toString);
     }
     if (node.type == FileType.REGULAR) {
       assertEquals(node.bytes.length, inode.size());
       ModelNode actual = new ModelNode(node.id, node.type);
       actual.bytes = new long[node.bytes.length];
-      for (Extent extent : store.scan(Extent.of(Scene.NAMESPACE, inode.id()), 1 << 20)) {
+      for (Extent extent : store.scan(Extent.of(MetadataFixture.NAMESPACE, inode.id()), 1 << 20)) {
         for (int i = 0; i < extent.length(); i++) {
           actual.bytes[(int) extent.offset() + i] = compaction.original(extent, i);
         }
       }
       assertArrayEquals(node.bytes, actual.bytes);
     }
-    List<Dentry> entries = store.scan(Dentry.of(Scene.NAMESPACE, inode.id()), 1 << 20);
+    List<Dentry> entries = store.scan(Dentry.of(MetadataFixture.NAMESPACE, inode.id()), 1 << 20);
     assertEquals(List.copyOf(node.children.keySet()), entries.stream().map(Dentry::name).toList());
-    node.children.values().forEach(this::compare);
+    node.children.values().forEach(this::assertMatches);
   }
 
-  private void compareRights(ModelNode node, Inode inode) {
+  private void assertAclsAndAttributesMatch(ModelNode node, Inode inode) {
     InodeExtras extras = inode.extras();
     int namespace = inode.namespace();
-    assertEquals(node.rights, AclModel.list(Acls.entries(store, namespace, extras.acl())));
-    assertEquals(node.defaults, AclModel.list(Acls.entries(store, namespace, extras.defaultAcl())));
+    assertEquals(node.acl, AclModel.toMap(Acls.entries(store, namespace, extras.acl())));
+    assertEquals(
+        node.defaultAcl, AclModel.toMap(Acls.entries(store, namespace, extras.defaultAcl())));
     Map<String, Integer> attributes = new TreeMap<>();
     store
         .scan(ExtendedAttribute.of(namespace, inode.id()), 1 << 20)

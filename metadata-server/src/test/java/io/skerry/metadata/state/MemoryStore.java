@@ -12,7 +12,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The rows of one group in a sorted map: the test double of the RocksDB store.
+/// An in-memory fake of the RocksDB store. Holds the rows of one metadata group in sorted maps.
 public final class MemoryStore implements StateReader {
   private final Map<Table, NavigableMap<RowKey<?>, Row>> tables = new EnumMap<>(Table.class);
   private long appliedIndex;
@@ -33,7 +33,7 @@ public final class MemoryStore implements StateReader {
     appliedIndex = index;
   }
 
-  /// Another store with the same rows.
+  /// Returns an independent store with the same rows.
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore();
     tables.forEach((name, rows) -> copy.tables.put(name, new TreeMap<>(rows)));
@@ -44,13 +44,13 @@ public final class MemoryStore implements StateReader {
     return tables.computeIfAbsent(table, name -> new TreeMap<>());
   }
 
-  /// All rows in key order.
+  /// Returns all rows in key order.
   public List<Row> rows() {
     return tables.values().stream().flatMap(table -> table.values().stream()).toList();
   }
 
-  /// All rows of one kind in key order.
-  @SuppressWarnings("unchecked") // all rows of a table are of one kind
+  /// Returns all rows of one type in key order.
+  @SuppressWarnings("unchecked") // all rows of a table have the same type
   public <R extends Row> List<R> all(Class<R> type) {
     for (NavigableMap<RowKey<?>, Row> table : tables.values()) {
       if (!table.isEmpty() && type.isInstance(table.firstEntry().getValue())) {
@@ -61,7 +61,7 @@ public final class MemoryStore implements StateReader {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a key of R names rows of type R only
+  @SuppressWarnings("unchecked") // a RowKey<R> always maps to an R
   public <R extends Row> Optional<R> get(RowKey<R> key) {
     return Optional.ofNullable((R) table(key.table()).get(key));
   }

@@ -3,7 +3,7 @@ package io.skerry.metadata.state;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
@@ -21,7 +21,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class OverlayTest {
-  private final MemoryStore below = new MemoryStore();
+  private final MemoryStore base = new MemoryStore();
 
   private static Dentry entry(long parent, String name) {
     return new Dentry(1, new InodeId(parent), new Name(name), new InodeId(9), FileType.REGULAR);
@@ -32,12 +32,12 @@ class OverlayTest {
   }
 
   @Test
-  void scanMergesWhatIsBelowWithWhatChanged() {
-    Overlay first = new Overlay(below);
+  void scanMergesBaseAndChanges() {
+    Overlay first = new Overlay(base);
     List.of("a", "c", "e").forEach(name -> first.put(entry(2, name)));
     first.put(entry(3, "x"));
-    below.commit(1, first.changes());
-    Overlay overlay = new Overlay(below);
+    base.commit(1, first.changes());
+    Overlay overlay = new Overlay(base);
     overlay.delete(entry(2, "a").key());
     overlay.put(entry(2, "b"));
     overlay.put(entry(1, "z"));
@@ -49,13 +49,13 @@ class OverlayTest {
   }
 
   @Test
-  void scansThroughTwoOverlaysGiveWhatASortedMapHas() {
+  void scanThroughNestedOverlaysMatchesSortedMap() {
     for (long seed = 0; seed < 300; seed++) {
       Random random = new Random(seed);
       TreeMap<RowKey<?>, Dentry> model = new TreeMap<>();
       MemoryStore store = new MemoryStore();
-      store.commit(1, changed(store, model, random).changes());
-      Overlay top = changed(changed(store, model, random), model, random);
+      store.commit(1, randomOverlay(store, model, random).changes());
+      Overlay top = randomOverlay(randomOverlay(store, model, random), model, random);
       for (int limit : new int[] {0, 1, 2, 7, Integer.MAX_VALUE}) {
         RowRange<Dentry> range =
             Dentry.of(1, new InodeId(2)).after(entry(2, "n" + random.nextInt(40)).key());
@@ -70,15 +70,20 @@ class OverlayTest {
     }
   }
 
-  private static Overlay changed(StateReader state, Map<RowKey<?>, Dentry> model, Random random) {
+  private static Overlay randomOverlay(
+      StateReader state, Map<RowKey<?>, Dentry> model, Random random) {
     Overlay overlay = new Overlay(state);
-    double deleted = random.nextDouble();
-    for (int left = random.nextInt(200); left > 0; left--) {
+    double deleteProbability = random.nextDouble();
+    for (int remaining = random.nextInt(200); remaining > 0; remaining--) {
       Name name = new Name("n" + random.nextInt(40));
       Dentry row =
           new Dentry(
-              1, new InodeId(1 + random.nextInt(3)), name, new InodeId(9 + left), FileType.REGULAR);
-      if (random.nextDouble() < deleted) {
+              1,
+              new InodeId(1 + random.nextInt(3)),
+              name,
+              new InodeId(9 + remaining),
+              FileType.REGULAR);
+      if (random.nextDouble() < deleteProbability) {
         overlay.delete(row.key());
         model.remove(row.key());
       } else {
@@ -90,8 +95,8 @@ class OverlayTest {
   }
 
   @Test
-  void anOverlayThatIsThrownAwayChangesNothing() {
-    Overlay batch = new Overlay(below);
+  void discardedOverlayChangesNothing() {
+    Overlay batch = new Overlay(base);
     new Overlay(batch).put(entry(2, "a"));
 
     assertTrue(batch.changes().isEmpty());
@@ -99,7 +104,7 @@ class OverlayTest {
 
   @Test
   void laterCommandsSeeTheIdsOfEarlierOnes() {
-    Overlay batch = new Overlay(below);
+    Overlay batch = new Overlay(base);
     Overlay first = new Overlay(batch);
     assertEquals(1, first.next(Counter.Kind.INODE, 7));
     batch.merge(first);
@@ -108,24 +113,24 @@ class OverlayTest {
   }
 
   @Test
-  void theWayThroughTheNewestDirectoryChangesUnlessItIsMadeHere() {
-    Scene fixture = new Scene();
-    fixture.directory(Scene.ALICE, "d", 0755);
+  void traversalChangesExcludeOnlyDirectoriesCreatedInOverlay() {
+    MetadataFixture fixture = new MetadataFixture();
+    fixture.mkdir(MetadataFixture.ALICE, "d", 0755);
     Inode newest = fixture.stat("d");
     Overlay batch = new Overlay(fixture.store());
     batch.put(directory(newest.id().value(), 0700));
-    long born = batch.next(Counter.Kind.INODE, Scene.NAMESPACE);
-    batch.put(directory(born, 0755));
+    long createdId = batch.next(Counter.Kind.INODE, MetadataFixture.NAMESPACE);
+    batch.put(directory(createdId, 0755));
     assertEquals(List.of(newest.key()), batch.traversalChanges());
 
     Overlay later = new Overlay(batch);
-    later.put(directory(born, 0700));
-    assertEquals(List.of(directory(born, 0700).key()), later.traversalChanges());
+    later.put(directory(createdId, 0700));
+    assertEquals(List.of(directory(createdId, 0700).key()), later.traversalChanges());
   }
 
   private static Inode directory(long id, int mode) {
     return new Inode(
-        Scene.NAMESPACE,
+        MetadataFixture.NAMESPACE,
         new InodeId(id),
         FileType.DIRECTORY,
         new Inode.Ownership(1, 1, mode),
@@ -140,8 +145,8 @@ class OverlayTest {
   }
 
   @Test
-  void clusterMapFollowsChangesOfNodes() {
-    Overlay batch = new Overlay(below);
+  void clusterMapReflectsNodeChanges() {
+    Overlay batch = new Overlay(base);
     assertTrue(batch.clusterMap().nodes().isEmpty());
     Overlay command = new Overlay(batch);
     command.put(

@@ -30,8 +30,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P3: rows and their index reach the disk together, survive what a crash leaves, and never mix
-/// with another cluster's.
+/// P3: rows and the applied index are persisted atomically and survive a crash, and the state of
+/// another cluster is rejected.
 final class MetadataStoreTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("skerry-test", 1, 7);
 
@@ -52,7 +52,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void scanStaysInItsRangeAndLimit() {
+  void scanHonorsRangeAndLimit() {
     try (MetadataStore store = open("a")) {
       store.commit(
           1,
@@ -77,7 +77,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void aRangeOfRowsGoesUpToAKeyThatStays() {
+  void rangeDeleteExcludesEndKey() {
     Change range = new Change.DeleteRange(missingReplica(1, 2).key(), missingReplica(2, 1).key());
     byte[] entry = LogEntryCodec.encode(IDENTITY, List.of(range));
     try (MetadataStore store = open("a")) {
@@ -98,7 +98,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void entryThatIsThereAlreadyIsSkipped() {
+  void alreadyAppliedEntryIsSkipped() {
     try (MetadataStore store = open("a")) {
       store.commit(5, List.of(put(new MapVersion(5))));
       store.commit(5, List.of(put(new MapVersion(99))));
@@ -109,7 +109,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void viewShowsItsMomentWhateverIsCommittedAfterwards() {
+  void viewIsIsolatedFromLaterCommits() {
     try (MetadataStore store = open("a")) {
       store.commit(1, List.of(put(new MapVersion(1))));
       try (StoreView before = store.view()) {
@@ -122,7 +122,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void severalRowsAreReadAtOnceAsOfTheViewsMoment() {
+  void getAllReadsFromViewSnapshot() {
     try (MetadataStore store = open("a")) {
       UserGroup staff = new UserGroup("staff", 10);
       store.commit(1, List.of(put(staff), put(new UserGroup("wheel", 11))));
@@ -139,9 +139,9 @@ final class MetadataStoreTest {
     }
   }
 
-  /// Near each other they are walked over, far from each other looked up one by one.
+  /// Dense keys are read with an iterator, sparse keys with point lookups.
   @Test
-  void manyRowsAreFoundWhereverTheyLie() throws IOException {
+  void getAllFindsDenseAndSparseKeys() throws IOException {
     try (MetadataStore store = open("a")) {
       for (int gap : new int[] {1, 3, 1_000}) {
         List<EncodedChange> rows = new ArrayList<>();
@@ -149,13 +149,13 @@ final class MetadataStoreTest {
         List<Optional<Counter>> expected = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
           Counter row = new Counter(Counter.Kind.INODE, gap * (1 + i * 37 % 100), i);
-          boolean there = i % 7 != 0;
-          if (there) {
+          boolean exists = i % 7 != 0;
+          if (exists) {
             rows.add(put(row));
           }
           for (int times = 0; times <= i % 2; times++) {
             keys.add(row.key());
-            expected.add(there ? Optional.of(row) : Optional.empty());
+            expected.add(exists ? Optional.of(row) : Optional.empty());
           }
         }
         store.commit(store.appliedIndex() + 1, rows);
@@ -181,10 +181,10 @@ final class MetadataStoreTest {
     }
   }
 
-  /// Files as a power cut leaves them: copied while the store is open and nothing was flushed by
+  /// Simulates a power failure by copying the files while the store is open, before the flush on
   /// close.
   @Test
-  void afterACrashRowsAndIndexAreOfTheSameCommit() throws IOException {
+  void rowsAndIndexAreConsistentAfterCrash() throws IOException {
     try (MetadataStore store = open("a")) {
       for (int i = 1; i <= 50; i++) {
         store.commit(i, List.of(put(new MapVersion(i)), put(new UserGroup("g" + i, i))));
@@ -204,7 +204,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void checkpointBringsAnotherStoreToItsIndex() throws IOException {
+  void loadingCheckpointReplacesState() throws IOException {
     Path checkpoint = directory.resolve("checkpoint");
     try (MetadataStore source = open("a")) {
       source.commit(40, List.of(put(new MapVersion(40))));
@@ -230,15 +230,15 @@ final class MetadataStoreTest {
         assertTrue(view.get(UserGroup.key("old")).isEmpty());
       }
     }
-    assertEquals(1, databases("b"), "the replaced database is gone");
+    assertEquals(1, databases("b"), "the replaced database is deleted");
     try (MetadataStore again = open("c")) {
-      assertTrue(again.load(checkpoint), "the checkpoint itself was not changed by being used");
+      assertTrue(again.load(checkpoint), "loading does not modify the checkpoint");
       assertEquals(40, mapVersion(again));
     }
   }
 
   @Test
-  void checkpointThatIsNotNewerKeepsTheLiveState() throws IOException {
+  void olderCheckpointIsIgnored() throws IOException {
     Path checkpoint = directory.resolve("checkpoint");
     try (MetadataStore store = open("a")) {
       store.commit(5, List.of(put(new MapVersion(5))));
@@ -268,12 +268,12 @@ final class MetadataStoreTest {
     try (MetadataStore store = open("a")) {
       store.commit(5, List.of(put(new MapVersion(5))));
     }
-    Path half = Files.createDirectory(directory.resolve("a/rows-2"));
-    Files.writeString(half.resolve("CURRENT"), "half");
+    Path partial = Files.createDirectory(directory.resolve("a/rows-2"));
+    Files.writeString(partial.resolve("CURRENT"), "half");
     try (MetadataStore store = open("a")) {
       assertEquals(5, mapVersion(store));
     }
-    assertFalse(Files.exists(half));
+    assertFalse(Files.exists(partial));
   }
 
   @Test
@@ -296,7 +296,7 @@ final class MetadataStoreTest {
   }
 
   @Test
-  void corruptDatabaseIsRefusedAndLeftAsItIs() throws IOException {
+  void corruptDatabaseIsRefusedAndLeftUnchanged() throws IOException {
     try (MetadataStore store = open("a")) {
       store.commit(5, List.of(put(new MapVersion(5))));
     }

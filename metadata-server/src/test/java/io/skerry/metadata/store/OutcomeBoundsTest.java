@@ -16,18 +16,18 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P8: an outcome that is there is found, though most are not looked for in the database.
+/// P8: every stored outcome is found, although most lookups skip the database.
 final class OutcomeBoundsTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("skerry-test", 1, 7);
 
-  /// The second session shares its bound with the first; numbers do not come in order.
+  /// The first two sessions share a bound, and the request numbers are out of order.
   private static final List<OutcomeRecord> OUTCOMES =
       List.of(outcome(3, 9), outcome(3 + 16_384, 2), outcome(3, 7), outcome(4, 1));
 
   @TempDir private Path directory;
 
   @Test
-  void outcomesAreFoundAtOnceAfterANewStartAndInASnapshot() throws IOException {
+  void outcomesAreFoundAfterCommitRestartAndSnapshotLoad() throws IOException {
     try (MetadataStore store = MetadataStore.open(directory.resolve("a"), IDENTITY)) {
       for (OutcomeRecord outcome : OUTCOMES) {
         store.commit(store.appliedIndex() + 1, encoded(new Change.Put(outcome)));
@@ -35,16 +35,16 @@ final class OutcomeBoundsTest {
       assertAllFound(store);
       store.checkpoint(directory.resolve("snapshot"));
     }
-    try (MetadataStore again = MetadataStore.open(directory.resolve("a"), IDENTITY);
+    try (MetadataStore reopened = MetadataStore.open(directory.resolve("a"), IDENTITY);
         MetadataStore other = MetadataStore.open(directory.resolve("b"), IDENTITY)) {
-      assertAllFound(again);
+      assertAllFound(reopened);
       assertTrue(other.load(directory.resolve("snapshot")));
       assertAllFound(other);
     }
   }
 
   @Test
-  void aViewKeepsAnOutcomeThatIsDroppedAfterIt() {
+  void viewRetainsOutcomeDeletedLater() {
     OutcomeRecord outcome = outcome(3, 9);
     try (MetadataStore store = MetadataStore.open(directory, IDENTITY)) {
       store.commit(1, encoded(new Change.Put(outcome)));

@@ -25,8 +25,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P2: a view sees each row as of its own index, whether the row comes from the disk or from
-/// memory.
+/// P2: a view sees each row as of its own index, whether the row comes from disk or from the cache.
 final class RowCacheTest {
   private static final String UNKNOWN = "unknown";
   private static final String ABSENT = "absent";
@@ -56,11 +55,11 @@ final class RowCacheTest {
     return RowCodec.encodeStored(index, RowCodec.encode(row));
   }
 
-  /// The row as text, or what the cache knows instead of one.
-  private static String known(RowCache cache, int number, long view) {
+  /// Returns the cached row as text, `ABSENT` for a negative entry, or `UNKNOWN` for a cache miss.
+  private static String lookup(RowCache cache, int number, long view) {
     return cache
         .get(key(number), view)
-        .map(kept -> kept.row().map(Row::toString).orElse(ABSENT))
+        .map(cached -> cached.row().map(Row::toString).orElse(ABSENT))
         .orElse(UNKNOWN);
   }
 
@@ -71,95 +70,95 @@ final class RowCacheTest {
   }
 
   @Test
-  void whatIsReadTwiceIsNotKept() {
+  void rowIsCachedOnThirdRead() {
     cache.decode(key(1), stored(5, row(1, 50)), 5);
     cache.decode(key(1), stored(5, row(1, 50)), 5);
-    assertEquals(UNKNOWN, known(cache, 1, 5));
+    assertEquals(UNKNOWN, lookup(cache, 1, 5));
     cache.decode(key(1), stored(5, row(1, 50)), 5);
-    assertEquals(row(1, 50).toString(), known(cache, 1, 5));
+    assertEquals(row(1, 50).toString(), lookup(cache, 1, 5));
   }
 
   @Test
-  void aRowIsForViewsThatAreNotOlderThanItsLastChange() {
+  void cachedRowIsHiddenFromOlderViews() {
     cache.beginWrite(5);
     assertEquals(Optional.of(row(1, 50)), readThrice(key(1), stored(5, row(1, 50)), 7).row());
-    assertEquals(row(1, 50).toString(), known(cache, 1, 5));
-    assertEquals(row(1, 50).toString(), known(cache, 1, 9));
-    assertEquals(UNKNOWN, known(cache, 1, 4));
-    assertEquals(UNKNOWN, known(new RowCache(), 1, 9));
+    assertEquals(row(1, 50).toString(), lookup(cache, 1, 5));
+    assertEquals(row(1, 50).toString(), lookup(cache, 1, 9));
+    assertEquals(UNKNOWN, lookup(cache, 1, 4));
+    assertEquals(UNKNOWN, lookup(new RowCache(), 1, 9));
   }
 
   @Test
-  void whatWasReadBeforeAChangeIsNotKeptAfterIt() {
+  void readOlderThanLatestWriteIsNotCached() {
     cache.beginWrite(6);
     cache.remove(key(1));
     readThrice(key(1), stored(5, row(1, 50)), 5);
-    assertEquals(UNKNOWN, known(cache, 1, 5));
+    assertEquals(UNKNOWN, lookup(cache, 1, 5));
     readThrice(key(2), null, 5);
-    assertEquals(UNKNOWN, known(cache, 2, 5));
+    assertEquals(UNKNOWN, lookup(cache, 2, 5));
     readThrice(key(1), stored(6, row(1, 60)), 6);
     cache.beginWrite(7);
     cache.remove(key(1));
-    assertEquals(UNKNOWN, known(cache, 1, 7));
+    assertEquals(UNKNOWN, lookup(cache, 1, 7));
   }
 
   @Test
-  void whoReadsARowAgainFindsItAsItWasChangedLast() {
+  void writesUpdateOnlyCachedRows() {
     cache.beginWrite(5);
     readThrice(key(1), stored(4, row(1, 40)), 5);
     readThrice(key(2), null, 5);
-    assertEquals(ABSENT, known(cache, 2, 6));
+    assertEquals(ABSENT, lookup(cache, 2, 6));
     cache.beginWrite(7);
     cache.put(key(1), stored(7, row(1, 70)));
     cache.put(key(2), stored(7, row(2, 70)));
     cache.put(key(3), stored(7, row(3, 70)));
-    assertEquals(UNKNOWN, known(cache, 1, 6));
-    assertEquals(UNKNOWN, known(cache, 2, 6));
-    assertEquals(row(1, 70).toString(), known(cache, 1, 7));
-    assertEquals(row(2, 70).toString(), known(cache, 2, 7));
-    assertEquals(UNKNOWN, known(cache, 3, 7));
+    assertEquals(UNKNOWN, lookup(cache, 1, 6));
+    assertEquals(UNKNOWN, lookup(cache, 2, 6));
+    assertEquals(row(1, 70).toString(), lookup(cache, 1, 7));
+    assertEquals(row(2, 70).toString(), lookup(cache, 2, 7));
+    assertEquals(UNKNOWN, lookup(cache, 3, 7));
   }
 
-  /// A reader looks for the very row that the next entry makes.
+  /// A concurrent reader repeatedly looks up the row that the next entry creates.
   @Test
-  void aRowThatIsPutInWhileItChangesDoesNotStayOld() throws Exception {
-    AtomicInteger made = new AtomicInteger();
+  void insertRacingWithWriteLeavesNoStaleEntry() throws Exception {
+    AtomicInteger appliedIndex = new AtomicInteger();
     int rows = 10 * ENTRIES;
     Thread reader =
         Thread.ofPlatform()
             .start(
                 () -> {
-                  for (int view = 0; view < rows; view = made.get()) {
+                  for (int view = 0; view < rows; view = appliedIndex.get()) {
                     cache.decode(key(view + 1), null, view);
                   }
                 });
-    int old = 0;
+    int stale = 0;
     for (int index = 1; index <= rows; index++) {
       byte[] value = stored(index, row(index, index));
       cache.beginWrite(index);
       cache.put(key(index), value);
-      made.set(index);
-      old += index > 8 && known(cache, index - 8, index).equals(ABSENT) ? 1 : 0;
+      appliedIndex.set(index);
+      stale += index > 8 && lookup(cache, index - 8, index).equals(ABSENT) ? 1 : 0;
     }
     reader.join();
-    assertEquals(0, old);
+    assertEquals(0, stale);
   }
 
-  /// One writer and several readers: entry N gives one row the value N.
+  /// One writer and several readers. Entry N sets a random row to the value N.
   @Test
-  void viewsNeverSeeAnotherMomentWhileRowsChange() {
+  void viewsAreIsolatedFromConcurrentWrites() {
     long seed = Long.getLong("seed", System.nanoTime());
-    assertDoesNotThrow(() -> changeWhileOthersRead(seed), "-Dseed=" + seed);
+    assertDoesNotThrow(() -> writeWithConcurrentReaders(seed), "-Dseed=" + seed);
   }
 
-  private void changeWhileOthersRead(long seed) throws Exception {
+  private void writeWithConcurrentReaders(long seed) throws Exception {
     GroupIdentity identity = new GroupIdentity("skerry-test", 1, 7);
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean stop = new AtomicBoolean();
     ExecutorService threads = Executors.newFixedThreadPool(READERS);
     try (MetadataStore store = MetadataStore.open(directory.resolve("a"), identity)) {
       List<Future<Long>> readers = new ArrayList<>();
       for (int i = 0; i < READERS; i++) {
-        readers.add(threads.submit(() -> read(store, over)));
+        readers.add(threads.submit(() -> read(store, stop)));
       }
       SplittableRandom random = new SplittableRandom(seed);
       int[] keys = new int[ENTRIES + 1];
@@ -168,36 +167,36 @@ final class RowCacheTest {
         Counter changed = row(keys[index], index);
         store.commit(index, List.of(put(changed)));
       }
-      over.set(true);
-      long looks = 0;
+      stop.set(true);
+      long reads = 0;
       for (Future<Long> reader : readers) {
-        looks += reader.get();
+        reads += reader.get();
       }
-      assertTrue(looks > 0, "nobody has read");
+      assertTrue(reads > 0, "no reads completed");
     } finally {
-      over.set(true);
+      stop.set(true);
       threads.shutdownNow();
     }
   }
 
-  /// The row of the newest entry that a view shows has that entry's value; nothing is newer, and
-  /// two looks at one view agree.
-  private static long read(MetadataStore store, AtomicBoolean over) {
-    long looks = 0;
-    while (!over.get()) {
+  /// Checks that in every view the highest row value equals the view's index and that reads are
+  /// repeatable. Returns the number of views checked.
+  private static long read(MetadataStore store, AtomicBoolean stop) {
+    long reads = 0;
+    while (!stop.get()) {
       try (StoreView view = store.view()) {
         long newest = 0;
         for (int number = 0; number < KEYS; number++) {
           long value = value(view, number);
-          assertTrue(value <= view.index(), "from the future of " + view.index());
+          assertTrue(value <= view.index(), "row is newer than view " + view.index());
           assertEquals(value, value(view, number));
           newest = Math.max(newest, value);
         }
         assertEquals(view.index(), newest);
-        looks++;
+        reads++;
       }
     }
-    return looks;
+    return reads;
   }
 
   private static long value(StoreView view, int number) {

@@ -18,15 +18,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/// A directory that was emptied is listed without steps over what was in it, once somebody has
-/// listed it.
+/// Tests that listing an emptied directory triggers compaction of its tombstones.
 final class TombstoneCompactorTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
   @ValueSource(
       ints = {5 * TombstoneCompactor.MANY_TOMBSTONES, TombstoneCompactor.MANY_TOMBSTONES - 1})
-  void listingsCleanUpBehindThemselves(int deleted) throws RocksDBException {
+  void listingsTriggerTombstoneCompaction(int deleted) throws RocksDBException {
     Database database = Database.open(directory, true);
     try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
       for (int i = 0; i < deleted; i++) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P2, P3: a view shows its entry, however its rows are shared between memory and the database.
-/// Compared with a sorted map.
+/// P2, P3: a view shows the state at its log index, however its rows are split between memory and
+/// the database. Checked against a sorted map.
 final class UnflushedRowsTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("skerry-test", 1, 7);
   private static final long SESSION = 5;
@@ -36,13 +36,13 @@ final class UnflushedRowsTest {
 
   private final NavigableMap<Long, OutcomeRecord> model = new TreeMap<>();
 
-  private record Seen(StoreView view, NavigableMap<Long, OutcomeRecord> rows) {}
+  private record Snapshot(StoreView view, NavigableMap<Long, OutcomeRecord> rows) {}
 
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
-  void everyViewShowsItsEntryAndANewStartTheLast(long seed) throws IOException {
+  void viewsAndReopenedStoreMatchModel(long seed) throws IOException {
     SplittableRandom random = new SplittableRandom(seed);
-    List<Seen> open = new ArrayList<>();
+    List<Snapshot> open = new ArrayList<>();
     try (MetadataStore store = MetadataStore.open(directory, IDENTITY)) {
       for (long index = 1; index <= ENTRIES; index++) {
         byte[] entry = LogEntryCodec.encode(IDENTITY, changes(index, random));
@@ -50,24 +50,25 @@ final class UnflushedRowsTest {
         if (random.nextInt(100) == 0) {
           store.flush();
         }
-        open.add(new Seen(store.view(), new TreeMap<>(model)));
+        open.add(new Snapshot(store.view(), new TreeMap<>(model)));
         assertEquals(index, open.getLast().view().index());
-        compare(open.get(random.nextInt(open.size())), random);
+        assertMatchesModel(open.get(random.nextInt(open.size())), random);
         if (open.size() > 8) {
           open.remove(random.nextInt(open.size())).view().close();
         }
       }
-      open.forEach(seen -> seen.view().close());
+      open.forEach(snapshot -> snapshot.view().close());
     }
-    try (MetadataStore again = MetadataStore.open(directory, IDENTITY);
-        StoreView view = again.view()) {
+    try (MetadataStore reopened = MetadataStore.open(directory, IDENTITY);
+        StoreView view = reopened.view()) {
       assertEquals(ENTRIES, view.index());
       assertTrue(model.size() > WINDOW);
       assertEquals(List.copyOf(model.values()), view.scan(from(0), Integer.MAX_VALUE));
     }
   }
 
-  /// Numbers grow as those of a session do, and some rows are large, so that memory fills.
+  /// Returns random changes. Request numbers increase as in a real session, and some rows are large
+  /// enough to fill the buffer quickly.
   private List<Change> changes(long index, SplittableRandom random) {
     List<Change> changes = new ArrayList<>();
     if (random.nextInt(60) == 0) {
@@ -88,18 +89,18 @@ final class UnflushedRowsTest {
     return changes;
   }
 
-  private static void compare(Seen seen, SplittableRandom random) {
-    long first = Math.max(0, seen.view().index() - random.nextInt(WINDOW));
+  private static void assertMatchesModel(Snapshot snapshot, SplittableRandom random) {
+    long first = Math.max(0, snapshot.view().index() - random.nextInt(WINDOW));
     int limit = random.nextInt(WINDOW);
     assertEquals(
-        seen.rows().tailMap(first).values().stream().limit(limit).toList(),
-        seen.view().scan(from(first), limit));
+        snapshot.rows().tailMap(first).values().stream().limit(limit).toList(),
+        snapshot.view().scan(from(first), limit));
     List<Long> numbers = LongStream.range(first, first + 2L * limit).boxed().toList();
     List<Optional<OutcomeRecord>> rows =
-        numbers.stream().map(number -> Optional.ofNullable(seen.rows().get(number))).toList();
+        numbers.stream().map(number -> Optional.ofNullable(snapshot.rows().get(number))).toList();
     List<RowKey<OutcomeRecord>> keys = numbers.stream().map(UnflushedRowsTest::key).toList();
-    assertEquals(rows, seen.view().getAll(keys));
-    assertEquals(rows, keys.stream().map(seen.view()::get).toList());
+    assertEquals(rows, snapshot.view().getAll(keys));
+    assertEquals(rows, keys.stream().map(snapshot.view()::get).toList());
   }
 
   private static RowKey<OutcomeRecord> key(long number) {

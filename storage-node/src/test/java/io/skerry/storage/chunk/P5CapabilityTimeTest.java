@@ -15,42 +15,45 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// P5: capabilities expire by the leader's time, whatever the clocks of issuer and node say.
+/// P5: capability expiry uses the leader's clock, regardless of the issuer's and the node's clocks.
 class P5CapabilityTimeTest {
   private static final byte[] KEY = new byte[32];
   private static final long LEADER_MILLIS = 1_700_000_000_000L;
-  private static final long LIFE_MILLIS = 300_000;
+  private static final long TTL_MILLIS = 300_000;
 
   @Test
-  void expiryIsJudgedByTheLeadersTime() {
-    assertEquals(Optional.empty(), refusal(LEADER_MILLIS + LIFE_MILLIS, 0));
-    assertEquals(Optional.empty(), refusal(LEADER_MILLIS + LIFE_MILLIS, LIFE_MILLIS - 1));
-    assertSays("it has expired at 2023-11-14T22:18:20Z", LEADER_MILLIS + LIFE_MILLIS, LIFE_MILLIS);
-    assertSays("the metadata leader's clock says 2023-11-14T22:18:20Z", LEADER_MILLIS, LIFE_MILLIS);
+  void expiryUsesLeaderClock() {
+    assertEquals(Optional.empty(), check(LEADER_MILLIS + TTL_MILLIS, 0));
+    assertEquals(Optional.empty(), check(LEADER_MILLIS + TTL_MILLIS, TTL_MILLIS - 1));
+    assertRejectedWith(
+        "it expired at 2023-11-14T22:18:20Z", LEADER_MILLIS + TTL_MILLIS, TTL_MILLIS);
+    assertRejectedWith(
+        "the metadata leader's clock reads 2023-11-14T22:18:20Z", LEADER_MILLIS, TTL_MILLIS);
   }
 
   @Test
-  void whatWasIssuedByAClockThatWasAheadDoesNotOutliveTheRight() {
+  void rejectsExpiryTooFarInFuture() {
     long hour = TimeUnit.HOURS.toMillis(1);
-    assertSays("was ahead", LEADER_MILLIS + hour + LIFE_MILLIS, 0);
-    assertEquals(Optional.empty(), refusal(LEADER_MILLIS + LIFE_MILLIS + 9_000, 0));
+    assertRejectedWith("was ahead", LEADER_MILLIS + hour + TTL_MILLIS, 0);
+    assertEquals(Optional.empty(), check(LEADER_MILLIS + TTL_MILLIS + 9_000, 0));
   }
 
-  private static void assertSays(String words, long expiresAtMillis, long laterMillis) {
-    ChunkRefusedException refused = refusal(expiresAtMillis, laterMillis).orElseThrow();
-    assertEquals(ErrorCode.CAPABILITY_REFUSED, refused.code());
-    assertTrue(String.valueOf(refused.getMessage()).contains(words), refused.getMessage());
+  private static void assertRejectedWith(
+      String expected, long expiresAtMillis, long elapsedMillis) {
+    ChunkRefusedException error = check(expiresAtMillis, elapsedMillis).orElseThrow();
+    assertEquals(ErrorCode.CAPABILITY_REFUSED, error.code());
+    assertTrue(String.valueOf(error.getMessage()).contains(expected), error.getMessage());
   }
 
-  private static Optional<ChunkRefusedException> refusal(long expiresAtMillis, long laterMillis) {
-    Membership member =
+  private static Optional<ChunkRefusedException> check(long expiresAtMillis, long elapsedMillis) {
+    Membership membership =
         new Membership(
             4,
             77,
             0,
             LEADER_MILLIS,
             10_000,
-            LIFE_MILLIS,
+            TTL_MILLIS,
             Map.of(1, new NodeKeys(1, KEY, KEY)),
             List.of(1),
             Revocations.NONE,
@@ -59,10 +62,10 @@ class P5CapabilityTimeTest {
         new Capability(
             ChunkId.of(77, 1, 5), 9, 1, ChunkOperation.READ, "alice", 4, expiresAtMillis);
     byte[] mac = Macs.sign(KEY, capability.canonicalBytes());
-    return member.checkCapability(
+    return membership.checkCapability(
         new PresentedCapability(capability, 1, mac),
         ChunkOperation.READ,
         "alice",
-        TimeUnit.MILLISECONDS.toNanos(laterMillis));
+        TimeUnit.MILLISECONDS.toNanos(elapsedMillis));
   }
 }

@@ -16,7 +16,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -43,8 +43,8 @@ final class DiskSetTest {
     return new ChunkKey(PG, ChunkId.of(77, GROUP, number));
   }
 
-  private static SealedChunk chunk(int number) {
-    return SealedChunk.random(number, 100 + number, BLOCK);
+  private static TestChunk chunk(int number) {
+    return TestChunk.random(number, 100 + number, BLOCK);
   }
 
   private DiskSet.Spec spec(long capacityBytes, String... names) {
@@ -83,14 +83,14 @@ final class DiskSetTest {
         .toList();
   }
 
-  private static void assertHoldsExactly(DiskSet disks, int from, int to) {
+  private static void assertContainsExactly(DiskSet disks, int from, int to) {
     ChunkDigest expected = ChunkDigest.EMPTY;
     for (int i = from; i < to; i++) {
       ChunkRecord found = disks.store().find(key(i)).orElseThrow();
       assertEquals(chunk(i).run(0, 1), disks.store().read(found, 0, 1));
       expected = expected.plus(found.digest());
     }
-    assertEquals(expected, disks.store().withInventory(held -> held.total(PG, GROUP)));
+    assertEquals(expected, disks.store().withInventory(inventory -> inventory.total(PG, GROUP)));
   }
 
   private static void assertConflict(DiskSet disks, ChunkKey key) {
@@ -100,17 +100,19 @@ final class DiskSetTest {
   }
 
   @Test
-  void chunksLieOnAllDisksAndAreListedInOneOrder() throws Exception {
+  void chunksAreSpreadAcrossDisksAndListedInKeyOrder() throws Exception {
     try (DiskSet disks = open("a", "b", "c")) {
       store(disks, 1, 301);
-      assertHoldsExactly(disks, 1, 301);
+      assertContainsExactly(disks, 1, 301);
       assertTrue(counts(disks).stream().allMatch(count -> count > 40), counts(disks).toString());
       List<ChunkKey> listed = new ArrayList<>();
       Optional<ChunkId> next = Optional.of(key(5).chunk());
       while (next.isPresent()) {
         ChunkId from = next.get();
         ChunkInventory.Page page =
-            disks.store().withInventory(held -> held.range(PG, GROUP, from, key(290).chunk(), 7));
+            disks
+                .store()
+                .withInventory(inventory -> inventory.range(PG, GROUP, from, key(290).chunk(), 7));
         assertTrue(page.chunks().size() <= 7);
         page.chunks().forEach(chunk -> listed.add(chunk.key()));
         next = page.until();
@@ -120,25 +122,25 @@ final class DiskSetTest {
   }
 
   @Test
-  void aDiskOfThreeTimesTheSizeGetsThreeTimesAsMuch() throws Exception {
+  void placementIsProportionalToCapacity() throws Exception {
     try (DiskSet disks = open("a", "b")) {
       Disk small = Disk.of(disks.directories().get(0), spec(1L << 30));
       Disk large = Disk.of(disks.directories().get(1), spec(3L << 30));
-      long won =
+      long onLargeDisk =
           IntStream.range(0, 100_000)
               .filter(i -> large.score(key(i)) < small.score(key(i)))
               .count();
-      assertEquals(0.75, won / 100_000.0, 0.01);
+      assertEquals(0.75, onLargeDisk / 100_000.0, 0.01);
     }
   }
 
   @Test
-  void whatWasThereBeforeADiskCameIsFoundNotWrittenAgainAndDeleted() throws Exception {
+  void existingChunksAreFoundAfterAddingDisk() throws Exception {
     try (DiskSet one = open("a")) {
       store(one, 1, 40);
     }
     try (DiskSet two = open("b", "a")) {
-      assertHoldsExactly(two, 1, 40);
+      assertContainsExactly(two, 1, 40);
       for (int i = 1; i < 40; i++) {
         assertConflict(two, key(i));
         two.store().delete(key(i)).join();
@@ -149,7 +151,7 @@ final class DiskSetTest {
   }
 
   @Test
-  void aChunkThatIsBeingWrittenIsBegunOnNoOtherDisk() throws Exception {
+  void concurrentWritesConflictAcrossDisks() throws Exception {
     try (DiskSet disks = open("a", "b")) {
       for (DataDirectory data : disks.directories()) {
         try (var _ = data.store().write(key(1), BLOCK, 1)) {
@@ -160,9 +162,9 @@ final class DiskSetTest {
   }
 
   @Test
-  void aFullDiskIsPassedOver() throws Exception {
+  void fullDiskIsSkipped() throws Exception {
     try (DiskSet one = open("a")) {
-      SealedChunk.random(1, 9 << 20, BLOCK).storeIn(one.store(), key(100));
+      TestChunk.random(1, 9 << 20, BLOCK).storeIn(one.store(), key(100));
     }
     try (DiskSet two = open(spec(8 << 20, "a", "b"))) {
       store(two, 1, 41);
@@ -171,50 +173,50 @@ final class DiskSetTest {
     }
   }
 
-  /// More keys than are compared in one step.
+  /// Uses more keys than the duplicate scan handles in one batch.
   @Test
-  void whatWasFetchedAgainWhileADiskWasAwayIsKeptOnce() throws Exception {
-    try (DiskSet away = open("a");
+  void duplicatesAreRemovedWhenDiskReturns() throws Exception {
+    try (DiskSet offline = open("a");
         DiskSet other = open("b")) {
-      store(away, 1, 1_100);
+      store(offline, 1, 1_100);
       store(other, 1_000, 1_150);
     }
     try (DiskSet both = open("a", "b")) {
-      assertHoldsExactly(both, 1, 1_150);
+      assertContainsExactly(both, 1, 1_150);
     }
   }
 
-  /// P6.
+  /// P6: duplicate removal must not delete the only intact replica.
   @ParameterizedTest
   @ValueSource(strings = {"a", "b"})
-  void ofTwoCopiesTheGoodOneStays(String rotten) throws Exception {
-    SealedChunk large = SealedChunk.random(1, 1 << 20, BLOCK);
+  void duplicateRemovalKeepsIntactReplica(String corruptDisk) throws Exception {
+    TestChunk large = TestChunk.random(1, 1 << 20, BLOCK);
     try (DiskSet one = open("a");
         DiskSet other = open("b")) {
       large.storeIn(one.store(), key(1));
       large.storeIn(other.store(), key(1));
     }
-    try (Stream<Path> files = Files.list(dir.resolve(rotten).resolve("chunks"))) {
+    try (Stream<Path> files = Files.list(dir.resolve(corruptDisk).resolve("chunks"))) {
       Path table = files.max(Comparator.comparingLong(it -> it.toFile().length())).orElseThrow();
       byte[] bytes = Files.readAllBytes(table);
       bytes[bytes.length / 2] ^= 1;
       Files.write(table, bytes);
     }
     try (DiskSet both = open("a", "b")) {
-      assertEquals(rotten.equals("a") ? List.of(0, 1) : List.of(1, 0), counts(both));
+      assertEquals(corruptDisk.equals("a") ? List.of(0, 1) : List.of(1, 0), counts(both));
     }
   }
 
   @Test
-  void disksThatCannotBeOpenedAreLeftOutAndNamedUnlessNoneCan() throws Exception {
+  void startupReportsFailedDisksAndFailsIfNoneIsUsable() throws Exception {
     try (DiskSet disks = open("broken", "good")) {
       disks.raise(5);
     }
     Files.delete(dir.resolve("broken/chunks/CURRENT"));
     try (DiskSet disks = DiskSet.open(spec(0, "broken", "unmounted", "good"), Clock.systemUTC())) {
       assertEquals(5, disks.newest());
-      assertTrue(disks.failedDisks().get(0).contains("broken has lost its chunk store"));
-      assertTrue(disks.failedDisks().get(1).contains("unmounted is not there"));
+      assertTrue(disks.failedDisks().get(0).contains("broken is missing its chunk store"));
+      assertTrue(disks.failedDisks().get(1).contains("unmounted does not exist"));
       assertFalse(Files.exists(dir.resolve("unmounted")));
       store(disks, 1, 10);
     }
@@ -224,14 +226,14 @@ final class DiskSetTest {
   }
 
   @Test
-  void oneDiskOfAnotherFormatStopsTheStartBeforeAnyDiskIsModified() throws Exception {
+  void incompatibleDiskFailsStartupBeforeAnyDiskIsModified() throws Exception {
     Path disk = Files.createDirectory(dir.resolve("b"));
     for (int version : new int[] {1, 3}) {
       String identity =
           "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
       Path file = Files.writeString(disk.resolve("identity"), identity);
-      var refusal = assertThrows(StartRefusedException.class, () -> open("a", "b"));
-      assertEquals(FormatLevel.incompatibleData("data directory " + disk), refusal.getMessage());
+      var error = assertThrows(StartRefusedException.class, () -> open("a", "b"));
+      assertEquals(FormatLevel.incompatibleData("data directory " + disk), error.getMessage());
       assertEquals(identity, Files.readString(file));
       try (Stream<Path> all = Files.walk(dir)) {
         assertEquals(List.of(dir, dir.resolve("a"), disk, file), all.sorted().toList());

@@ -24,15 +24,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who is blamed when calls hang, round by round.
+/// Tests which disks are marked as failed when I/O hangs. The test drives the monitor's checks.
 @Timeout(120)
 class HungDiskMonitorTest {
   private static final int TIMEOUT = 6;
 
   @TempDir Path dir;
   private final List<Disk> disks = new ArrayList<>();
-  private final CompletableFuture<Boolean> back = new CompletableFuture<>();
-  private final HungDiskMonitor watch = new HungDiskMonitor(disks, TIMEOUT);
+  private final CompletableFuture<Boolean> unblock = new CompletableFuture<>();
+  private final HungDiskMonitor monitor = new HungDiskMonitor(disks, TIMEOUT);
 
   @BeforeEach
   void open() throws StartRefusedException {
@@ -46,32 +46,32 @@ class HungDiskMonitorTest {
 
   @AfterEach
   void close() {
-    back.complete(true);
+    unblock.complete(true);
     disks.forEach(disk -> disk.data().close());
   }
 
   private CompletableFuture<Boolean> hang(Disk disk) {
-    CompletableFuture<Boolean> begun = new CompletableFuture<>();
+    CompletableFuture<Boolean> started = new CompletableFuture<>();
     CompletableFuture<Boolean> caller =
         CompletableFuture.supplyAsync(
-            () -> disk.store().calls().call(() -> begun.complete(true) && back.join()),
+            () -> disk.store().calls().call(() -> started.complete(true) && unblock.join()),
             Thread.ofPlatform()::start);
-    assertTrue(begun.join());
+    assertTrue(started.join());
     return caller;
   }
 
   @Test
-  void callersOfADiskThatHangsAloneAreLetGo() {
+  void singleHungDiskFailsAndUnblocksCallers() {
     Disk bad = disks.getFirst();
     CompletableFuture<Boolean> caller = hang(bad);
-    IntStream.range(0, TIMEOUT).forEach(round -> watch.check());
+    IntStream.range(0, TIMEOUT).forEach(round -> monitor.check());
     assertFalse(bad.hasFailed());
 
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
-              watch.check();
+              monitor.check();
               return bad.hasFailed();
             });
 
@@ -83,11 +83,11 @@ class HungDiskMonitorTest {
   }
 
   @Test
-  void disksThatHangTogetherAreWaitedFor() {
+  void noDiskFailsIfAllHang() {
     List<CompletableFuture<Boolean>> callers = disks.stream().map(this::hang).toList();
 
-    IntStream.range(0, 100 * TIMEOUT).forEach(round -> watch.check());
-    back.complete(true);
+    IntStream.range(0, 100 * TIMEOUT).forEach(round -> monitor.check());
+    unblock.complete(true);
 
     callers.forEach(caller -> assertTrue(caller.join()));
     assertFalse(disks.stream().anyMatch(Disk::hasFailed));

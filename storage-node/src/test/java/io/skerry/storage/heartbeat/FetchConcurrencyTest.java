@@ -7,53 +7,55 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.junit.jupiter.api.Test;
 
-/// In virtual time: fetches spend a while on a line, and then take turns at a bottleneck.
+/// Simulates fetches in virtual time. Each incurs network latency and then queues at a bottleneck.
 final class FetchConcurrencyTest {
   private static final int FETCHES = 500;
 
-  private final FetchConcurrency width = new FetchConcurrency(2, 32);
-  private final Deque<Long> begun = new ArrayDeque<>();
+  private final FetchConcurrency concurrency = new FetchConcurrency(2, 32);
+  private final Deque<Long> startTimes = new ArrayDeque<>();
   private long now;
 
-  /// @param use of the bottleneck, from 0 to 1
-  private record Run(double use, int widest) {}
+  /// The result of one simulation.
+  ///
+  /// @param utilization fraction of time that the bottleneck was busy
+  private record Run(double utilization, int maxConcurrency) {}
 
   @Test
-  void nearSourcesAreAskedNoMoreHoweverSlowTheyAre() {
-    assertEquals(2, run(0, 500).widest());
+  void slowNearbySourcesDoNotRaiseConcurrency() {
+    assertEquals(2, run(0, 500).maxConcurrency());
   }
 
   @Test
-  void aLongLineIsFilledAndLittleMore() {
-    assertTrue(run(80, 10).use() > 0.9, "while it widens");
+  void saturatesHighLatencyLinkWithoutOvershoot() {
+    assertTrue(run(80, 10).utilization() > 0.9, "during ramp-up");
     Run run = run(80, 10);
-    assertTrue(run.use() > 0.99 && run.widest() <= 10, run.toString());
+    assertTrue(run.utilization() > 0.99 && run.maxConcurrency() <= 10, run.toString());
   }
 
   @Test
-  void theBoundHoldsOnAnyLine() {
-    assertEquals(32, run(400, 1).widest());
+  void concurrencyIsCapped() {
+    assertEquals(32, run(400, 1).maxConcurrency());
   }
 
   @Test
-  void aLineThatGetsThinIsGivenLess() {
-    assertEquals(32, run(80, 1).widest());
-    assertTrue(run(80, 1_000).use() > 0.95);
-    assertEquals(2, run(80, 1_000).widest());
+  void concurrencyDropsWithBandwidth() {
+    assertEquals(32, run(80, 1).maxConcurrency());
+    assertTrue(run(80, 1_000).utilization() > 0.95);
+    assertEquals(2, run(80, 1_000).maxConcurrency());
   }
 
-  private Run run(long line, long turn) {
+  private Run run(long latency, long serviceTime) {
     long start = now;
-    int widest = 0;
+    int maxConcurrency = 0;
     for (int i = 0; i < FETCHES; i++) {
-      while (begun.size() < width.limit()) {
-        begun.add(now);
+      while (startTimes.size() < concurrency.limit()) {
+        startTimes.add(now);
       }
-      widest = Math.max(widest, begun.size());
-      long began = begun.remove();
-      now = Math.max(now, began + line) + turn;
-      width.onCompleted(now - began, line);
+      maxConcurrency = Math.max(maxConcurrency, startTimes.size());
+      long fetchStart = startTimes.remove();
+      now = Math.max(now, fetchStart + latency) + serviceTime;
+      concurrency.onCompleted(now - fetchStart, latency);
     }
-    return new Run((double) FETCHES * turn / (now - start), widest);
+    return new Run((double) FETCHES * serviceTime / (now - start), maxConcurrency);
   }
 }

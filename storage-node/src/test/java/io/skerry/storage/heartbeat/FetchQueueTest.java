@@ -10,45 +10,45 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Fetches from very far away, which end when they are let.
+/// Uses fake high-latency fetches that block until the test releases them.
 final class FetchQueueTest {
-  private final FetchQueue lane = new FetchQueue("test", new FetchConcurrency(2, 5));
-  private final Semaphore ends = new Semaphore(0);
+  private final FetchQueue queue = new FetchQueue("test", new FetchConcurrency(2, 5));
+  private final Semaphore completions = new Semaphore(0);
 
   @AfterEach
-  void stoppingEndsWhatRunsAndTakesNoMore() throws InterruptedException {
-    lane.stop();
-    assertTrue(lane.awaitTermination(30));
-    assertFalse(lane.offer(this::fetch));
+  void stopAndVerifyTermination() throws InterruptedException {
+    queue.stop();
+    assertTrue(queue.awaitTermination(30));
+    assertFalse(queue.offer(this::fetch));
   }
 
   @Test
-  void itWidensWhileThereIsWorkAndIsNarrowAfterARest() {
+  void concurrencyGrowsUnderLoadAndResetsWhenIdle() {
     offer(20);
-    assertEquals(2, lane.running());
-    ends.release(10);
-    await().until(() -> ends.availablePermits() == 0 && ends.getQueueLength() == 5);
-    ends.release(10);
-    await().until(() -> lane.running() == 0);
+    assertEquals(2, queue.running());
+    completions.release(10);
+    await().until(() -> completions.availablePermits() == 0 && completions.getQueueLength() == 5);
+    completions.release(10);
+    await().until(() -> queue.running() == 0);
     offer(20);
-    assertEquals(2, lane.running());
+    assertEquals(2, queue.running());
   }
 
   @Test
-  void onlySoManyWait() {
+  void queueIsBounded() {
     offer(2 + FetchQueue.MAX_WAITING);
-    assertFalse(lane.offer(this::fetch));
+    assertFalse(queue.offer(this::fetch));
   }
 
   private void offer(int count) {
     for (int i = 0; i < count; i++) {
-      assertTrue(lane.offer(this::fetch));
+      assertTrue(queue.offer(this::fetch));
     }
   }
 
   private long fetch() {
     try {
-      ends.acquire();
+      completions.acquire();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -10,7 +10,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -27,13 +27,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// What rots is found without anybody reading it, whatever happens to the node meanwhile.
+/// Tests that the scrubber finds corruption without client reads, including across restarts.
 final class ScrubberTest {
   private static final int BLOCK = 4 * 1024;
   private static final int GROUP = 1;
-  private static final Duration SOON = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final long FAST = 1L << 30;
-  private static final SealedChunk CHUNK = SealedChunk.random(1, 2 * BLOCK + 5, BLOCK);
+  private static final TestChunk CHUNK = TestChunk.random(1, 2 * BLOCK + 5, BLOCK);
 
   @TempDir private Path dir;
   private final AtomicLong nanos = new AtomicLong();
@@ -57,41 +57,41 @@ final class ScrubberTest {
 
   private BooleanSupplier busy = () -> false;
 
-  /// One process of the node.
-  private final class Running implements AutoCloseable {
-    final CorruptReplicas damaged = new CorruptReplicas(nanos::get);
-    final PriorityScrubQueue doubts = new PriorityScrubQueue(nanos::get);
-    final Scrubber scrub;
+  /// The scrubber and its in-memory state for one run of the node.
+  private final class RunningNode implements AutoCloseable {
+    final CorruptReplicas corrupt = new CorruptReplicas(nanos::get);
+    final PriorityScrubQueue suspects = new PriorityScrubQueue(nanos::get);
+    final Scrubber scrubber;
 
-    Running(Duration period, long bytesPerSecond) {
-      scrub =
+    RunningNode(Duration period, long bytesPerSecond) {
+      scrubber =
           new Scrubber(
               data.store(),
-              damaged,
-              doubts,
+              corrupt,
+              suspects,
               new ScrubSchedule(period, bytesPerSecond),
               new Scrubber.NodeState(data.store(), busy, paused::get),
               dir.resolve("scrub"),
               Clock.systemUTC());
-      scrub.start();
+      scrubber.start();
     }
 
     void awaitPass() {
-      await().atMost(SOON).until(() -> scrub.lastCompletedMillis() > 0);
+      await().atMost(TIMEOUT).until(() -> scrubber.lastCompletedMillis() > 0);
     }
 
     @Override
     public void close() {
-      scrub.close();
+      scrubber.close();
     }
   }
 
-  /// Another chunk than its row says: its blocks are good one by one, but not together.
-  private void storeRotten(ChunkKey key) {
+  /// Stores a chunk with valid block checksums but a wrong chunk checksum.
+  private void storeCorrupt(ChunkKey key) {
     try (ChunkWrite write = data.store().write(key, BLOCK, 1)) {
       for (int block = 0; block < CHUNK.blocks().size(); block++) {
         ByteBuffer bytes = CHUNK.blocks().get(block).duplicate();
-        write.append(new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes));
+        write.append(new EncryptedBlock(block, TestChunk.checksum(bytes), bytes));
       }
       var _ = write.commit(CHUNK.length(), CHUNK.checksum() + 1).join();
     }
@@ -102,135 +102,141 @@ final class ScrubberTest {
   }
 
   @Test
-  void everyChunkIsReadAndTheDamagedAreKnown() {
+  void passReadsAllChunksAndFindsCorruptOnes() {
     for (int pg = 1; pg <= 3; pg++) {
       int last = pg;
       IntStream.rangeClosed(1, 200)
-          .parallel() // they share synced writes
+          .parallel() // lets the writes share syncs
           .filter(i -> i != 100)
           .forEach(i -> CHUNK.storeIn(data.store(), key(last, i)));
-      storeRotten(key(pg, 100));
+      storeCorrupt(key(pg, 100));
     }
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       node.awaitPass();
       assertEquals(
-          List.of(key(1, 100), key(2, 100), key(3, 100)), node.damaged.dueReports(GROUP, 1_000));
-      assertEquals(List.of(), node.damaged.dueReports(GROUP + 1, 1_000));
-      assertEquals(3, node.scrub.corruptFound().sum());
-      assertTrue(node.scrub.bytesRead().sum() >= 597 * encryptedBytes());
+          List.of(key(1, 100), key(2, 100), key(3, 100)), node.corrupt.dueReports(GROUP, 1_000));
+      assertEquals(List.of(), node.corrupt.dueReports(GROUP + 1, 1_000));
+      assertEquals(3, node.scrubber.corruptFound().sum());
+      assertTrue(node.scrubber.bytesRead().sum() >= 597 * encryptedBytes());
     }
   }
 
   @Test
-  void aPassEndsThoughChunksComeAsFastAsTheyAreRead() {
+  void passCompletesDespiteContinuousWrites() {
     IntStream.rangeClosed(1, 260).parallel().forEach(i -> CHUNK.storeIn(data.store(), key(1, i)));
-    storeRotten(key(2, 1));
+    storeCorrupt(key(2, 1));
     AtomicLong last = new AtomicLong(260);
     busy =
-        () -> { // asked with each read
+        () -> { // called on every read
           CHUNK.storeIn(data.store(), key(1, last.incrementAndGet()));
           return false;
         };
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> node.scrub.lastCompletedMillis() > 0);
-      assertEquals(List.of(key(2, 1)), node.damaged.dueReports(GROUP, 10));
-      assertEquals(262 * encryptedBytes(), node.scrub.bytesRead().sum(), "damage is read twice");
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
+      await().atMost(Duration.ofMinutes(1)).until(() -> node.scrubber.lastCompletedMillis() > 0);
+      assertEquals(List.of(key(2, 1)), node.corrupt.dueReports(GROUP, 10));
+      assertEquals(
+          262 * encryptedBytes(), node.scrubber.bytesRead().sum(), "a corrupt chunk is read twice");
     }
   }
 
   @Test
-  void aNodeThatStartsAgainGoesOnWhereItWas() {
+  void passResumesAfterRestart() {
     for (int i = 1; i <= 60; i++) {
       CHUNK.storeIn(data.store(), key(1, i));
     }
-    try (Running node = new Running(Duration.ofDays(28), 200_000)) {
-      await().atMost(SOON).until(() -> node.scrub.bytesRead().sum() > 10 * encryptedBytes());
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), 200_000)) {
+      await().atMost(TIMEOUT).until(() -> node.scrubber.bytesRead().sum() > 10 * encryptedBytes());
     }
-    ScrubProgress kept = ScrubProgress.read(dir.resolve("scrub"));
-    assertTrue(kept.inProgress() && kept.last().chunk().low() >= 9, kept.toString());
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+    ScrubProgress saved = ScrubProgress.read(dir.resolve("scrub"));
+    assertTrue(saved.inProgress() && saved.last().chunk().low() >= 9, saved.toString());
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       node.awaitPass();
-      long left = 60 - kept.last().chunk().low();
-      assertEquals(left * encryptedBytes(), node.scrub.bytesRead().sum());
+      long remaining = 60 - saved.last().chunk().low();
+      assertEquals(remaining * encryptedBytes(), node.scrubber.bytesRead().sum());
     }
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      node.doubts.add(key(1, 60));
-      await().atMost(SOON).until(() -> node.scrub.bytesRead().sum() > 0);
-      assertEquals(encryptedBytes(), node.scrub.bytesRead().sum(), "the next pass is not due");
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
+      node.suspects.add(key(1, 60));
+      await().atMost(TIMEOUT).until(() -> node.scrubber.bytesRead().sum() > 0);
+      assertEquals(encryptedBytes(), node.scrubber.bytesRead().sum(), "the next pass is not due");
     }
   }
 
-  /// Otherwise a node that dies before it has told anybody would find it only in the next pass.
+  /// Otherwise corruption found just before a crash would go unreported until the next pass.
   @Test
-  void whatNobodyWasToldOfIsFoundAgain() {
-    storeRotten(key(1, 1));
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+  void unreportedCorruptionIsRediscoveredAfterRestart() {
+    storeCorrupt(key(1, 1));
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       node.awaitPass();
     }
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      await().atMost(SOON).until(() -> node.damaged.size() == 1);
-      node.damaged.markReported(node.damaged.dueReports(GROUP, 10));
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
+      await().atMost(TIMEOUT).until(() -> node.corrupt.size() == 1);
+      node.corrupt.markReported(node.corrupt.dueReports(GROUP, 10));
     }
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      assertTrue(node.scrub.lastCompletedMillis() > 0);
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
+      assertTrue(node.scrubber.lastCompletedMillis() > 0);
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void onlyDamageOnItsOwnDiskKeepsItFromFreeingRoom(boolean own) {
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+  void onlyCorruptionOnSameDiskBlocksSpaceReclamation(boolean onThisDisk) {
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       node.awaitPass();
-      if (own) {
-        storeRotten(key(1, 1));
+      if (onThisDisk) {
+        storeCorrupt(key(1, 1));
       }
-      node.damaged.add(key(1, 1));
-      node.damaged.markReported(List.of(key(1, 1)));
+      node.corrupt.add(key(1, 1));
+      node.corrupt.markReported(List.of(key(1, 1)));
     }
-    assertEquals(!own, ScrubProgress.read(dir.resolve("scrub")).clean());
+    assertEquals(!onThisDisk, ScrubProgress.read(dir.resolve("scrub")).clean());
   }
 
   @Test
-  void whatSomebodyDoubtsIsReadAtOnceAndJudgedByTheNodeAlone() {
-    try (Running node = new Running(Duration.ofDays(28), FAST)) {
+  void suspectChunksAreVerifiedImmediately() {
+    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       node.awaitPass();
       CHUNK.storeIn(data.store(), key(1, 1));
-      storeRotten(key(1, 2));
+      storeCorrupt(key(1, 2));
       for (int i = 0; i < 5; i++) {
-        node.doubts.addClientReport(key(1, 1));
+        node.suspects.addClientReport(key(1, 1));
       }
-      node.doubts.addClientReport(key(1, 2));
-      node.doubts.addClientReport(key(1, 3));
-      await().atMost(SOON).until(() -> node.damaged.size() > 0);
-      assertEquals(List.of(key(1, 2)), node.damaged.dueReports(GROUP, 10));
+      node.suspects.addClientReport(key(1, 2));
+      node.suspects.addClientReport(key(1, 3));
+      await().atMost(TIMEOUT).until(() -> node.corrupt.size() > 0);
+      assertEquals(List.of(key(1, 2)), node.corrupt.dueReports(GROUP, 10));
       assertEquals(
-          3 * encryptedBytes(), node.scrub.bytesRead().sum(), "once, and the bad one twice");
+          3 * encryptedBytes(),
+          node.scrubber.bytesRead().sum(),
+          "the intact chunk is read once, the corrupt one twice");
       data.store().delete(key(1, 2)).join();
       CHUNK.storeIn(data.store(), key(1, 4));
       nanos.addAndGet(Duration.ofHours(2).toNanos());
-      node.doubts.add(key(1, 2));
-      await().atMost(SOON).until(() -> node.damaged.size() == 0);
+      node.suspects.add(key(1, 2));
+      await().atMost(TIMEOUT).until(() -> node.corrupt.size() == 0);
     }
   }
 
   @Test
   void everyChunkIsReadAgainWithinThePeriod() {
     CHUNK.storeIn(data.store(), key(1, 1));
-    try (Running node = new Running(Duration.ofSeconds(3), FAST)) {
-      await().atMost(SOON).until(() -> node.scrub.bytesRead().sum() >= 3 * encryptedBytes());
+    try (RunningNode node = new RunningNode(Duration.ofSeconds(3), FAST)) {
+      await().atMost(TIMEOUT).until(() -> node.scrubber.bytesRead().sum() >= 3 * encryptedBytes());
     }
   }
 
   @Test
-  void whilePausedItReadsOnlyWhatSomebodyDoubts() {
+  void pausedScrubberVerifiesOnlySuspectChunks() {
     CHUNK.storeIn(data.store(), key(1, 1));
-    storeRotten(key(1, 2));
+    storeCorrupt(key(1, 2));
     paused.set(true);
-    try (Running node = new Running(Duration.ofSeconds(3), FAST)) {
-      node.doubts.add(key(1, 2));
-      await().atMost(SOON).until(() -> node.damaged.size() > 0);
-      assertEquals(2 * encryptedBytes(), node.scrub.bytesRead().sum(), "the bad one, twice");
-      assertEquals(0, node.scrub.lastCompletedMillis());
+    try (RunningNode node = new RunningNode(Duration.ofSeconds(3), FAST)) {
+      node.suspects.add(key(1, 2));
+      await().atMost(TIMEOUT).until(() -> node.corrupt.size() > 0);
+      assertEquals(
+          2 * encryptedBytes(),
+          node.scrubber.bytesRead().sum(),
+          "only the corrupt chunk is read, twice");
+      assertEquals(0, node.scrubber.lastCompletedMillis());
     }
   }
 }

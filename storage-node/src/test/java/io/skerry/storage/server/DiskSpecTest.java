@@ -14,7 +14,7 @@ final class DiskSpecTest {
       "cluster: c\nnode: s\nlisten: h:1\nadvertise: h:1\nstatusListen: h:2\nmetadataServers: h:3\n";
 
   @Test
-  void configurationReachesTheDisks() {
+  void diskSpecReflectsConfiguration() {
     List<Path> data = List.of(Path.of("/s/data"));
     assertEquals(new DiskSet.Spec("c", "s", data, 0, 0, 60, false), spec(""));
     assertEquals(

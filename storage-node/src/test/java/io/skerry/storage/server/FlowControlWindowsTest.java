@@ -18,78 +18,82 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// Both ends of HTTP/2 over lines in virtual time, to a node with memory for two wide windows.
+/// Simulates HTTP/2 connections in virtual time. The node has enough memory for two large windows.
 final class FlowControlWindowsTest {
-  private static final int USUAL = 1 << 20;
-  private static final int WIDE = FlowControlWindows.LARGE_WINDOW_BYTES;
+  private static final int DEFAULT_WINDOW = 1 << 20;
+  private static final int LARGE_WINDOW = FlowControlWindows.LARGE_WINDOW_BYTES;
   private static final int CHUNK = 2 << 20;
-  private static final long NEAR = FlowControlWindows.MAX_NEAR_RTT_NANOS;
-  private static final long FAR = 16 * NEAR;
+  private static final long NEAR_RTT = FlowControlWindows.MAX_NEAR_RTT_NANOS;
+  private static final long FAR_RTT = 16 * NEAR_RTT;
 
   private final List<Writer> writers = new ArrayList<>();
   private long now;
   private FlowControlWindows windows =
-      new FlowControlWindows(USUAL, 2L * (WIDE - USUAL), () -> now);
+      new FlowControlWindows(DEFAULT_WINDOW, 2L * (LARGE_WINDOW - DEFAULT_WINDOW), () -> now);
 
   @AfterEach
   void close() {
-    writers.forEach(Writer::cut);
+    writers.forEach(Writer::disconnect);
   }
 
   @Test
-  void onlyLongStreamsFromFarAwayGetOne() {
-    assertEquals(USUAL, new Writer(NEAR).windowAfter(CHUNK));
+  void onlyLongHighLatencyStreamsGetLargeWindow() {
+    assertEquals(DEFAULT_WINDOW, new Writer(NEAR_RTT).windowAfter(CHUNK));
     assertEquals(
-        USUAL, new Writer(FlowControlWindows.MAX_FAR_RTT_NANOS + 1).windowAfter(CHUNK), "thin");
-    Writer far = new Writer(FAR);
-    assertEquals(WIDE, far.windowAfter(CHUNK));
-    assertEquals(USUAL, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES - 1));
-    assertEquals(WIDE, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES));
+        DEFAULT_WINDOW,
+        new Writer(FlowControlWindows.MAX_FAR_RTT_NANOS + 1).windowAfter(CHUNK),
+        "low-bandwidth link");
+    Writer far = new Writer(FAR_RTT);
+    assertEquals(LARGE_WINDOW, far.windowAfter(CHUNK));
+    assertEquals(DEFAULT_WINDOW, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES - 1));
+    assertEquals(LARGE_WINDOW, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES));
   }
 
   @Test
-  void aWideWindowIsRefilledAsOftenAsTheUsualOne() {
-    Writer far = new Writer(FAR);
-    assertEquals(WIDE, far.windowAfter(2 * CHUNK));
-    Http2Stream stream = far.client.connection().stream(far.last);
-    assertTrue(far.client.encoder().flowController().windowSize(stream) >= WIDE - USUAL / 2);
+  void largeWindowIsRefilledAsOftenAsDefault() {
+    Writer far = new Writer(FAR_RTT);
+    assertEquals(LARGE_WINDOW, far.windowAfter(2 * CHUNK));
+    Http2Stream stream = far.client.connection().stream(far.lastStreamId);
+    assertTrue(
+        far.client.encoder().flowController().windowSize(stream)
+            >= LARGE_WINDOW - DEFAULT_WINDOW / 2);
   }
 
   @Test
-  void allConnectionsShareTheMemoryAndGiveItBackHoweverStreamsEnd() {
-    Writer one = new Writer(FAR);
-    Writer other = new Writer(FAR);
-    assertEquals(WIDE, one.windowAfter(CHUNK));
-    assertEquals(WIDE, one.windowAfter(CHUNK));
-    assertEquals(USUAL, other.windowAfter(CHUNK));
+  void budgetIsSharedAndReleasedOnCancelOrDisconnect() {
+    Writer one = new Writer(FAR_RTT);
+    Writer other = new Writer(FAR_RTT);
+    assertEquals(LARGE_WINDOW, one.windowAfter(CHUNK));
+    assertEquals(LARGE_WINDOW, one.windowAfter(CHUNK));
+    assertEquals(DEFAULT_WINDOW, other.windowAfter(CHUNK));
     other.cancelLast();
     one.cancelLast();
-    assertEquals(WIDE, other.windowAfter(CHUNK));
-    assertEquals(USUAL, other.windowAfter(CHUNK));
-    one.cut();
-    assertEquals(WIDE, other.windowAfter(CHUNK));
-    assertEquals(USUAL, other.windowAfter(CHUNK));
+    assertEquals(LARGE_WINDOW, other.windowAfter(CHUNK));
+    assertEquals(DEFAULT_WINDOW, other.windowAfter(CHUNK));
+    one.disconnect();
+    assertEquals(LARGE_WINDOW, other.windowAfter(CHUNK));
+    assertEquals(DEFAULT_WINDOW, other.windowAfter(CHUNK));
   }
 
   @Test
-  void aWriterThatWasOnlyBusyIsNearForGoodAfterOneQuickAnswer() {
-    Writer writer = new Writer(FAR);
-    assertEquals(WIDE, writer.windowAfter(CHUNK));
+  void oneFastRoundTripMarksConnectionAsLowLatency() {
+    Writer writer = new Writer(FAR_RTT);
+    assertEquals(LARGE_WINDOW, writer.windowAfter(CHUNK));
     writer.cancelLast();
-    writer.roundTrip = NEAR;
-    assertEquals(WIDE, writer.windowAfter(CHUNK));
-    writer.roundTrip = FAR;
-    assertEquals(USUAL, writer.windowAfter(CHUNK));
+    writer.roundTrip = NEAR_RTT;
+    assertEquals(LARGE_WINDOW, writer.windowAfter(CHUNK));
+    writer.roundTrip = FAR_RTT;
+    assertEquals(DEFAULT_WINDOW, writer.windowAfter(CHUNK));
   }
 
   @Test
-  void nothingIsAddedToWindowsThatAnOperatorHasMadeWide() {
-    windows = new FlowControlWindows(WIDE, 1L << 30, () -> now);
-    assertEquals(USUAL, new Writer(FAR).windowAfter(CHUNK));
+  void configuredLargeWindowIsNotEnlarged() {
+    windows = new FlowControlWindows(LARGE_WINDOW, 1L << 30, () -> now);
+    assertEquals(DEFAULT_WINDOW, new Writer(FAR_RTT).windowAfter(CHUNK));
   }
 
-  private static Http2ConnectionHandler end(Http2ConnectionHandlerBuilder side) {
-    return side.initialSettings(new Http2Settings().initialWindowSize(USUAL))
+  private static Http2ConnectionHandler endpoint(Http2ConnectionHandlerBuilder side) {
+    return side.initialSettings(new Http2Settings().initialWindowSize(DEFAULT_WINDOW))
         .frameListener(new Http2FrameAdapter())
         .gracefulShutdownTimeoutMillis(0)
         .build();
@@ -97,14 +101,14 @@ final class FlowControlWindowsTest {
 
   private final class Writer {
     private final Http2ConnectionHandler client =
-        end(new Http2ConnectionHandlerBuilder().server(false));
+        endpoint(new Http2ConnectionHandlerBuilder().server(false));
     private final Http2ConnectionHandler server =
-        end(new Http2ConnectionHandlerBuilder().server(true));
-    private final EmbeddedChannel here = new EmbeddedChannel(client);
-    private final EmbeddedChannel there = new EmbeddedChannel(server);
-    private final ChannelHandlerContext context = here.pipeline().context(client);
+        endpoint(new Http2ConnectionHandlerBuilder().server(true));
+    private final EmbeddedChannel clientChannel = new EmbeddedChannel(client);
+    private final EmbeddedChannel serverChannel = new EmbeddedChannel(server);
+    private final ChannelHandlerContext context = clientChannel.pipeline().context(client);
     private long roundTrip;
-    private int last = 1;
+    private int lastStreamId = 1;
 
     Writer(long roundTrip) {
       this.roundTrip = roundTrip;
@@ -113,40 +117,41 @@ final class FlowControlWindowsTest {
       exchange();
     }
 
-    /// Of a new stream, which stays open.
+    /// Sends `bytes` on a new stream and returns its window size. The stream stays open.
     int windowAfter(int bytes) {
-      last += 2;
+      lastStreamId += 2;
       var encoder = client.encoder();
       var data = Unpooled.wrappedBuffer(new byte[bytes]);
       var headers = new DefaultHttp2Headers().method("POST").scheme("https").path("/");
-      var _ = encoder.writeHeaders(context, last, headers, 0, false, context.newPromise());
-      var _ = encoder.writeData(context, last, data, 0, false, context.newPromise());
+      var _ = encoder.writeHeaders(context, lastStreamId, headers, 0, false, context.newPromise());
+      var _ = encoder.writeData(context, lastStreamId, data, 0, false, context.newPromise());
       exchange();
-      Http2Stream stream = server.connection().stream(last);
+      Http2Stream stream = server.connection().stream(lastStreamId);
       return server.decoder().flowController().initialWindowSize(stream);
     }
 
     void cancelLast() {
-      var _ = client.resetStream(context, last, Http2Error.CANCEL.code(), context.newPromise());
+      var _ =
+          client.resetStream(context, lastStreamId, Http2Error.CANCEL.code(), context.newPromise());
       exchange();
     }
 
-    void cut() {
-      there.unsafe().close(there.newPromise());
-      there.finishAndReleaseAll();
-      here.finishAndReleaseAll();
+    void disconnect() {
+      serverChannel.unsafe().close(serverChannel.newPromise());
+      serverChannel.finishAndReleaseAll();
+      clientChannel.finishAndReleaseAll();
     }
 
     private void exchange() {
-      here.flush();
-      while (!here.outboundMessages().isEmpty()) {
-        pass(here, there);
+      clientChannel.flush();
+      while (!clientChannel.outboundMessages().isEmpty()) {
+        deliver(clientChannel, serverChannel);
         now += roundTrip;
-        pass(there, here);
+        deliver(serverChannel, clientChannel);
       }
     }
 
-    private static void pass(EmbeddedChannel source, EmbeddedChannel target) {
+    private static void deliver(EmbeddedChannel source, EmbeddedChannel target) {
       while (!source.outboundMessages().isEmpty()) {
         target.writeInbound(source.outboundMessages().remove());
       }

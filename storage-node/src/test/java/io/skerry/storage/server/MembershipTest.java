@@ -36,11 +36,11 @@ import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.heartbeat.DiskReport;
 import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.testing.ChunkCaller;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.NodeFolder;
-import io.skerry.storage.testing.SealedChunk;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
+import io.skerry.storage.testing.TestNodeDirectory;
 import io.skerry.storage.transfer.PeerChannels;
 import io.skerry.transport.security.MutualTls;
 import java.net.InetAddress;
@@ -61,56 +61,56 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A node and the metadata leader: lease, instructions, refusals to start.
+/// Tests a storage node against a fake metadata leader: leases, tasks and startup failures.
 final class MembershipTest {
   private static final int BLOCK = 64 * 1024;
   private static final int PG = 4;
-  private static final Duration SOON = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   @TempDir private Path directory;
-  private final Deque<AutoCloseable> open = new ArrayDeque<>();
-  private TestAuthority authority;
-  private MembershipDouble metadata;
+  private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+  private TestCa ca;
+  private FakeMembershipService metadata;
 
   @BeforeEach
   void start() throws Exception {
-    authority = new TestAuthority("skerry-test");
-    metadata = kept(new MembershipDouble(authority));
+    ca = new TestCa("skerry-test");
+    metadata = closeAfterTest(new FakeMembershipService(ca));
   }
 
   @AfterEach
   void stop() throws Exception {
-    while (!open.isEmpty()) {
-      open.pop().close();
+    while (!resources.isEmpty()) {
+      resources.pop().close();
     }
   }
 
-  private <R extends AutoCloseable> R kept(R resource) {
-    open.push(resource);
+  private <R extends AutoCloseable> R closeAfterTest(R resource) {
+    resources.push(resource);
     return resource;
   }
 
-  private NodeFolder dir(String name) throws Exception {
-    return NodeFolder.create(directory.resolve(name), authority, name, List.of(metadata.address()));
+  private TestNodeDirectory dir(String name) throws Exception {
+    return TestNodeDirectory.create(directory.resolve(name), ca, name, List.of(metadata.address()));
   }
 
-  private StorageServer run(NodeFolder dir) throws Exception {
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir.config())));
+  private StorageServer startNode(TestNodeDirectory dir) throws Exception {
+    StorageServer server = closeAfterTest(StorageServer.start(StorageConfig.read(dir.config())));
     server.awaitReady();
     return server;
   }
 
-  private ChunkCaller alice(NodeFolder dir) throws Exception {
-    return kept(new ChunkCaller(dir, authority.issue(Role.USER, "alice")));
+  private TestChunkClient alice(TestNodeDirectory dir) throws Exception {
+    return closeAfterTest(new TestChunkClient(dir, ca.issue(Role.USER, "alice")));
   }
 
   private static ChunkId chunk(long counter) {
-    return ChunkId.of(MembershipDouble.INCARNATION, MembershipDouble.GROUP, counter);
+    return ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, counter);
   }
 
   private PresentedCapability capability(
       String node, ChunkId chunk, ChunkOperation operation, String principal) {
-    return MembershipDouble.sign(
+    return FakeMembershipService.sign(
         new Capability(
             chunk,
             PG,
@@ -121,11 +121,12 @@ final class MembershipTest {
             System.currentTimeMillis() + 60_000));
   }
 
-  private PresentedCapability alices(String node, ChunkId chunk, ChunkOperation operation) {
+  private PresentedCapability aliceCapability(
+      String node, ChunkId chunk, ChunkOperation operation) {
     return capability(node, chunk, operation, "user/alice");
   }
 
-  private static Optional<ErrorCode> refusal(Runnable call) {
+  private static Optional<ErrorCode> errorOf(Runnable call) {
     try {
       call.run();
       return Optional.empty();
@@ -135,43 +136,46 @@ final class MembershipTest {
   }
 
   @Test
-  void theNodeStopsServingAtHalfItsLeaseAndComesBack() throws Exception {
-    metadata.lease(4_000);
-    NodeFolder s1 = dir("s1");
-    run(s1);
-    ChunkCaller alice = alice(s1);
-    SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
-    alice.write(alices("s1", chunk(1), ChunkOperation.WRITE), content);
-    PresentedCapability read = alices("s1", chunk(1), ChunkOperation.READ);
+  void nodeStopsServingAtHalfLeaseAndResumesAfterRenewal() throws Exception {
+    metadata.setLeaseMillis(4_000);
+    TestNodeDirectory s1 = dir("s1");
+    startNode(s1);
+    TestChunkClient alice = alice(s1);
+    TestChunk content = TestChunk.random(1, 1000, BLOCK);
+    alice.write(aliceCapability("s1", chunk(1), ChunkOperation.WRITE), content);
+    PresentedCapability read = aliceCapability("s1", chunk(1), ChunkOperation.READ);
 
-    metadata.refuse(ErrorCode.UNAVAILABLE);
-    long lateNanos = System.nanoTime() + Duration.ofSeconds(3).toNanos();
-    Runnable look = () -> alice.read(read, 0, 0);
-    await().atMost(SOON).until(() -> System.nanoTime() > lateNanos || refusal(look).isPresent());
-    assertEquals(of(ErrorCode.NOT_SERVING), refusal(look));
+    metadata.rejectHeartbeats(ErrorCode.UNAVAILABLE);
+    long deadlineNanos = System.nanoTime() + Duration.ofSeconds(3).toNanos();
+    Runnable probe = () -> alice.read(read, 0, 0);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> System.nanoTime() > deadlineNanos || errorOf(probe).isPresent());
+    assertEquals(of(ErrorCode.NOT_SERVING), errorOf(probe));
     assertEquals(
         of(ErrorCode.NOT_SERVING),
-        refusal(() -> alice.write(alices("s1", chunk(2), ChunkOperation.WRITE), content)));
+        errorOf(() -> alice.write(aliceCapability("s1", chunk(2), ChunkOperation.WRITE), content)));
 
-    metadata.accept();
-    await().atMost(SOON).until(() -> refusal(look).isEmpty());
+    metadata.acceptHeartbeats();
+    await().atMost(TIMEOUT).until(() -> errorOf(probe).isEmpty());
   }
 
   private static Optional<ErrorCode> of(ErrorCode code) {
     return Optional.of(code);
   }
 
-  /// Otherwise it would stay a member of its placement groups that takes and gives nothing.
+  /// Otherwise the node would remain in its placement groups while unable to serve reads or writes.
   @Test
-  void aNodeWhoseDiskHasFailedSaysGoodbyeAndIsSilentThen() throws Exception {
+  void diskFailureSendsFinalHeartbeat() throws Exception {
     AtomicBoolean failed = new AtomicBoolean();
-    MutualTls tls = authority.issue(Role.STORAGE, "s1");
+    MutualTls tls = ca.issue(Role.STORAGE, "s1");
     Path dir = Files.createDirectories(directory.resolve("s1"));
     IncarnationStore incarnations =
-        kept(DataDirectory.open(dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
-    PeerChannels channels = kept(new PeerChannels(tls, "leaders"));
+        closeAfterTest(
+            DataDirectory.open(dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
+    PeerChannels channels = closeAfterTest(new PeerChannels(tls, "leaders"));
     HeartbeatClient heartbeats =
-        kept(
+        closeAfterTest(
             new HeartbeatClient(
                 new HeartbeatSource(
                     new NodeProfile("skerry-test", Role.STORAGE, "s1", "a", "r1", "127.0.0.1:1"),
@@ -185,99 +189,103 @@ final class MembershipTest {
                     () -> new DiskReport(new DiskSpace(1, 1), List.of(), ""),
                     failed::get)));
     heartbeats.start();
-    assertTimeoutPreemptively(SOON, heartbeats::awaitRegistration);
+    assertTimeoutPreemptively(TIMEOUT, heartbeats::awaitRegistration);
     failed.set(true);
-    assertTimeoutPreemptively(SOON, heartbeats::awaitFailure);
-    assertTrue(metadata.beats().getLast().getStopping());
-    int beats = metadata.beats().size();
+    assertTimeoutPreemptively(TIMEOUT, heartbeats::awaitFailure);
+    assertTrue(metadata.heartbeats().getLast().getStopping());
+    int heartbeatCount = metadata.heartbeats().size();
     await()
         .during(Duration.ofMillis(1_500))
-        .atMost(SOON)
-        .until(() -> metadata.beats().size() == beats);
+        .atMost(TIMEOUT)
+        .until(() -> metadata.heartbeats().size() == heartbeatCount);
   }
 
   @Test
-  void theLeaderIsFoundThroughAFollower() throws Exception {
-    MembershipDouble follower = kept(new MembershipDouble(authority));
-    follower.follow(metadata.address());
-    NodeFolder s1 =
-        NodeFolder.create(directory.resolve("s1"), authority, "s1", List.of(follower.address()));
-    run(s1);
-    assertEquals("s1", metadata.beats().getFirst().getName());
+  void followsRedirectToLeader() throws Exception {
+    FakeMembershipService follower = closeAfterTest(new FakeMembershipService(ca));
+    follower.redirectTo(metadata.address());
+    TestNodeDirectory s1 =
+        TestNodeDirectory.create(directory.resolve("s1"), ca, "s1", List.of(follower.address()));
+    startNode(s1);
+    assertEquals("s1", metadata.heartbeats().getFirst().getName());
   }
 
   @Test
-  void anInstructedDeleteIsDoneAndReported() throws Exception {
-    NodeFolder s1 = dir("s1");
-    run(s1);
-    ChunkCaller alice = alice(s1);
+  void deleteTaskIsExecutedAndReported() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    startNode(s1);
+    TestChunkClient alice = alice(s1);
     alice.write(
-        alices("s1", chunk(1), ChunkOperation.WRITE), SealedChunk.random(1, 30 * BLOCK, BLOCK));
-    metadata.instructDelete(
+        aliceCapability("s1", chunk(1), ChunkOperation.WRITE),
+        TestChunk.random(1, 30 * BLOCK, BLOCK));
+    metadata.assignDelete(
         "s1", ChunkRef.newBuilder().setChunk(ChunkMessages.chunk(chunk(1))).setPg(PG).build());
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .until(
             () ->
                 metadata.reports().stream()
                     .anyMatch(r -> r.getDeletedList().contains(ChunkMessages.chunk(chunk(1)))));
     assertEquals(
         of(ErrorCode.CHUNK_NOT_FOUND),
-        refusal(() -> alice.read(alices("s1", chunk(1), ChunkOperation.READ), 0, 0)));
+        errorOf(() -> alice.read(aliceCapability("s1", chunk(1), ChunkOperation.READ), 0, 0)));
   }
 
   @Test
-  void anInstructedFetchCopiesTheChunkAndReportsAReceipt() throws Exception {
-    NodeFolder s1 = dir("s1");
-    NodeFolder s2 = dir("s2");
-    run(s1);
-    run(s2);
+  void fetchTaskReplicatesChunkAndReportsReceipt() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    TestNodeDirectory s2 = dir("s2");
+    startNode(s1);
+    startNode(s2);
     for (int length : new int[] {0, 1000, 50 * BLOCK + 3}) {
-      SealedChunk content = SealedChunk.random(1, length, BLOCK);
+      TestChunk content = TestChunk.random(1, length, BLOCK);
       ChunkId id = chunk(100 + length);
-      alice(s1).write(alices("s1", id, ChunkOperation.WRITE), content);
-      metadata.instructFetch("s2", fetch(id, content, s1));
-      await().atMost(SOON).until(() -> receipt(id).isPresent());
+      alice(s1).write(aliceCapability("s1", id, ChunkOperation.WRITE), content);
+      metadata.assignFetch("s2", fetch(id, content, s1));
+      await().atMost(TIMEOUT).until(() -> receipt(id).isPresent());
       assertSigned(receipt(id).orElseThrow(), id, content);
-      assertEquals(content.blocks(), alice(s2).read(alices("s2", id, ChunkOperation.READ), 0, 0));
+      assertEquals(
+          content.blocks(), alice(s2).read(aliceCapability("s2", id, ChunkOperation.READ), 0, 0));
     }
   }
 
   @Test
-  void whatAWriterHasSentInsteadOfTheCommittedChunkIsReplaced() throws Exception {
-    NodeFolder s1 = dir("s1");
-    NodeFolder s2 = dir("s2");
-    run(s1);
-    run(s2);
-    SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
-    alice(s1).write(alices("s1", chunk(1), ChunkOperation.WRITE), content);
+  void fetchReplacesReplicaThatDiffersFromCommittedChunk() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    TestNodeDirectory s2 = dir("s2");
+    startNode(s1);
+    startNode(s2);
+    TestChunk content = TestChunk.random(1, 1000, BLOCK);
+    alice(s1).write(aliceCapability("s1", chunk(1), ChunkOperation.WRITE), content);
     alice(s2)
-        .write(alices("s2", chunk(1), ChunkOperation.WRITE), SealedChunk.random(2, 999, BLOCK));
-    metadata.instructFetch("s2", fetch(chunk(1), content, s1));
-    await().atMost(SOON).until(() -> receipt(chunk(1)).isPresent());
+        .write(
+            aliceCapability("s2", chunk(1), ChunkOperation.WRITE), TestChunk.random(2, 999, BLOCK));
+    metadata.assignFetch("s2", fetch(chunk(1), content, s1));
+    await().atMost(TIMEOUT).until(() -> receipt(chunk(1)).isPresent());
     assertEquals(
-        content.blocks(), alice(s2).read(alices("s2", chunk(1), ChunkOperation.READ), 0, 0));
+        content.blocks(),
+        alice(s2).read(aliceCapability("s2", chunk(1), ChunkOperation.READ), 0, 0));
   }
 
   @Test
-  void aFetchThatDoesNotDeliverWhatItSaysIsReportedAsFailed() throws Exception {
-    NodeFolder s1 = dir("s1");
-    NodeFolder s2 = dir("s2");
-    run(s1);
-    run(s2);
-    SealedChunk content = SealedChunk.random(1, 1000, BLOCK);
-    alice(s1).write(alices("s1", chunk(1), ChunkOperation.WRITE), content);
-    SealedChunk other = SealedChunk.random(2, 1000, BLOCK);
-    metadata.instructFetch("s2", fetch(chunk(1), other, s1));
+  void fetchWithChecksumMismatchIsReportedAsFailed() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    TestNodeDirectory s2 = dir("s2");
+    startNode(s1);
+    startNode(s2);
+    TestChunk content = TestChunk.random(1, 1000, BLOCK);
+    alice(s1).write(aliceCapability("s1", chunk(1), ChunkOperation.WRITE), content);
+    TestChunk other = TestChunk.random(2, 1000, BLOCK);
+    metadata.assignFetch("s2", fetch(chunk(1), other, s1));
     await()
-        .atMost(SOON)
+        .atMost(TIMEOUT)
         .until(() -> metadata.reports().stream().anyMatch(r -> r.getFailedCount() > 0));
-    assertEquals(of(ErrorCode.CHUNK_NOT_FOUND), refusal(() -> alice(s2, chunk(1))));
+    assertEquals(of(ErrorCode.CHUNK_NOT_FOUND), errorOf(() -> readAsAlice(s2, chunk(1))));
   }
 
-  private void alice(NodeFolder dir, ChunkId id) {
+  private void readAsAlice(TestNodeDirectory dir, ChunkId id) {
     try {
-      alice(dir).read(alices(dir.name(), id, ChunkOperation.READ), 0, 0);
+      alice(dir).read(aliceCapability(dir.name(), id, ChunkOperation.READ), 0, 0);
     } catch (StatusRuntimeException e) {
       throw e;
     } catch (Exception e) {
@@ -285,7 +293,7 @@ final class MembershipTest {
     }
   }
 
-  private FetchTask fetch(ChunkId id, SealedChunk content, NodeFolder source) {
+  private FetchTask fetch(ChunkId id, TestChunk content, TestNodeDirectory source) {
     PresentedCapability grant = capability(source.name(), id, ChunkOperation.READ, "storage/s2");
     int node = metadata.nodeId(source.name());
     return FetchTask.newBuilder()
@@ -323,92 +331,97 @@ final class MembershipTest {
         .findFirst();
   }
 
-  private void assertSigned(Receipt receipt, ChunkId id, SealedChunk content) {
+  private void assertSigned(Receipt receipt, ChunkId id, TestChunk content) {
     int node = metadata.nodeId("s2");
     ChunkReceipt expected =
         new ChunkReceipt(
-            MembershipDouble.INCARNATION, PG, 1, node, id, content.length(), content.checksum());
+            FakeMembershipService.INCARNATION,
+            PG,
+            1,
+            node,
+            id,
+            content.length(),
+            content.checksum());
     assertTrue(
         Macs.verify(
-            MembershipDouble.receiptKey(node),
+            FakeMembershipService.receiptKey(node),
             expected.canonicalBytes(),
             receipt.getMac().toByteArray()));
   }
 
   @Test
-  void aLeaderOfAnOlderIncarnationIsNotFollowed() throws Exception {
-    NodeFolder s1 = dir("s1");
-    metadata.lease(2_000);
-    run(s1);
-    ChunkCaller alice = alice(s1);
-    metadata.incarnation(MembershipDouble.INCARNATION - 1);
-    PresentedCapability read = alices("s1", chunk(1), ChunkOperation.READ);
+  void ignoresLeaderOfOlderIncarnation() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    metadata.setLeaseMillis(2_000);
+    startNode(s1);
+    TestChunkClient alice = alice(s1);
+    metadata.setIncarnation(FakeMembershipService.INCARNATION - 1);
+    PresentedCapability read = aliceCapability("s1", chunk(1), ChunkOperation.READ);
     await()
-        .atMost(SOON)
-        .until(() -> refusal(() -> alice.read(read, 0, 0)).equals(of(ErrorCode.NOT_SERVING)));
+        .atMost(TIMEOUT)
+        .until(() -> errorOf(() -> alice.read(read, 0, 0)).equals(of(ErrorCode.NOT_SERVING)));
   }
 
   @Test
-  void aClusterThatWillNeverTakeTheNodeEndsItsStart() throws Exception {
-    metadata.refuse(ErrorCode.CLOCK_SKEW);
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir("s1").config())));
-    StartRefusedException refusal = assertThrows(StartRefusedException.class, server::awaitReady);
-    assertEquals("the cluster refuses this node: as the test wants it", refusal.getMessage());
+  void permanentRejectionFailsStartup() throws Exception {
+    metadata.rejectHeartbeats(ErrorCode.CLOCK_SKEW);
+    StorageServer server =
+        closeAfterTest(StorageServer.start(StorageConfig.read(dir("s1").config())));
+    StartRefusedException error = assertThrows(StartRefusedException.class, server::awaitReady);
+    assertEquals("the cluster rejected this node: injected failure", error.getMessage());
   }
 
   @Test
-  void aTakenPortIsNamed() throws Exception {
-    NodeFolder s1 = dir("s1");
-    try (ServerSocket taken = new ServerSocket()) {
-      taken.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), s1.port()));
+  void portInUseFailsStartup() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    try (ServerSocket occupied = new ServerSocket()) {
+      occupied.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), s1.port()));
       assertStartRefused("cannot listen on 127.0.0.1:" + s1.port(), s1);
     }
   }
 
   @Test
-  void unusableCertificatesAreNamed() throws Exception {
+  void invalidCertificateFailsStartup() throws Exception {
     List<String> servers = List.of(metadata.address());
     Path dir = directory.resolve("x");
     assertStartRefused(
         "expired at",
-        NodeFolder.create(
-            dir,
-            authority,
-            authority.issue(Role.STORAGE, "s1", Instant.now().minusSeconds(60)),
-            "s1",
-            servers));
+        TestNodeDirectory.create(
+            dir, ca, ca.issue(Role.STORAGE, "s1", Instant.now().minusSeconds(60)), "s1", servers));
     assertStartRefused(
-        "is of skerry://skerry-test/user/s1, not of skerry://skerry-test/storage/s1",
-        NodeFolder.create(dir, authority, authority.issue(Role.USER, "s1"), "s1", servers));
+        "identifies skerry://skerry-test/user/s1, expected skerry://skerry-test/storage/s1",
+        TestNodeDirectory.create(dir, ca, ca.issue(Role.USER, "s1"), "s1", servers));
     assertStartRefused(
-        "is of skerry://skerry-test/storage/s2, not of skerry://skerry-test/storage/s1",
-        NodeFolder.create(dir, authority, authority.issue(Role.STORAGE, "s2"), "s1", servers));
+        "identifies skerry://skerry-test/storage/s2, expected skerry://skerry-test/storage/s1",
+        TestNodeDirectory.create(dir, ca, ca.issue(Role.STORAGE, "s2"), "s1", servers));
   }
 
   @Test
-  void dataOfAnotherClusterIsRefused() throws Exception {
-    NodeFolder s1 = dir("s1");
-    run(s1).close();
-    TestAuthority other = new TestAuthority("skerry-other");
-    NodeFolder again = NodeFolder.create(s1.directory(), other, "s1", List.of("127.0.0.1:1"));
+  void dataOfAnotherClusterFailsStartup() throws Exception {
+    TestNodeDirectory s1 = dir("s1");
+    startNode(s1).close();
+    TestCa other = new TestCa("skerry-other");
+    TestNodeDirectory again =
+        TestNodeDirectory.create(s1.directory(), other, "s1", List.of("127.0.0.1:1"));
     assertStartRefused("belongs to node s1 of cluster skerry-test", again);
   }
 
-  private static void assertStartRefused(String part, NodeFolder dir) {
-    StartRefusedException refusal =
+  private static void assertStartRefused(String expected, TestNodeDirectory dir) {
+    StartRefusedException error =
         assertThrows(
             StartRefusedException.class,
             () -> StorageServer.start(StorageConfig.read(dir.config())));
-    String message = String.valueOf(refusal.getMessage());
-    assertTrue(message.contains(part), message);
+    String message = String.valueOf(error.getMessage());
+    assertTrue(message.contains(expected), message);
     assertEquals(1, message.lines().count(), message);
   }
 
   @Test
-  void aPreReleaseLeaderEndsTheStart() throws Exception {
-    metadata.formatLevel(0);
-    StorageServer server = kept(StorageServer.start(StorageConfig.read(dir("s1").config())));
-    StartRefusedException refusal = assertThrows(StartRefusedException.class, server::awaitReady);
-    assertTrue(refusal.toString().contains("pre-release build"), refusal::toString);
+  void preReleaseLeaderFailsStartup() throws Exception {
+    metadata.setFormatLevel(0);
+    StorageServer server =
+        closeAfterTest(StorageServer.start(StorageConfig.read(dir("s1").config())));
+    StartRefusedException error = assertThrows(StartRefusedException.class, server::awaitReady);
+    assertTrue(error.toString().contains("pre-release build"), error::toString);
   }
 }

@@ -17,11 +17,11 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.testing.ChunkCaller;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.NodeFolder;
-import io.skerry.storage.testing.SealedChunk;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
+import io.skerry.storage.testing.TestNodeDirectory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
@@ -30,22 +30,23 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: a revocation also ends what its user has begun, and so does expiry what he reads.
+/// P5: revocation aborts a user's open streams, and capability expiry aborts long reads.
 final class P5RevokedStreamTest {
   private static final int BLOCK = 64 * 1024;
 
   @Test
-  void streamsThatAreUnderWayEnd(@TempDir Path directory) throws Exception {
-    TestAuthority authority = new TestAuthority("skerry-test");
-    SealedChunk chunk = SealedChunk.random(1, 400 * BLOCK, BLOCK);
-    try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+  void revocationAbortsOpenStreams(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa("skerry-test");
+    TestChunk chunk = TestChunk.random(1, 400 * BLOCK, BLOCK);
+    try (FakeMembershipService metadata = new FakeMembershipService(ca)) {
+      TestNodeDirectory dir =
+          TestNodeDirectory.create(directory, ca, "s1", List.of(metadata.address()));
       try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
-          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"))) {
+          TestChunkClient alice = new TestChunkClient(dir, ca.issue(Role.USER, "alice"))) {
         server.awaitReady();
         alice.write(capability(metadata, 1, ChunkOperation.WRITE), chunk);
         PresentedCapability read = capability(metadata, 1, ChunkOperation.READ);
-        ChunkCaller.OpenWrite writing =
+        TestChunkClient.OpenWrite writing =
             alice.begin(capability(metadata, 2, ChunkOperation.WRITE), chunk);
         Iterator<ReadFrame> reading =
             ChunkServiceGrpc.newBlockingStub(alice.channel())
@@ -59,73 +60,77 @@ final class P5RevokedStreamTest {
 
         assertRevoked(() -> reading.forEachRemaining(frame -> {}));
         assertRevoked(
-            () -> ChunkCaller.await(writing.send(chunk).end(chunk.length(), chunk.checksum())));
+            () -> TestChunkClient.await(writing.send(chunk).end(chunk.length(), chunk.checksum())));
       }
     }
   }
 
   @Test
-  void aUsersReadEndsWithItsCapabilityButForARangeOfTheLibrary(@TempDir Path directory)
-      throws Exception {
-    TestAuthority authority = new TestAuthority("skerry-test");
-    try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+  void expiryAbortsLongUserReadsButNotShortOrWorkerReads(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa("skerry-test");
+    try (FakeMembershipService metadata = new FakeMembershipService(ca)) {
+      TestNodeDirectory dir =
+          TestNodeDirectory.create(directory, ca, "s1", List.of(metadata.address()));
       try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
-          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
-          ChunkCaller worker = new ChunkCaller(dir, authority.issue(Role.WORKER, "w1"))) {
+          TestChunkClient alice = new TestChunkClient(dir, ca.issue(Role.USER, "alice"));
+          TestChunkClient worker = new TestChunkClient(dir, ca.issue(Role.WORKER, "w1"))) {
         server.awaitReady();
         alice.write(
-            capability(metadata, 1, ChunkOperation.WRITE),
-            SealedChunk.random(1, 400 * BLOCK, BLOCK));
-        worker.read(toRead(metadata, "worker/w1", 120_000), 0, 1); // connects
-        Iterator<ReadFrame> copy = begun(worker, toRead(metadata, "worker/w1", 8_000), 400);
-        PresentedCapability read = toRead(metadata, "user/alice", 8_000);
-        Iterator<ReadFrame> range = begun(alice, read, 16);
-        Iterator<ReadFrame> whole = begun(alice, read, 400);
+            capability(metadata, 1, ChunkOperation.WRITE), TestChunk.random(1, 400 * BLOCK, BLOCK));
+        worker.read(readCapability(metadata, "worker/w1", 120_000), 0, 1); // opens the connection
+        Iterator<ReadFrame> workerRead =
+            startRead(worker, readCapability(metadata, "worker/w1", 8_000), 400);
+        PresentedCapability read = readCapability(metadata, "user/alice", 8_000);
+        Iterator<ReadFrame> range = startRead(alice, read, 16);
+        Iterator<ReadFrame> whole = startRead(alice, read, 400);
 
         await()
             .atMost(Duration.ofMinutes(1))
             .untilAsserted(
-                () -> assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(read, 0, 1)));
+                () -> assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> alice.read(read, 0, 1)));
 
-        assertRefused(ErrorCode.CAPABILITY_REFUSED, () -> whole.forEachRemaining(frame -> {}));
+        assertRejected(ErrorCode.CAPABILITY_REFUSED, () -> whole.forEachRemaining(frame -> {}));
         range.forEachRemaining(frame -> {});
-        copy.forEachRemaining(frame -> {});
+        workerRead.forEachRemaining(frame -> {});
       }
     }
   }
 
   @Test
-  void aWriteOutlastsItsCapabilityByAnHour(@TempDir Path directory) throws Exception {
-    TestAuthority authority = new TestAuthority("skerry-test");
-    SealedChunk chunk = SealedChunk.random(1, 8 * BLOCK, BLOCK);
-    try (MembershipDouble metadata = new MembershipDouble(authority)) {
-      NodeFolder dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
+  void writeMayOutliveCapabilityByOneHour(@TempDir Path directory) throws Exception {
+    TestCa ca = new TestCa("skerry-test");
+    TestChunk chunk = TestChunk.random(1, 8 * BLOCK, BLOCK);
+    try (FakeMembershipService metadata = new FakeMembershipService(ca)) {
+      TestNodeDirectory dir =
+          TestNodeDirectory.create(directory, ca, "s1", List.of(metadata.address()));
       try (StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
-          ChunkCaller alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"))) {
+          TestChunkClient alice = new TestChunkClient(dir, ca.issue(Role.USER, "alice"))) {
         server.awaitReady();
         var slow = alice.begin(capability(metadata, 2, ChunkOperation.WRITE), chunk);
-        var endless = alice.begin(capability(metadata, 3, ChunkOperation.WRITE), chunk);
-        alice.write(capability(metadata, 1, ChunkOperation.WRITE), chunk); // after those have begun
+        var overdue = alice.begin(capability(metadata, 3, ChunkOperation.WRITE), chunk);
+        // Ensures that both streams have reached the node.
+        alice.write(capability(metadata, 1, ChunkOperation.WRITE), chunk);
 
-        letPass(metadata, Duration.ofMinutes(55));
-        ChunkCaller.await(slow.send(chunk).end(chunk.length(), chunk.checksum()));
-        letPass(metadata, Duration.ofMinutes(65));
-        assertRefused(
+        advanceClock(metadata, Duration.ofMinutes(55));
+        TestChunkClient.await(slow.send(chunk).end(chunk.length(), chunk.checksum()));
+        advanceClock(metadata, Duration.ofMinutes(65));
+        assertRejected(
             ErrorCode.CAPABILITY_REFUSED,
-            () -> ChunkCaller.await(endless.send(chunk).end(chunk.length(), chunk.checksum())));
+            () -> TestChunkClient.await(overdue.send(chunk).end(chunk.length(), chunk.checksum())));
       }
     }
   }
 
-  private static void letPass(MembershipDouble metadata, Duration sinceStart) {
-    metadata.ahead(sinceStart);
-    int beats = metadata.beats().size();
-    await().atMost(Duration.ofMinutes(1)).until(() -> metadata.beats().size() >= beats + 2);
+  private static void advanceClock(FakeMembershipService metadata, Duration sinceStart) {
+    metadata.setClockOffset(sinceStart);
+    int heartbeatCount = metadata.heartbeats().size();
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> metadata.heartbeats().size() >= heartbeatCount + 2);
   }
 
-  private static Iterator<ReadFrame> begun(
-      ChunkCaller caller, PresentedCapability read, int blocks) {
+  private static Iterator<ReadFrame> startRead(
+      TestChunkClient caller, PresentedCapability read, int blocks) {
     ReadRequest request =
         ReadRequest.newBuilder().setCapability(ChunkMessages.proof(read)).setBlocks(blocks).build();
     Iterator<ReadFrame> frames = ChunkServiceGrpc.newBlockingStub(caller.channel()).read(request);
@@ -133,29 +138,31 @@ final class P5RevokedStreamTest {
     return frames;
   }
 
-  private static PresentedCapability toRead(
-      MembershipDouble metadata, String principal, long millis) {
-    ChunkId chunk = ChunkId.of(MembershipDouble.INCARNATION, MembershipDouble.GROUP, 1);
-    long until = System.currentTimeMillis() + millis;
-    return MembershipDouble.sign(
-        new Capability(chunk, 1, 1, ChunkOperation.READ, principal, metadata.nodeId("s1"), until));
+  private static PresentedCapability readCapability(
+      FakeMembershipService metadata, String principal, long millis) {
+    ChunkId chunk = ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, 1);
+    long expiresAt = System.currentTimeMillis() + millis;
+    return FakeMembershipService.sign(
+        new Capability(
+            chunk, 1, 1, ChunkOperation.READ, principal, metadata.nodeId("s1"), expiresAt));
   }
 
   private static PresentedCapability capability(
-      MembershipDouble metadata, long number, ChunkOperation operation) {
-    ChunkId chunk = ChunkId.of(MembershipDouble.INCARNATION, MembershipDouble.GROUP, number);
-    long until = System.currentTimeMillis() + 120_000;
-    return MembershipDouble.sign(
-        new Capability(chunk, 1, 1, operation, "user/alice", metadata.nodeId("s1"), until));
+      FakeMembershipService metadata, long number, ChunkOperation operation) {
+    ChunkId chunk =
+        ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, number);
+    long expiresAt = System.currentTimeMillis() + 120_000;
+    return FakeMembershipService.sign(
+        new Capability(chunk, 1, 1, operation, "user/alice", metadata.nodeId("s1"), expiresAt));
   }
 
   private static void assertRevoked(Executable step) {
-    assertRefused(ErrorCode.UNAUTHENTICATED, step);
+    assertRejected(ErrorCode.UNAUTHENTICATED, step);
   }
 
-  private static void assertRefused(ErrorCode expected, Executable step) {
-    StatusRuntimeException refusal = assertThrows(StatusRuntimeException.class, step);
-    int code = ErrorTrailer.detail(refusal).orElseThrow(() -> refusal).getCode();
+  private static void assertRejected(ErrorCode expected, Executable step) {
+    StatusRuntimeException error = assertThrows(StatusRuntimeException.class, step);
+    int code = ErrorTrailer.detail(error).orElseThrow(() -> error).getCode();
     assertEquals(expected, ErrorCode.ofNumber(code));
   }
 }

@@ -18,8 +18,8 @@ import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.testing.ChunkCaller;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,19 +31,21 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/// One call of a storage node as a client would make it, but for some changes at random places.
+/// A storage node RPC for fuzzing: a valid call with random mutations.
 final class RandomStream {
   private static final int DEADLINE_SECONDS = 20;
-  private static final int[] NUMBERS = {0, 1, 15, 16, 17, 4_096, 65_536, Integer.MAX_VALUE, -1};
+  private static final int[] BOUNDARY_VALUES = {
+    0, 1, 15, 16, 17, 4_096, 65_536, Integer.MAX_VALUE, -1
+  };
 
   private final Random random;
-  private final SealedChunk content;
+  private final TestChunk content;
   private final MethodDescriptor<byte[], byte[]> method;
   private final List<byte[]> messages = new ArrayList<>();
-  private final List<String> changes = new ArrayList<>();
+  private final List<String> mutations = new ArrayList<>();
 
   RandomStream(
-      Random random, PresentedCapability write, PresentedCapability read, SealedChunk content) {
+      Random random, PresentedCapability write, PresentedCapability read, TestChunk content) {
     this.random = random;
     this.content = content;
     String[] names = {"Write", "Write", "Relay", "Put", "Read"};
@@ -53,24 +55,24 @@ final class RandomStream {
       case "Read" -> messages.add(read(proof(read)).toByteArray());
       default -> frames(proof(write), name.equals("Relay")).forEach(it -> messages.add(bytes(it)));
     }
-    if (chance(8)) {
-      garble();
+    if (oneIn(8)) {
+      flipBit();
     }
     method = method(name);
   }
 
-  private boolean chance(int of) {
-    return random.nextInt(of) == 0;
+  private boolean oneIn(int n) {
+    return random.nextInt(n) == 0;
   }
 
   private int number() {
-    return chance(2) ? NUMBERS[random.nextInt(NUMBERS.length)] : random.nextInt(100);
+    return oneIn(2) ? BOUNDARY_VALUES[random.nextInt(BOUNDARY_VALUES.length)] : random.nextInt(100);
   }
 
-  private CapabilityProof proof(PresentedCapability right) {
-    CapabilityProof.Builder proof = ChunkMessages.proof(right).toBuilder();
-    if (chance(12)) {
-      changes.add("capability");
+  private CapabilityProof proof(PresentedCapability capability) {
+    CapabilityProof.Builder proof = ChunkMessages.proof(capability).toBuilder();
+    if (oneIn(12)) {
+      mutations.add("capability");
       switch (random.nextInt(7)) {
         case 0 -> proof.setMac(ByteString.copyFrom(new byte[number() & 0xff]));
         case 1 -> proof.setPg(number());
@@ -87,28 +89,29 @@ final class RandomStream {
   private WriteHeader header(CapabilityProof proof, boolean relay) {
     WriteHeader.Builder header =
         WriteHeader.newBuilder().setCapability(proof).setBlockBytes(content.blockBytes());
-    if (chance(12)) {
-      changes.add("block size");
+    if (oneIn(12)) {
+      mutations.add("block size");
       header.setBlockBytes(number());
     }
     for (int i = relay ? random.nextInt(3) : 0; i > 0; i--) {
-      changes.add("target");
+      mutations.add("target");
       header.addForwardTo(
           RelayTarget.newBuilder()
-              .setCapability(chance(3) ? CapabilityProof.getDefaultInstance() : proof)
+              .setCapability(oneIn(3) ? CapabilityProof.getDefaultInstance() : proof)
               .setNode(number())
-              .setName(chance(3) ? "" : "s" + number())
-              .setAddress(chance(3) ? "x:" + number() : "127.0.0.1:1"));
+              .setName(oneIn(3) ? "" : "s" + number())
+              .setAddress(oneIn(3) ? "x:" + number() : "127.0.0.1:1"));
     }
     return header.build();
   }
 
   private EncryptedBlockBatch blocks(int first, int count) {
-    EncryptedBlockBatch.Builder blocks = ChunkCaller.message(content.run(first, count)).toBuilder();
-    if (!chance(12)) {
+    EncryptedBlockBatch.Builder blocks =
+        TestChunkClient.message(content.run(first, count)).toBuilder();
+    if (!oneIn(12)) {
       return blocks.build();
     }
-    changes.add("blocks");
+    mutations.add("blocks");
     switch (random.nextInt(6)) {
       case 0 -> blocks.setFirstBlock(number());
       case 1 -> blocks.addChecksums(number());
@@ -123,9 +126,9 @@ final class RandomStream {
   private WriteEnd end() {
     WriteEnd.Builder end =
         WriteEnd.newBuilder().setLength(content.length()).setChecksum(content.checksum());
-    if (chance(12)) {
-      changes.add("end");
-      return (chance(2) ? end.setLength(number()) : end.setChecksum(number())).build();
+    if (oneIn(12)) {
+      mutations.add("end");
+      return (oneIn(2) ? end.setLength(number()) : end.setChecksum(number())).build();
     }
     return end.build();
   }
@@ -142,7 +145,7 @@ final class RandomStream {
         .setCapability(proof)
         .setFirstBlock(number())
         .setBlocks(number())
-        .setSuspect(chance(4))
+        .setSuspect(oneIn(4))
         .build();
   }
 
@@ -156,16 +159,16 @@ final class RandomStream {
       first += count;
     }
     frames.add(WriteFrame.newBuilder().setEnd(end()).build());
-    if (chance(4)) {
-      int place = random.nextInt(frames.size());
+    if (oneIn(4)) {
+      int index = random.nextInt(frames.size());
       int other = random.nextInt(frames.size());
       switch (random.nextInt(4)) {
-        case 0 -> frames.remove(place);
-        case 1 -> frames.add(other, frames.get(place));
-        case 2 -> frames.set(other, frames.get(place));
-        default -> frames.add(place, WriteFrame.getDefaultInstance());
+        case 0 -> frames.remove(index);
+        case 1 -> frames.add(other, frames.get(index));
+        case 2 -> frames.set(other, frames.get(index));
+        default -> frames.add(index, WriteFrame.getDefaultInstance());
       }
-      changes.add("order");
+      mutations.add("order");
     }
     return frames;
   }
@@ -174,19 +177,19 @@ final class RandomStream {
     return frame.toByteArray();
   }
 
-  /// One byte of one message, which need not be a message any more.
-  private void garble() {
+  /// Flips one bit in one message, which may make it unparsable.
+  private void flipBit() {
     byte[] message =
         messages.isEmpty() ? new byte[0] : messages.get(random.nextInt(messages.size()));
     if (message.length > 0) {
       message[random.nextInt(Math.min(200, message.length))] ^= (byte) (1 << random.nextInt(8));
-      changes.add("a byte");
+      mutations.add("bit flip");
     }
   }
 
-  /// What the node has answered with if it was not content.
+  /// Sends the call and returns the node's error, or empty on success.
   Optional<Throwable> send(Channel channel) {
-    CompletableFuture<Optional<Throwable>> end = new CompletableFuture<>();
+    CompletableFuture<Optional<Throwable>> result = new CompletableFuture<>();
     StreamObserver<byte[]> requests =
         ClientCalls.asyncBidiStreamingCall(
             channel.newCall(
@@ -197,22 +200,26 @@ final class RandomStream {
 
               @Override
               public void onError(Throwable failure) {
-                end.complete(Optional.of(failure));
+                result.complete(Optional.of(failure));
               }
 
               @Override
               public void onCompleted() {
-                end.complete(Optional.empty());
+                result.complete(Optional.empty());
               }
             });
     messages.forEach(requests::onNext);
     requests.onCompleted();
-    return end.join();
+    return result.join();
   }
 
   @Override
   public String toString() {
-    return method.getBareMethodName() + " of " + content.length() + " bytes, changed: " + changes;
+    return method.getBareMethodName()
+        + " of "
+        + content.length()
+        + " bytes, mutations: "
+        + mutations;
   }
 
   private static MethodDescriptor<byte[], byte[]> method(String name) {
@@ -220,12 +227,12 @@ final class RandomStream {
         .setType(MethodType.BIDI_STREAMING)
         .setFullMethodName(
             MethodDescriptor.generateFullMethodName(ChunkServiceGrpc.SERVICE_NAME, name))
-        .setRequestMarshaller(new Bytes())
-        .setResponseMarshaller(new Bytes())
+        .setRequestMarshaller(new RawMarshaller())
+        .setResponseMarshaller(new RawMarshaller())
         .build();
   }
 
-  private static final class Bytes implements MethodDescriptor.Marshaller<byte[]> {
+  private static final class RawMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] message) {
       return new ByteArrayInputStream(message);

@@ -16,11 +16,11 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.codec.ChunkMessages;
-import io.skerry.storage.testing.ChunkCaller;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.NodeFolder;
-import io.skerry.storage.testing.SealedChunk;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
+import io.skerry.storage.testing.TestNodeDirectory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,30 +33,31 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Three nodes behind real TLS, of which the first passes on what a writer sends once.
+/// Tests write forwarding with three nodes over TLS. The client sends a chunk to the first node,
+/// which forwards it to the others.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RelayTest {
   private static final int BLOCK = 64 * 1024;
   private static final int PG = 4;
-  private static final SealedChunk CHUNK = SealedChunk.random(1, 90 * BLOCK + 9, BLOCK);
+  private static final TestChunk CHUNK = TestChunk.random(1, 90 * BLOCK + 9, BLOCK);
 
   private final AtomicLong counter = new AtomicLong(1);
-  private final List<NodeFolder> nodes = new ArrayList<>();
+  private final List<TestNodeDirectory> nodes = new ArrayList<>();
   private final List<StorageServer> servers = new ArrayList<>();
-  private final List<ChunkCaller> callers = new ArrayList<>();
-  private TestAuthority authority;
-  private MembershipDouble metadata;
+  private final List<TestChunkClient> clients = new ArrayList<>();
+  private TestCa ca;
+  private FakeMembershipService metadata;
 
   @BeforeAll
   void start(@TempDir Path directory) throws Exception {
-    authority = new TestAuthority("skerry-test");
-    metadata = new MembershipDouble(authority);
+    ca = new TestCa("skerry-test");
+    metadata = new FakeMembershipService(ca);
     for (String name : List.of("s1", "s2", "s3")) {
-      NodeFolder node =
-          NodeFolder.create(directory.resolve(name), authority, name, List.of(metadata.address()));
+      TestNodeDirectory node =
+          TestNodeDirectory.create(directory.resolve(name), ca, name, List.of(metadata.address()));
       nodes.add(node);
       servers.add(StorageServer.start(StorageConfig.read(node.config())));
-      callers.add(new ChunkCaller(node, authority.issue(Role.USER, "alice")));
+      clients.add(new TestChunkClient(node, ca.issue(Role.USER, "alice")));
     }
     for (StorageServer server : servers) {
       server.awaitReady();
@@ -65,23 +66,23 @@ final class RelayTest {
 
   @AfterAll
   void stop() {
-    callers.forEach(ChunkCaller::close);
+    clients.forEach(TestChunkClient::close);
     servers.forEach(StorageServer::close);
     metadata.close();
   }
 
   private ChunkId newChunk() {
     return ChunkId.of(
-        MembershipDouble.INCARNATION, MembershipDouble.GROUP, counter.getAndIncrement());
+        FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, counter.getAndIncrement());
   }
 
-  private PresentedCapability permit(String node, ChunkId chunk, ChunkOperation operation) {
-    long until = System.currentTimeMillis() + 60_000;
-    return MembershipDouble.sign(
-        new Capability(chunk, PG, 2, operation, "user/alice", metadata.nodeId(node), until));
+  private PresentedCapability capability(String node, ChunkId chunk, ChunkOperation operation) {
+    long expiresAt = System.currentTimeMillis() + 60_000;
+    return FakeMembershipService.sign(
+        new Capability(chunk, PG, 2, operation, "user/alice", metadata.nodeId(node), expiresAt));
   }
 
-  private RelayTarget target(NodeFolder node, PresentedCapability capability) {
+  private RelayTarget target(TestNodeDirectory node, PresentedCapability capability) {
     return RelayTarget.newBuilder()
         .setCapability(ChunkMessages.proof(capability))
         .setNode(metadata.nodeId(node.name()))
@@ -90,55 +91,58 @@ final class RelayTest {
         .build();
   }
 
-  private RelayTarget target(NodeFolder node, ChunkId chunk) {
-    return target(node, permit(node.name(), chunk, ChunkOperation.WRITE));
+  private RelayTarget target(TestNodeDirectory node, ChunkId chunk) {
+    return target(node, capability(node.name(), chunk, ChunkOperation.WRITE));
   }
 
-  /// What became of the chunk at each node.
-  private Map<Integer, RelayReply> relay(ChunkId chunk, List<RelayTarget> onward) {
+  /// Writes the chunk through s1 and returns the responses by node ID.
+  private Map<Integer, RelayReply> relay(ChunkId chunk, List<RelayTarget> targets) {
     Map<Integer, RelayReply> responses = new TreeMap<>();
     for (RelayReply response :
-        callers.get(0).relay(permit("s1", chunk, ChunkOperation.WRITE), onward, CHUNK)) {
+        clients.get(0).relay(capability("s1", chunk, ChunkOperation.WRITE), targets, CHUNK)) {
       responses.put(response.getNode(), response);
     }
     return responses;
   }
 
-  private void assertHolds(int index, ChunkId chunk) {
-    PresentedCapability read = permit(nodes.get(index).name(), chunk, ChunkOperation.READ);
-    assertEquals(CHUNK.blocks(), callers.get(index).read(read, 0, 0));
+  private void assertStored(int index, ChunkId chunk) {
+    PresentedCapability read = capability(nodes.get(index).name(), chunk, ChunkOperation.READ);
+    assertEquals(CHUNK.blocks(), clients.get(index).read(read, 0, 0));
   }
 
   @Test
-  void everyMemberGetsWhatIsSentOnceAndSignsForIt() {
+  void everyTargetStoresChunkAndReturnsReceipt() {
     ChunkId chunk = newChunk();
     Map<Integer, RelayReply> responses =
         relay(chunk, List.of(target(nodes.get(1), chunk), target(nodes.get(2), chunk)));
     assertEquals(3, responses.size());
     for (int i = 0; i < 3; i++) {
       int node = metadata.nodeId(nodes.get(i).name());
-      RelayReply response = of(responses, node);
+      RelayReply response = responseOf(responses, node);
       assertTrue(response.hasReceipt(), responses.toString());
       assertEquals(node, response.getReceipt().getNode());
       assertEquals(CHUNK.checksum(), response.getReceipt().getChecksum());
-      assertHolds(i, chunk);
+      assertStored(i, chunk);
     }
   }
 
   @Test
-  void whoCannotBeReachedOrRefusesKeepsNobodyWaiting() {
+  void failedTargetsDoNotBlockWrite() {
     ChunkId chunk = newChunk();
-    RelayTarget nobody =
+    RelayTarget unreachable =
         target(nodes.get(1), chunk).toBuilder().setAddress("127.0.0.1:1").setNode(90).build();
-    RelayTarget nowhere = nobody.toBuilder().setAddress("no address").setNode(91).build();
-    RelayTarget noPort =
-        nobody.toBuilder().setAddress("localhost:" + Integer.MAX_VALUE).setNode(92).build();
-    PresentedCapability ofAnother = permit("s3", chunk, ChunkOperation.WRITE);
+    RelayTarget invalidAddress =
+        unreachable.toBuilder().setAddress("no address").setNode(91).build();
+    RelayTarget invalidPort =
+        unreachable.toBuilder().setAddress("localhost:" + Integer.MAX_VALUE).setNode(92).build();
+    PresentedCapability forOtherNode = capability("s3", chunk, ChunkOperation.WRITE);
     Map<Integer, RelayReply> responses =
-        relay(chunk, List.of(nobody, nowhere, noPort, target(nodes.get(1), ofAnother)));
+        relay(
+            chunk,
+            List.of(unreachable, invalidAddress, invalidPort, target(nodes.get(1), forOtherNode)));
     assertEquals(5, responses.size());
-    assertTrue(of(responses, metadata.nodeId("s1")).hasReceipt(), responses.toString());
-    assertHolds(0, chunk);
+    assertTrue(responseOf(responses, metadata.nodeId("s1")).hasReceipt(), responses.toString());
+    assertStored(0, chunk);
     assertEquals(ErrorCode.UNAVAILABLE, failure(responses, 90));
     assertEquals(ErrorCode.INVALID_ARGUMENT, failure(responses, 91));
     assertEquals(ErrorCode.INVALID_ARGUMENT, failure(responses, 92));
@@ -146,32 +150,32 @@ final class RelayTest {
   }
 
   private static ErrorCode failure(Map<Integer, RelayReply> responses, int node) {
-    return ErrorCode.ofNumber(of(responses, node).getFailure().getCode());
+    return ErrorCode.ofNumber(responseOf(responses, node).getFailure().getCode());
   }
 
-  private static RelayReply of(Map<Integer, RelayReply> responses, int node) {
+  private static RelayReply responseOf(Map<Integer, RelayReply> responses, int node) {
     return responses.getOrDefault(node, RelayReply.getDefaultInstance());
   }
 
   @Test
-  void nothingIsPassedOnForThoseWhoMayNotWriteHere() {
+  void unauthorizedWriteIsNotForwarded() {
     ChunkId chunk = newChunk();
-    List<RelayTarget> onward = List.of(target(nodes.get(1), chunk));
-    PresentedCapability readOnly = permit("s1", chunk, ChunkOperation.READ);
-    assertRefused(ErrorCode.CAPABILITY_REFUSED, readOnly, onward);
-    List<RelayTarget> ofAnotherChunk = List.of(target(nodes.get(1), newChunk()));
-    PresentedCapability right = permit("s1", chunk, ChunkOperation.WRITE);
-    assertRefused(ErrorCode.INVALID_ARGUMENT, right, ofAnotherChunk);
-    PresentedCapability read = permit("s2", chunk, ChunkOperation.READ);
-    assertThrows(StatusRuntimeException.class, () -> callers.get(1).read(read, 0, 0));
+    List<RelayTarget> targets = List.of(target(nodes.get(1), chunk));
+    PresentedCapability readOnly = capability("s1", chunk, ChunkOperation.READ);
+    assertRejected(ErrorCode.CAPABILITY_REFUSED, readOnly, targets);
+    List<RelayTarget> forOtherChunk = List.of(target(nodes.get(1), newChunk()));
+    PresentedCapability valid = capability("s1", chunk, ChunkOperation.WRITE);
+    assertRejected(ErrorCode.INVALID_ARGUMENT, valid, forOtherChunk);
+    PresentedCapability read = capability("s2", chunk, ChunkOperation.READ);
+    assertThrows(StatusRuntimeException.class, () -> clients.get(1).read(read, 0, 0));
   }
 
-  private void assertRefused(
-      ErrorCode code, PresentedCapability capability, List<RelayTarget> onward) {
-    StatusRuntimeException refusal =
+  private void assertRejected(
+      ErrorCode code, PresentedCapability capability, List<RelayTarget> targets) {
+    StatusRuntimeException error =
         assertThrows(
-            StatusRuntimeException.class, () -> callers.get(0).relay(capability, onward, CHUNK));
+            StatusRuntimeException.class, () -> clients.get(0).relay(capability, targets, CHUNK));
     assertEquals(
-        code, ErrorCode.ofNumber(ErrorTrailer.detail(refusal).orElseThrow().getCode()), "" + code);
+        code, ErrorCode.ofNumber(ErrorTrailer.detail(error).orElseThrow().getCode()), "" + code);
   }
 }

@@ -16,14 +16,14 @@ import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.PresentedCapability;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.Fillers;
-import io.skerry.storage.testing.ChunkCaller;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.NodeFolder;
+import io.skerry.storage.store.FillerFiles;
+import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.NodeProcess;
-import io.skerry.storage.testing.SealedChunk;
 import io.skerry.storage.testing.SyncTrace;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
+import io.skerry.storage.testing.TestNodeDirectory;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The node as a process of its own with a small heap, ended by signals.
+/// Runs the node in a separate process with a small heap and terminates it with signals.
 @Tag("e2e")
 final class SigkillDurabilityTest {
   private static final int BLOCK = 64 * 1024;
@@ -55,17 +55,17 @@ final class SigkillDurabilityTest {
 
   @TempDir private Path directory;
   private final AtomicLong counter = new AtomicLong(1);
-  private TestAuthority authority;
-  private MembershipDouble metadata;
-  private NodeFolder dir;
-  private ChunkCaller alice;
+  private TestCa ca;
+  private FakeMembershipService metadata;
+  private TestNodeDirectory dir;
+  private TestChunkClient alice;
 
   @BeforeEach
   void start() throws Exception {
-    authority = new TestAuthority("skerry-test");
-    metadata = new MembershipDouble(authority);
-    dir = NodeFolder.create(directory, authority, "s1", List.of(metadata.address()));
-    alice = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
+    ca = new TestCa("skerry-test");
+    metadata = new FakeMembershipService(ca);
+    dir = TestNodeDirectory.create(directory, ca, "s1", List.of(metadata.address()));
+    alice = new TestChunkClient(dir, ca.issue(Role.USER, "alice"));
   }
 
   @AfterEach
@@ -74,52 +74,51 @@ final class SigkillDurabilityTest {
     metadata.close();
   }
 
-  /// P1: every chunk for which there is a receipt is there, whole, after SIGKILL in the midst of
-  /// writes.
+  /// P1: every chunk with a receipt is intact after a SIGKILL during writes.
   @Test
   void p1_acknowledgedChunksSurviveSigkill() throws Exception {
     Map<ChunkId, Integer> acknowledged = new ConcurrentHashMap<>();
     for (int round = 0; round < 2; round++) {
-      try (NodeProcess node = NodeProcess.ready(dir);
-          ChunkCaller caller = new ChunkCaller(dir, authority.issue(Role.USER, "alice"));
+      try (NodeProcess node = NodeProcess.startAndAwaitReady(dir);
+          TestChunkClient client = new TestChunkClient(dir, ca.issue(Role.USER, "alice"));
           ExecutorService threads = Executors.newFixedThreadPool(6)) {
-        AtomicBoolean ending = new AtomicBoolean();
-        int enough = acknowledged.size() + 60;
+        AtomicBoolean killing = new AtomicBoolean();
+        int target = acknowledged.size() + 60;
         List<CompletableFuture<Void>> writers =
             IntStream.range(0, 6)
-                .mapToObj(i -> (Runnable) () -> writeUntil(ending, caller, acknowledged))
+                .mapToObj(i -> (Runnable) () -> writeUntil(killing, client, acknowledged))
                 .map(writer -> CompletableFuture.runAsync(writer, threads))
                 .toList();
         await()
             .atMost(Duration.ofSeconds(60))
             .until(
                 () ->
-                    acknowledged.size() >= enough
+                    acknowledged.size() >= target
                         || writers.stream().anyMatch(CompletableFuture::isDone));
-        ending.set(true);
+        killing.set(true);
         node.kill();
         writers.forEach(CompletableFuture::join);
-        assertTrue(acknowledged.size() >= enough);
+        assertTrue(acknowledged.size() >= target);
       }
     }
-    try (NodeProcess node = NodeProcess.ready(dir)) {
+    try (NodeProcess node = NodeProcess.startAndAwaitReady(dir)) {
       acknowledged.forEach(
           (id, length) ->
               assertEquals(
                   content(id, length).blocks(),
                   alice.read(capability(id, ChunkOperation.READ), 0, 0)));
-      assertEquals(0, leftovers());
+      assertEquals(0, temporaryFiles());
       assertEquals(0, node.stop());
     }
   }
 
   @Test
-  void p1_aFullFamilyIsFollowedByAnother() throws Exception {
+  void p1_chunkInNewColumnFamilySurvivesSigkill() throws Exception {
     try (DataDirectory data = openData()) {
-      new Fillers().fill(data.store(), Fillers.FAMILY);
+      new FillerFiles().fill(data.store(), FillerFiles.FILES_PER_FAMILY);
     }
     ChunkId id;
-    try (NodeProcess node = NodeProcess.ready(dir)) {
+    try (NodeProcess node = NodeProcess.startAndAwaitReady(dir)) {
       id = write(500_000);
       node.kill();
     }
@@ -134,62 +133,64 @@ final class SigkillDurabilityTest {
     return DataDirectory.open(directory.resolve("data"), "skerry-test", "s1", Clock.systemUTC());
   }
 
-  /// P1: the table of a large chunk, its name, the manifest and then the row; the log for a small
-  /// one.
+  /// P1: a large chunk syncs its SST file, the directory, the manifest and the WAL, in that order.
+  /// A small chunk syncs the WAL.
   @Test
-  void p1_everythingOfAChunkIsSyncedBeforeItsReceipt() throws Exception {
-    try (NodeProcess node = NodeProcess.ready(dir);
-        SyncTrace trace = SyncTrace.of(node.pid(), directory)) {
+  void p1_chunkIsSyncedBeforeReceipt() throws Exception {
+    try (NodeProcess node = NodeProcess.startAndAwaitReady(dir);
+        SyncTrace trace = SyncTrace.attach(node.pid(), directory)) {
       assertSynced(trace, 3_000_000, ".*\\.sst .*chunks .*MANIFEST-.*\\.log.*");
       assertSynced(trace, 100, ".*\\.log.*");
     }
   }
 
-  private void assertSynced(SyncTrace trace, int length, String names) throws IOException {
+  private void assertSynced(SyncTrace trace, int length, String pattern) throws IOException {
     int before = trace.synced().size();
     write(length);
     String synced = trace.synced().stream().skip(before).collect(Collectors.joining(" "));
-    assertTrue(synced.matches(names), synced);
+    assertTrue(synced.matches(pattern), synced);
   }
 
   private ChunkId write(int length) {
-    ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, 1, counter.getAndIncrement());
+    ChunkId id = ChunkId.of(FakeMembershipService.INCARNATION, 1, counter.getAndIncrement());
     alice.write(capability(id, ChunkOperation.WRITE), content(id, length));
     return id;
   }
 
   @Test
   void manyStreamsFitIntoASmallHeap() throws Exception {
-    SealedChunk chunk = SealedChunk.random(1, 2 << 20, BLOCK);
+    TestChunk chunk = TestChunk.random(1, 2 << 20, BLOCK);
     AtomicLong busy = new AtomicLong();
-    MutualTls user = authority.issue(Role.USER, "alice");
-    try (NodeProcess node = NodeProcess.ready(dir);
-        ChunkCaller second = new ChunkCaller(dir, user);
-        ChunkCaller third = new ChunkCaller(dir, user);
+    MutualTls user = ca.issue(Role.USER, "alice");
+    try (NodeProcess node = NodeProcess.startAndAwaitReady(dir);
+        TestChunkClient second = new TestChunkClient(dir, user);
+        TestChunkClient third = new TestChunkClient(dir, user);
         ExecutorService threads = Executors.newFixedThreadPool(32)) {
-      List<ChunkCaller> callers = List.of(alice, second, third);
+      List<TestChunkClient> clients = List.of(alice, second, third);
       List<CompletableFuture<Void>> done =
           IntStream.range(0, 64)
               .mapToObj(
                   i ->
                       CompletableFuture.runAsync(
-                          () -> writeAndRead(callers.get(i % 3), chunk, busy), threads))
+                          () -> writeAndRead(clients.get(i % 3), chunk, busy), threads))
               .toList();
       done.forEach(CompletableFuture::join);
-      assertTrue(node.alive());
+      assertTrue(node.isAlive());
       assertEquals(0, node.stop());
     }
   }
 
-  private void writeAndRead(ChunkCaller caller, SealedChunk chunk, AtomicLong busy) {
-    ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, 1, counter.getAndIncrement());
-    persist(() -> caller.write(capability(id, ChunkOperation.WRITE), chunk).getLength(), busy);
-    int blocks = persist(() -> caller.read(capability(id, ChunkOperation.READ), 0, 0).size(), busy);
+  private void writeAndRead(TestChunkClient client, TestChunk chunk, AtomicLong busy) {
+    ChunkId id = ChunkId.of(FakeMembershipService.INCARNATION, 1, counter.getAndIncrement());
+    retryWhileBusy(
+        () -> client.write(capability(id, ChunkOperation.WRITE), chunk).getLength(), busy);
+    int blocks =
+        retryWhileBusy(() -> client.read(capability(id, ChunkOperation.READ), 0, 0).size(), busy);
     assertEquals(chunk.blocks().size(), blocks);
   }
 
-  /// Repeats while the node is busy, as a client does.
-  private static int persist(IntSupplier call, AtomicLong busy) {
+  /// Retries while the node returns BUSY, as a client does.
+  private static int retryWhileBusy(IntSupplier call, AtomicLong busy) {
     for (int attempt = 0; attempt < 200; attempt++) {
       try {
         return call.getAsInt();
@@ -198,16 +199,16 @@ final class SigkillDurabilityTest {
         busy.incrementAndGet();
       }
     }
-    throw new IllegalStateException("the node stays busy");
+    throw new IllegalStateException("the node is still busy after all retries");
   }
 
-  private static void assertBusy(StatusRuntimeException refusal) {
-    int code = ErrorTrailer.detail(refusal).orElseThrow(() -> refusal).getCode();
-    assertEquals(ErrorCode.BUSY, ErrorCode.ofNumber(code), refusal.toString());
+  private static void assertBusy(StatusRuntimeException error) {
+    int code = ErrorTrailer.detail(error).orElseThrow(() -> error).getCode();
+    assertEquals(ErrorCode.BUSY, ErrorCode.ofNumber(code), error.toString());
   }
 
   @Test
-  void aRefusedStartIsOneLineAndExitCodeOne() throws Exception {
+  void startupFailurePrintsOneLineAndExitsWithOne() throws Exception {
     Files.writeString(dir.config(), Files.readString(dir.config()).replace("node: s1", "node: s9"));
     try (NodeProcess node = NodeProcess.start(dir)) {
       assertEquals(1, node.exitCode());
@@ -217,31 +218,32 @@ final class SigkillDurabilityTest {
     }
   }
 
-  /// Until the node is killed, which is announced beforehand.
+  /// Writes chunks until the node is killed. The test sets `killing` before it sends the signal.
   private void writeUntil(
-      AtomicBoolean ending, ChunkCaller caller, Map<ChunkId, Integer> acknowledged) {
+      AtomicBoolean killing, TestChunkClient client, Map<ChunkId, Integer> acknowledged) {
     while (true) {
       long number = counter.getAndIncrement();
-      ChunkId id = ChunkId.of(MembershipDouble.INCARNATION, MembershipDouble.GROUP, number);
+      ChunkId id =
+          ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, number);
       int length = LENGTHS[(int) (number % LENGTHS.length)];
       try {
-        caller.write(capability(id, ChunkOperation.WRITE), content(id, length));
+        client.write(capability(id, ChunkOperation.WRITE), content(id, length));
         acknowledged.put(id, length);
       } catch (StatusRuntimeException e) {
-        if (ending.get()) {
-          return; // the node is gone: nothing was promised
+        if (killing.get()) {
+          return; // the node was killed before acknowledging this write
         }
         assertBusy(e);
       }
     }
   }
 
-  private static SealedChunk content(ChunkId id, int length) {
-    return SealedChunk.random(id.low(), length, BLOCK);
+  private static TestChunk content(ChunkId id, int length) {
+    return TestChunk.random(id.low(), length, BLOCK);
   }
 
   private PresentedCapability capability(ChunkId chunk, ChunkOperation operation) {
-    return MembershipDouble.sign(
+    return FakeMembershipService.sign(
         new Capability(
             chunk,
             4,
@@ -252,7 +254,7 @@ final class SigkillDurabilityTest {
             System.currentTimeMillis() + 120_000));
   }
 
-  private long leftovers() throws IOException {
+  private long temporaryFiles() throws IOException {
     try (var files = Files.list(directory.resolve("data/ingest"))) {
       return files.count();
     }

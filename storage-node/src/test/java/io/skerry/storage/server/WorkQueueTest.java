@@ -36,17 +36,17 @@ final class WorkQueueTest {
   }
 
   @AfterEach
-  void idleThreadsEnd() throws InterruptedException {
+  void shutDownAndVerifyTermination() throws InterruptedException {
     pool.shutdown();
     assertTrue(pool.awaitTermination(30, TimeUnit.SECONDS));
   }
 
-  /// Returns only if all threads work at the same time.
+  /// Returns only if all threads run concurrently.
   private void occupyAll() throws Exception {
-    Phaser together = new Phaser(THREADS);
-    Callable<Integer> meet = together::arriveAndAwaitAdvance;
-    for (Future<Integer> met : pool.invokeAll(Collections.nCopies(THREADS, meet))) {
-      assertEquals(1, met.get());
+    Phaser barrier = new Phaser(THREADS);
+    Callable<Integer> arrive = barrier::arriveAndAwaitAdvance;
+    for (Future<Integer> result : pool.invokeAll(Collections.nCopies(THREADS, arrive))) {
+      assertEquals(1, result.get());
     }
   }
 
@@ -55,7 +55,7 @@ final class WorkQueueTest {
   }
 
   @Test
-  void tasksThatComeOneByOneStayOnOneThread() throws Exception {
+  void sequentialTasksReuseOneThread() throws Exception {
     occupyAll();
     Set<Thread> used = new HashSet<>();
     for (int i = 0; i < THREADS; i++) {
@@ -66,7 +66,7 @@ final class WorkQueueTest {
   }
 
   @Test
-  void noTaskWaitsWhileAThreadIsIdleThoughThreadsAreInterrupted() throws Exception {
+  void interruptsDoNotLoseWakeups() throws Exception {
     for (int round = 0; round < 2_000; round++) {
       occupyAll();
       threads.get(round % THREADS).interrupt();
@@ -75,7 +75,7 @@ final class WorkQueueTest {
   }
 
   @Test
-  void tasksThatWaitRunInOrderAlsoAfterShutdown() throws Exception {
+  void queuedTasksRunInOrderAfterShutdown() throws Exception {
     List<Integer> done = new CopyOnWriteArrayList<>();
     CountDownLatch go = new CountDownLatch(1);
     try (ExecutorService one = WorkQueue.pool(1, this::thread)) {

@@ -13,7 +13,7 @@ final class BallastTest {
   @TempDir private Path dir;
 
   @Test
-  void itFollowsTheReserveDownAndUp() throws IOException {
+  void sizeTracksReserve() throws IOException {
     Ballast ballast = new Ballast(dir);
     for (long reserveMib : new long[] {8, 4, 16}) {
       ballast.fill(100 * MIB, reserveMib * MIB);

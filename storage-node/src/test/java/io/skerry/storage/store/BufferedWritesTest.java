@@ -8,14 +8,14 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.disks.DiskSet;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Large chunks are written past the page cache, unless the node is told otherwise.
+/// Large chunks are written with direct I/O unless `bufferedWrites` is set.
 final class BufferedWritesTest {
   private static final int BLOCK = 64 * 1024;
   private static final int BLOCKS = 40;
@@ -27,22 +27,23 @@ final class BufferedWritesTest {
     return DiskSet.open(spec, Clock.systemUTC());
   }
 
-  private static boolean direct(DataDirectory data) {
+  private static boolean usesDirectWrites(DataDirectory data) {
     return data.store().database().use(handles -> handles.environment().useDirectWrites());
   }
 
   @Test
-  void whatWasWrittenBufferedIsReadByANodeThatWritesDirectly() throws Exception {
+  void bufferedChunkIsReadableAfterSwitchToDirectIo() throws Exception {
     ChunkKey key = new ChunkKey(9, ChunkId.of(77, 1, 1));
-    SealedChunk chunk = SealedChunk.random(1, BLOCKS * BLOCK, BLOCK);
+    TestChunk chunk = TestChunk.random(1, BLOCKS * BLOCK, BLOCK);
     try (DiskSet disks = open(/* buffered= */ true)) {
       chunk.storeIn(disks.store(), key);
-      assertFalse(direct(disks.directories().getFirst()));
+      assertFalse(usesDirectWrites(disks.directories().getFirst()));
     }
     try (DiskSet disks = open(/* buffered= */ false)) {
       DataDirectory data = disks.directories().getFirst();
-      boolean direct = direct(data);
-      assertEquals(data.tryDirectWrites(), direct, "wherever the file system can");
+      boolean direct = usesDirectWrites(data);
+      assertEquals(
+          data.tryDirectWrites(), direct, "direct I/O is used if the file system supports it");
       ChunkRecord found = disks.store().find(key).orElseThrow();
       assertEquals(chunk.run(0, BLOCKS), disks.store().read(found, 0, BLOCKS));
     }

@@ -11,7 +11,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedBlock;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 
-/// A store whose families are full with two files.
+/// Tests bulk column families with a limit of two files per family.
 final class BulkFamiliesTest {
   private static final int BLOCK = 64 * 1024;
   private static final int BLOCKS = 5;
@@ -58,27 +58,27 @@ final class BulkFamiliesTest {
   }
 
   @Test
-  void chunksFillOneFamilyAfterTheOtherAlsoAfterANewStart() throws Exception {
+  void familiesFillInOrderAcrossRestart() throws Exception {
     assertEquals(List.of(0, 0, 1, 1, 2), store(1, 2, 3, 4, 5));
     close();
     open();
     assertEquals(List.of(2, 3), store(6, 7));
-    assertHolds(1, 2, 3, 4, 5, 6, 7);
+    assertStored(1, 2, 3, 4, 5, 6, 7);
     assertEquals(7, data.store().bytes() / LENGTH);
   }
 
   @Test
-  void roomThatDeletionsLeaveIsUsedBeforeAFamilyIsAdded() {
+  void freedSlotsAreReusedBeforeAddingFamily() {
     store(1, 2, 3, 4, 5, 6);
     delete(1, 3, 4);
     await().until(() -> largeFiles().size() == 3);
     assertEquals(3, data.store().bytes() / LENGTH);
     assertEquals(List.of(1, 1, 0, 3), store(7, 8, 9, 10));
-    assertHolds(2, 5, 6, 7, 8, 9, 10);
+    assertStored(2, 5, 6, 7, 8, 9, 10);
   }
 
   @Test
-  void manyWritersAddFamiliesWhileOthersDelete() throws Exception {
+  void familiesAreAddedSafelyDuringConcurrentDeletes() throws Exception {
     List<Callable<Object>> writers = new ArrayList<>();
     for (int counter : IntStream.rangeClosed(1, 40).toArray()) {
       writers.add(
@@ -93,48 +93,50 @@ final class BulkFamiliesTest {
         writer.get();
       }
     }
-    assertHolds(IntStream.rangeClosed(1, 40).toArray());
+    assertStored(IntStream.rangeClosed(1, 40).toArray());
     await().until(() -> largeFiles().size() == 40);
   }
 
-  /// Twice the process was killed between a file and its row; one of the chunks came again.
+  /// Simulates two crashes between ingesting a file and writing its row. One of the chunks is then
+  /// written again.
   @Test
-  void filesThatNoRowNamesAreNeverReadAndGoWithTheirChunks() throws Exception {
+  void orphanFilesAreIgnoredAndDeletedWithTheirChunks() throws Exception {
     store(1, 2);
-    assertEquals(List.of(1, 1), List.of(leaveFile(3), leaveFile(4)));
+    assertEquals(List.of(1, 1), List.of(ingestOrphanFile(3), ingestOrphanFile(4)));
     assertEquals(List.of(2), store(3));
     close();
     open();
-    assertHolds(3);
+    assertStored(3);
     delete(3, 4);
     await().until(() -> largeFiles().size() == 2);
   }
 
   @Test
-  void chunksThatRocksDbWritesAnewStayFilesOfTheirOwn() {
+  void compactionKeepsOneFilePerChunk() {
     store(1, 2, 3, 4);
-    merge(4);
+    compact(4);
 
     delete(3);
 
     assertEquals(3, data.store().bytes() / LENGTH);
-    assertHolds(1, 2, 4);
+    assertStored(1, 2, 4);
   }
 
   @Test
-  void blocksGoFromAFileThatHoldsSeveralChunks() {
+  void deleteRemovesBlocksFromSharedFile() {
     store(1);
-    leaveFile(3, 4);
+    ingestOrphanFile(3, 4);
 
     delete(3);
-    merge(1);
+    compact(1);
 
     assertEquals(2, data.store().bytes() / LENGTH);
   }
 
-  /// RocksDB writes a file anew that has a sequence number, and stops if it meets damage there.
+  /// RocksDB rewrites a file with a nonzero sequence number, and stops accepting writes if it finds
+  /// corruption while doing so.
   @Test
-  void aFileThatComesWhileDigestsAreTakenIsWrittenOnce() {
+  void fileIngestedDuringSnapshotHasNoSequenceNumber() {
     long sequence =
         data.store()
             .withInventory(
@@ -147,12 +149,12 @@ final class BulkFamiliesTest {
     assertEquals(0, sequence);
   }
 
-  /// As after a disk was full between the manifest and the file of settings.
+  /// Simulates the disk filling up between the writes of the MANIFEST and the OPTIONS file.
   @Test
-  void aFamilyThatWasMadeByHalfKeepsNoOtherFromBeingMade() throws Exception {
+  void partiallyCreatedFamilyDoesNotBlockNewFamilies() throws Exception {
     store(1, 2);
-    var half = new ColumnFamilyDescriptor("bulk-1".getBytes(StandardCharsets.UTF_8));
-    data.store().database().use(it -> it.db().createColumnFamily(half)).close();
+    var partial = new ColumnFamilyDescriptor("bulk-1".getBytes(StandardCharsets.UTF_8));
+    data.store().database().use(it -> it.db().createColumnFamily(partial)).close();
     assertThrows(ChunkRefusedException.class, () -> store(3));
     assertEquals(List.of(2, 2), store(3, 4));
     close();
@@ -161,7 +163,7 @@ final class BulkFamiliesTest {
   }
 
   @Test
-  void theDamagedNeighbourThatIsDoubtedIsThatInTheSameFamily() throws Exception {
+  void failedIngestMarksNeighborInSameFamilyAsSuspect() throws Exception {
     store(2, 3, 4);
     close();
     Path newest = largeFiles().getLast();
@@ -176,20 +178,23 @@ final class BulkFamiliesTest {
   }
 
   @Test
-  void aRowThatNamesNoFamilyIsTheDamageOfOneChunk() {
-    var refusal = assertThrows(ChunkRefusedException.class, () -> data.store().read(in(7), 0, 1));
-    assertEquals(ErrorCode.CHECKSUM_MISMATCH, refusal.code());
+  void unknownFamilyFailsOnlyThatChunk() {
+    var error =
+        assertThrows(ChunkRefusedException.class, () -> data.store().read(recordInFamily(7), 0, 1));
+    assertEquals(ErrorCode.CHECKSUM_MISMATCH, error.code());
     assertTrue(data.store().failure().isEmpty());
   }
 
   @Test
   void rowFormatIsPinned() {
     String row = "0103" + "00050000" + "00000002" + "00010000" + "00000003" + "0000000000000004";
-    assertEquals(row + "00000000", HexFormat.of().formatHex(ChunkRowCodec.encode(in(0))));
-    assertEquals(row + "00000007", HexFormat.of().formatHex(ChunkRowCodec.encode(in(7))));
+    assertEquals(
+        row + "00000000", HexFormat.of().formatHex(ChunkRowCodec.encode(recordInFamily(0))));
+    assertEquals(
+        row + "00000007", HexFormat.of().formatHex(ChunkRowCodec.encode(recordInFamily(7))));
   }
 
-  private static ChunkRecord in(int family) {
+  private static ChunkRecord recordInFamily(int family) {
     return new ChunkRecord(key(1), LENGTH, 2, BLOCK, 3, OptionalInt.of(family), 4);
   }
 
@@ -197,18 +202,18 @@ final class BulkFamiliesTest {
     return new ChunkKey(9, ChunkId.of(77, 1, counter));
   }
 
-  private static SealedChunk content(int counter) {
-    return SealedChunk.random(counter, LENGTH, BLOCK);
+  private static TestChunk content(int counter) {
+    return TestChunk.random(counter, LENGTH, BLOCK);
   }
 
-  /// Stores chunks, and tells their families.
+  /// Stores chunks and returns their column family numbers.
   private List<Integer> store(int... counters) {
     return IntStream.of(counters)
         .mapToObj(i -> content(i).storeIn(data.store(), key(i)).family().orElseThrow())
         .toList();
   }
 
-  private int leaveFile(int... counters) {
+  private int ingestOrphanFile(int... counters) {
     RocksChunkStore store = data.store();
     try (BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key(counters[0])))) {
       for (int counter : counters) {
@@ -224,8 +229,8 @@ final class BulkFamiliesTest {
     all.forEach(CompletableFuture::join);
   }
 
-  /// All files of this chunk's family.
-  private void merge(int counter) {
+  /// Compacts the column family that contains the chunk.
+  private void compact(int counter) {
     ChunkRecord chunk = data.store().find(key(counter)).orElseThrow();
     ChunkDatabase database = data.store().database();
     try (CompactRangeOptions all = new CompactRangeOptions()) {
@@ -239,7 +244,7 @@ final class BulkFamiliesTest {
     }
   }
 
-  private void assertHolds(int... counters) {
+  private void assertStored(int... counters) {
     for (int counter : counters) {
       ChunkRecord chunk = data.store().find(key(counter)).orElseThrow();
       assertEquals(content(counter).run(0, BLOCKS), data.store().read(chunk, 0, BLOCKS));

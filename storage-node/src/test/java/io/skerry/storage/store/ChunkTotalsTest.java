@@ -9,7 +9,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The sums that a store keeps are those of its rows: while chunks are written and deleted, while
-/// they are counted after opening, and after it was opened again.
+/// Tests that the store's running totals match its rows during writes and deletes, while the totals
+/// are loading, and after reopening.
 @Timeout(120)
 final class ChunkTotalsTest {
   private static final int BLOCK = 4 * 1024;
@@ -39,59 +39,59 @@ final class ChunkTotalsTest {
   }
 
   @Test
-  void totalsAreThoseOfTheRows(TestReporter reporter) {
+  void totalsMatchRows(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    assertDoesNotThrow(() -> changeAndCompare(new Random(seed)), "-Dseed=" + seed);
+    assertDoesNotThrow(() -> mutateAndVerify(new Random(seed)), "-Dseed=" + seed);
   }
 
-  private void changeAndCompare(Random random) throws Exception {
-    List<ChunkKey> there = new ArrayList<>();
-    for (int opening = 0; opening < 3; opening++) {
+  private void mutateAndVerify(Random random) throws Exception {
+    List<ChunkKey> keys = new ArrayList<>();
+    for (int round = 0; round < 3; round++) {
       try (DataDirectory data = open()) {
         for (int i = 0; i < CHUNKS; i++) {
-          change(data.store(), random, there, opening * CHUNKS + i);
-          compare(data.store());
+          mutate(data.store(), random, keys, round * CHUNKS + i);
+          assertTotalsMatch(data.store());
         }
-        awaitCounted(data.store());
-        compare(data.store());
+        awaitTotals(data.store());
+        assertTotalsMatch(data.store());
         assertEquals(contentBytes(data.store()), data.store().logicalBytes());
       }
     }
   }
 
-  /// Writes a chunk, small or as a file, or deletes one, which may not be there.
-  private static void change(
-      RocksChunkStore store, Random random, List<ChunkKey> there, int counter) {
-    if (!there.isEmpty() && random.nextInt(3) == 0) {
-      ChunkKey key = there.get(random.nextInt(there.size()));
+  /// Writes a small or bulk chunk, or deletes a chunk that may already have been deleted.
+  private static void mutate(
+      RocksChunkStore store, Random random, List<ChunkKey> keys, int counter) {
+    if (!keys.isEmpty() && random.nextInt(3) == 0) {
+      ChunkKey key = keys.get(random.nextInt(keys.size()));
       var _ = store.delete(key).join();
       if (random.nextBoolean()) {
-        there.remove(key);
+        keys.remove(key);
       }
       return;
     }
     ChunkId id = ChunkId.of(77 + random.nextInt(2), 1 + random.nextInt(GROUPS), counter);
     ChunkKey key = new ChunkKey(1 + random.nextInt(PLACEMENT_GROUPS), id);
     int blocks = random.nextInt(8) == 0 ? 100 : 1 + random.nextInt(3);
-    SealedChunk.random(counter, blocks * BLOCK, BLOCK).storeIn(store, key);
-    there.add(key);
+    TestChunk.random(counter, blocks * BLOCK, BLOCK).storeIn(store, key);
+    keys.add(key);
   }
 
-  private static void awaitCounted(RocksChunkStore store) {
+  private static void awaitTotals(RocksChunkStore store) {
     while (!store.withInventory(ChunkInventory::hasTotals)) {
       Thread.onSpinWait();
     }
   }
 
-  private static void compare(RocksChunkStore store) {
+  private static void assertTotalsMatch(RocksChunkStore store) {
     boolean _ =
         store.withInventory(
-            held -> {
-              if (held.hasTotals()) {
+            inventory -> {
+              if (inventory.hasTotals()) {
                 for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
                   for (int group = 1; group <= GROUPS; group++) {
-                    assertEquals(sum(held, pg, group), held.total(pg, group));
+                    assertEquals(sum(inventory, pg, group), inventory.total(pg, group));
                   }
                 }
               }
@@ -105,19 +105,19 @@ final class ChunkTotalsTest {
         .sum();
   }
 
-  private static ChunkDigest sum(ChunkInventory held, int pg, int group) {
-    return held.range(pg, group, FIRST, LAST, Integer.MAX_VALUE).chunks().stream()
+  private static ChunkDigest sum(ChunkInventory inventory, int pg, int group) {
+    return inventory.range(pg, group, FIRST, LAST, Integer.MAX_VALUE).chunks().stream()
         .map(ChunkRecord::digest)
         .reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
   }
 
   @Test
-  void rangesGoOnWhereTheyEnded() throws Exception {
+  void rangeScanPaginates() throws Exception {
     try (DataDirectory data = open()) {
       for (int group = 1; group <= 3; group++) {
         for (int counter = 1; counter <= 5; counter++) {
           ChunkKey key = new ChunkKey(9, ChunkId.of(77, group, counter));
-          SealedChunk.random(counter, BLOCK, BLOCK).storeIn(data.store(), key);
+          TestChunk.random(counter, BLOCK, BLOCK).storeIn(data.store(), key);
         }
       }
       List<ChunkId> seen = new ArrayList<>();
@@ -126,10 +126,10 @@ final class ChunkTotalsTest {
       while (from.isPresent()) {
         ChunkId begin = from.get();
         ChunkInventory.Page page =
-            data.store().withInventory(held -> held.range(9, 2, begin, LAST, 2));
+            data.store().withInventory(inventory -> inventory.range(9, 2, begin, LAST, 2));
         page.chunks().forEach(chunk -> seen.add(chunk.key().chunk()));
         from = page.until();
-        assertTrue(++pages < 20, "it comes to an end");
+        assertTrue(++pages < 20, "pagination must terminate");
       }
       assertEquals(5, seen.size());
       assertTrue(seen.stream().allMatch(chunk -> chunk.group() == 2), seen.toString());

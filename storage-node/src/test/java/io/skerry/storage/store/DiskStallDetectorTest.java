@@ -7,22 +7,22 @@ import org.junit.jupiter.api.Test;
 
 final class DiskStallDetectorTest {
   private final AtomicLong nanos = new AtomicLong(-5);
-  private final DiskStallDetector watch = new DiskStallDetector(nanos::get);
+  private final DiskStallDetector detector = new DiskStallDetector(nanos::get);
 
   @Test
-  void aDiskIsSilentWhileNothingEndsThatIsUnderWay() {
+  void diskIsStalledWhileNoPendingOperationCompletes() {
     nanos.addAndGet(100);
-    assertEquals(0, watch.stalledNanos(), "nobody asks it");
-    DiskStallDetector.Operation stuck = watch.begin();
+    assertEquals(0, detector.stalledNanos(), "an idle disk is not stalled");
+    DiskStallDetector.Operation stuck = detector.begin();
     nanos.addAndGet(10);
-    DiskStallDetector.Operation other = watch.begin();
+    DiskStallDetector.Operation other = detector.begin();
     nanos.addAndGet(10);
-    assertEquals(20, watch.stalledNanos(), "what begins is no answer");
+    assertEquals(20, detector.stalledNanos(), "starting an operation is not progress");
     other.close();
     nanos.addAndGet(3);
-    assertEquals(3, watch.stalledNanos(), "it is slow, and does not hang");
+    assertEquals(3, detector.stalledNanos(), "completing any operation is progress");
     stuck.close();
     nanos.addAndGet(100);
-    assertEquals(0, watch.stalledNanos());
+    assertEquals(0, detector.stalledNanos());
   }
 }

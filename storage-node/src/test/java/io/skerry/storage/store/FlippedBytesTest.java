@@ -9,7 +9,7 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkVerification;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -25,13 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 
-/// What bytes that flip on the disk do to the store: one chunk is damaged, and nothing else.
-/// RocksDB itself would take no write any more once it met them while it merges files.
+/// Tests that a bit flip on disk affects only one chunk. By default, RocksDB stops accepting writes
+/// once a compaction encounters corruption.
 final class FlippedBytesTest {
   private static final int BLOCK = 64 * 1024;
   private static final int CHUNKS = 40;
-  private static final SealedChunk SMALL = SealedChunk.random(1, 3 * BLOCK + 5, BLOCK);
-  private static final SealedChunk LARGE = SealedChunk.random(2, 20 * BLOCK + 5, BLOCK);
+  private static final TestChunk SMALL = TestChunk.random(1, 3 * BLOCK + 5, BLOCK);
+  private static final TestChunk LARGE = TestChunk.random(2, 20 * BLOCK + 5, BLOCK);
 
   @TempDir private Path dir;
 
@@ -44,30 +44,30 @@ final class FlippedBytesTest {
   }
 
   @Test
-  void smallChunksNextToADamagedOneStayAndTheStoreGoesOn() throws Exception {
-    survives(SMALL);
+  void smallChunkCorruptionIsContained() throws Exception {
+    assertCorruptionIsContained(SMALL);
   }
 
   @Test
-  void largeChunksNextToADamagedOneStayAndTheStoreGoesOn() throws Exception {
-    survives(LARGE);
+  void largeChunkCorruptionIsContained() throws Exception {
+    assertCorruptionIsContained(LARGE);
   }
 
   @Test
-  void aChunkBesideADamagedOneIsDeleted() throws Exception {
+  void neighborOfCorruptChunkCanBeDeleted() throws Exception {
     try (DataDirectory data = open()) {
       LARGE.storeIn(data.store(), key(1));
-      SealedChunk.random(3, 21 * BLOCK, BLOCK).storeIn(data.store(), key(2));
+      TestChunk.random(3, 21 * BLOCK, BLOCK).storeIn(data.store(), key(2));
     }
-    flipInLargestTable(length -> 100); // in the first block, which a search for any key reads
+    flipInLargestTable(length -> 100); // in the first block, which every seek reads
     try (DataDirectory data = open()) {
       data.store().delete(key(1)).join();
       data.store().delete(key(0)).join();
-      assertEquals(List.of(key(2)), damaged(data.store()));
+      assertEquals(List.of(key(2)), corruptKeys(data.store()));
     }
   }
 
-  private void survives(SealedChunk content) throws Exception {
+  private void assertCorruptionIsContained(TestChunk content) throws Exception {
     try (DataDirectory data = open()) {
       IntStream.range(0, CHUNKS).forEach(i -> content.storeIn(data.store(), key(i)));
       flush(data.store());
@@ -75,26 +75,27 @@ final class FlippedBytesTest {
     flipInLargestTable(length -> length / 2);
     try (DataDirectory data = open()) {
       RocksChunkStore store = data.store();
-      List<ChunkKey> damaged = damaged(store);
-      assertEquals(1, damaged.size(), damaged.toString());
-      merge(store);
-      assertEquals(damaged, damaged(store), "merging files neither hides nor spreads it");
-      store.delete(damaged.get(0)).join();
+      List<ChunkKey> corrupt = corruptKeys(store);
+      assertEquals(1, corrupt.size(), corrupt.toString());
+      compact(store);
+      assertEquals(
+          corrupt, corruptKeys(store), "compaction must neither hide nor spread corruption");
+      store.delete(corrupt.get(0)).join();
       content.storeIn(store, key(CHUNKS));
-      merge(store);
-      assertEquals(List.of(), damaged(store));
+      compact(store);
+      assertEquals(List.of(), corruptKeys(store));
       assertTrue(store.failure().isEmpty(), store.failure().toString());
     }
   }
 
-  private static List<ChunkKey> damaged(RocksChunkStore store) {
+  private static List<ChunkKey> corruptKeys(RocksChunkStore store) {
     return IntStream.rangeClosed(0, CHUNKS)
         .mapToObj(FlippedBytesTest::key)
-        .filter(key -> store.find(key).filter(chunk -> isDamaged(store, chunk)).isPresent())
+        .filter(key -> store.find(key).filter(chunk -> isCorrupt(store, chunk)).isPresent())
         .toList();
   }
 
-  private static boolean isDamaged(RocksChunkStore store, ChunkRecord chunk) {
+  private static boolean isCorrupt(RocksChunkStore store, ChunkRecord chunk) {
     try {
       ChunkVerification.verify(store, chunk);
       return false;
@@ -124,8 +125,8 @@ final class FlippedBytesTest {
                 });
   }
 
-  /// What RocksDB does by itself when files have become many.
-  private static void merge(RocksChunkStore store) {
+  /// Forces the compaction that RocksDB would eventually run in the background.
+  private static void compact(RocksChunkStore store) {
     flush(store);
     var _ =
         store
@@ -140,7 +141,7 @@ final class FlippedBytesTest {
                 });
   }
 
-  private void flipInLargestTable(LongUnaryOperator where) throws IOException {
+  private void flipInLargestTable(LongUnaryOperator offsetForLength) throws IOException {
     Path table;
     try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       table =
@@ -150,7 +151,7 @@ final class FlippedBytesTest {
               .orElseThrow();
     }
     try (RandomAccessFile bytes = new RandomAccessFile(table.toFile(), "rw")) {
-      long position = where.applyAsLong(bytes.length());
+      long position = offsetForLength.applyAsLong(bytes.length());
       bytes.seek(position);
       int value = bytes.read();
       bytes.seek(position);

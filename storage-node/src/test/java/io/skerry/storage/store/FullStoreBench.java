@@ -3,7 +3,7 @@ package io.skerry.storage.store;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,12 +16,12 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
-/// What a large chunk costs a store that has many already (docs/benchmarks.md). Arguments: an empty
-/// directory, numbers of chunks. It is filled with {@link Fillers}; the chunks that are measured
-/// are whole.
+/// Measures how the cost of storing and deleting a large chunk grows with the number of chunks
+/// (docs/benchmarks.md). Arguments: an empty directory, followed by chunk counts. The store is
+/// populated with {@link FillerFiles}; the measured chunks are real.
 final class FullStoreBench {
   private static final int BLOCK = 64 << 10;
-  private static final SealedChunk CHUNK = SealedChunk.random(1, 5 * BLOCK, BLOCK);
+  private static final TestChunk CHUNK = TestChunk.random(1, 5 * BLOCK, BLOCK);
   private static final int ROUNDS = 5;
   private static final int THREADS = 16;
 
@@ -29,7 +29,7 @@ final class FullStoreBench {
 
   public static void main(String[] arguments) throws Exception {
     FullStoreBench bench = new FullStoreBench();
-    Fillers fillers = new Fillers();
+    FillerFiles fillers = new FillerFiles();
     Path directory = Path.of(arguments[0]);
     for (String chunks : Arrays.copyOfRange(arguments, 1, arguments.length)) {
       try (DataDirectory data = open(directory)) {
@@ -39,14 +39,15 @@ final class FullStoreBench {
         bench.measure(data.store(), 1, 8);
         bench.measure(data.store(), THREADS, 4 * THREADS);
       }
-      long began = System.nanoTime();
+      long start = System.nanoTime();
       try (var _ = open(directory)) {
-        System.out.printf(" opened in %.1f s; %s%n", (System.nanoTime() - began) / 1e9, resident());
+        System.out.printf(
+            " opened in %.1f s; %s%n", (System.nanoTime() - start) / 1e9, residentMemory());
       }
     }
   }
 
-  private static String resident() throws IOException {
+  private static String residentMemory() throws IOException {
     try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"))) {
       return lines.filter(line -> line.startsWith("VmRSS")).findAny().orElseThrow();
     }
@@ -65,9 +66,9 @@ final class FullStoreBench {
     double[] stored = new double[ROUNDS];
     double[] deleted = new double[ROUNDS];
     for (int round = 0; round < ROUNDS; round++) {
-      List<ChunkKey> some = Stream.generate(this::nextKey).limit(chunks).toList();
-      stored[round] = rate(threads, some, key -> CHUNK.storeIn(store, key));
-      deleted[round] = rate(threads, some, key -> store.delete(key).join());
+      List<ChunkKey> batch = Stream.generate(this::nextKey).limit(chunks).toList();
+      stored[round] = rate(threads, batch, key -> CHUNK.storeIn(store, key));
+      deleted[round] = rate(threads, batch, key -> store.delete(key).join());
     }
     Arrays.sort(stored);
     Arrays.sort(deleted);
@@ -76,15 +77,15 @@ final class FullStoreBench {
         threads, stored[ROUNDS / 2], deleted[ROUNDS / 2]);
   }
 
-  private static double rate(int threads, List<ChunkKey> some, Consumer<ChunkKey> work) {
+  private static double rate(int threads, List<ChunkKey> batch, Consumer<ChunkKey> work) {
     try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
-      long began = System.nanoTime();
+      long start = System.nanoTime();
       List<CompletableFuture<Void>> all =
-          some.stream()
+          batch.stream()
               .map(key -> CompletableFuture.runAsync(() -> work.accept(key), pool))
               .toList();
       all.forEach(CompletableFuture::join);
-      return some.size() * 1e9 / (System.nanoTime() - began);
+      return batch.size() * 1e9 / (System.nanoTime() - start);
     }
   }
 }

@@ -15,7 +15,7 @@ import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
@@ -37,8 +37,8 @@ final class RocksChunkStoreTest {
   private static final int BLOCK = 64 * 1024;
   private static final ChunkKey SMALL = key(1);
   private static final ChunkKey BULK = key(2);
-  private static final SealedChunk SMALL_CHUNK = SealedChunk.random(1, 3 * BLOCK + 5, BLOCK);
-  private static final SealedChunk BULK_CHUNK = SealedChunk.random(2, 40 * BLOCK + 5, BLOCK);
+  private static final TestChunk SMALL_CHUNK = TestChunk.random(1, 3 * BLOCK + 5, BLOCK);
+  private static final TestChunk BULK_CHUNK = TestChunk.random(2, 40 * BLOCK + 5, BLOCK);
 
   @TempDir private Path dir;
   private DataDirectory data;
@@ -65,7 +65,7 @@ final class RocksChunkStoreTest {
     return data.store();
   }
 
-  private void assertHolds(RocksChunkStore store, ChunkKey key, SealedChunk chunk) {
+  private void assertStored(RocksChunkStore store, ChunkKey key, TestChunk chunk) {
     ChunkRecord record = store.find(key).orElseThrow();
     assertEquals(chunk.length(), record.length());
     assertEquals(chunk.checksum(), record.checksum());
@@ -77,17 +77,17 @@ final class RocksChunkStoreTest {
   void smallChunksAreReadBackThroughTheLog() {
     ChunkRecord record = SMALL_CHUNK.storeIn(store(), SMALL);
     assertFalse(record.isBulk());
-    assertHolds(store(), SMALL, SMALL_CHUNK);
-    SealedChunk compressed = SealedChunk.compressed(7, 40 * BLOCK + 5, BLOCK);
+    assertStored(store(), SMALL, SMALL_CHUNK);
+    TestChunk compressed = TestChunk.compressed(7, 40 * BLOCK + 5, BLOCK);
     assertEquals(compressed.run(6, 3), store().read(compressed.storeIn(store(), key(6)), 6, 3));
-    assertHolds(store(), key(6), compressed);
+    assertStored(store(), key(6), compressed);
   }
 
   @Test
   void largeChunksAreIngestedAsFiles() throws IOException {
     ChunkRecord record = BULK_CHUNK.storeIn(store(), BULK);
     assertTrue(record.isBulk());
-    assertHolds(store(), BULK, BULK_CHUNK);
+    assertStored(store(), BULK, BULK_CHUNK);
     assertEquals(0, temporaryFiles());
   }
 
@@ -101,7 +101,7 @@ final class RocksChunkStoreTest {
         assertThrows(ChunkRefusedException.class, () -> store().read(record, 40, 2)).code());
   }
 
-  /// P1: what was acknowledged is in the files already; nothing waits in the process.
+  /// P1: acknowledged data is already in the files, not buffered in the process.
   @Test
   void acknowledgedChunksSurviveWithoutCleanStop() throws Exception {
     SMALL_CHUNK.storeIn(store(), SMALL);
@@ -109,39 +109,39 @@ final class RocksChunkStoreTest {
     Path copy = dir.resolve("copy");
     copyTree(dir.resolve("data"), copy);
     try (DataDirectory reopened = open(copy)) {
-      assertHolds(reopened.store(), SMALL, SMALL_CHUNK);
-      assertHolds(reopened.store(), BULK, BULK_CHUNK);
+      assertStored(reopened.store(), SMALL, SMALL_CHUNK);
+      assertStored(reopened.store(), BULK, BULK_CHUNK);
     }
   }
 
   @Test
-  void everythingIsThereAfterACleanStop() throws Exception {
+  void chunksSurviveCleanRestart() throws Exception {
     SMALL_CHUNK.storeIn(store(), SMALL);
     BULK_CHUNK.storeIn(store(), BULK);
     data.close();
     data = open(dir.resolve("data"));
-    assertHolds(store(), SMALL, SMALL_CHUNK);
-    assertHolds(store(), BULK, BULK_CHUNK);
+    assertStored(store(), SMALL, SMALL_CHUNK);
+    assertStored(store(), BULK, BULK_CHUNK);
   }
 
   @Test
   void manySmallChunksShareSyncedWrites() {
     List<CompletableFuture<ChunkRecord>> pending = new ArrayList<>();
-    SealedChunk chunk = SealedChunk.random(3, 4096, 4096);
+    TestChunk chunk = TestChunk.random(3, 4096, 4096);
     for (int i = 0; i < 200; i++) {
       ChunkWrite write = store().write(key(100 + i), 4096, 1);
       ByteBuffer bytes = chunk.blocks().getFirst();
-      write.append(new EncryptedBlock(0, SealedChunk.checksum(bytes), bytes));
+      write.append(new EncryptedBlock(0, TestChunk.checksum(bytes), bytes));
       pending.add(write.commit(4096, chunk.checksum()));
     }
     pending.forEach(CompletableFuture::join);
     for (int i = 0; i < 200; i++) {
-      assertHolds(store(), key(100 + i), chunk);
+      assertStored(store(), key(100 + i), chunk);
     }
   }
 
   @Test
-  void deletedChunksAreGoneAndStayGone() throws Exception {
+  void deletesAreIdempotentAndDurable() throws Exception {
     SMALL_CHUNK.storeIn(store(), SMALL);
     BULK_CHUNK.storeIn(store(), BULK);
     for (ChunkKey key : List.of(SMALL, BULK)) {
@@ -161,39 +161,39 @@ final class RocksChunkStoreTest {
 
   @Test
   void deletingOneChunkLeavesItsNeighbours() {
-    SealedChunk other = SealedChunk.random(4, 30 * BLOCK, BLOCK);
+    TestChunk other = TestChunk.random(4, 30 * BLOCK, BLOCK);
     BULK_CHUNK.storeIn(store(), key(10));
     other.storeIn(store(), key(11));
     BULK_CHUNK.storeIn(store(), key(12));
     store().delete(key(11)).join();
-    assertHolds(store(), key(10), BULK_CHUNK);
-    assertHolds(store(), key(12), BULK_CHUNK);
+    assertStored(store(), key(10), BULK_CHUNK);
+    assertStored(store(), key(12), BULK_CHUNK);
   }
 
-  /// A large part of what a leader has deleted was never written: allocated, and not needed.
+  /// Many chunks that the leader deletes were allocated but never written.
   @Test
-  void deletingWhatNeverCameWritesNothing() throws Exception {
+  void deletingUnknownChunkWritesNothing() throws Exception {
     SMALL_CHUNK.storeIn(store(), SMALL);
-    long before = writes();
+    long before = sequenceNumber();
     for (int i = 0; i < 100; i++) {
       assertTrue(store().delete(key(1_000 + i)).isDone());
     }
-    assertEquals(before, writes());
+    assertEquals(before, sequenceNumber());
     assertEquals(
         ErrorCode.CHUNK_CONFLICT,
         assertThrows(ChunkRefusedException.class, () -> store().write(key(1_000), BLOCK, 1))
             .code());
     store().delete(SMALL).join();
-    assertTrue(writes() > before);
+    assertTrue(sequenceNumber() > before);
   }
 
-  /// The process was killed between the file and the row that would have made it a chunk.
+  /// Simulates a crash between ingesting the file and writing the chunk row.
   @Test
   void blocksWithoutARowAreDeleted() throws Exception {
     try (BulkFile file = BulkFile.create(store().database(), store().temporaryFile(BULK))) {
       for (int block = 0; block < BULK_CHUNK.blocks().size(); block++) {
         ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        file.put(BULK, new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
+        file.put(BULK, new EncryptedBlock(block, TestChunk.checksum(bytes), bytes.duplicate()));
       }
       file.ingest();
     }
@@ -205,8 +205,8 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void deletionsWaitForTheDiskTogether() {
-    SealedChunk chunk = SealedChunk.random(6, 20 * BLOCK, BLOCK);
+  void deletesAreGroupCommitted() {
+    TestChunk chunk = TestChunk.random(6, 20 * BLOCK, BLOCK);
     List<ChunkKey> keys = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
       keys.add(key(2_000 + i));
@@ -214,7 +214,7 @@ final class RocksChunkStoreTest {
     }
     CompletableFuture<Void> reached = new CompletableFuture<>();
     CompletableFuture<Void> gate = new CompletableFuture<>();
-    CompletableFuture<Void> held =
+    CompletableFuture<Void> blocker =
         store()
             .commits()
             .submit(
@@ -229,13 +229,13 @@ final class RocksChunkStoreTest {
       assertTimeoutPreemptively(
           Duration.ofSeconds(20),
           () -> keys.forEach(key -> deletions.add(store().delete(key))),
-          "a deletion waits for another one's write");
+          "a delete blocked on another delete's write");
       assertEquals(20, store().queuedCommits());
       assertTrue(store().database().stalledNanos() > 0);
     } finally {
       gate.complete(null);
     }
-    held.join();
+    blocker.join();
     deletions.forEach(CompletableFuture::join);
     assertEquals(0, store().database().stalledNanos());
     for (ChunkKey key : keys) {
@@ -244,8 +244,8 @@ final class RocksChunkStoreTest {
     }
   }
 
-  /// Number of the newest change in the database.
-  private long writes() {
+  /// Returns RocksDB's latest sequence number.
+  private long sequenceNumber() {
     return store().database().use(handles -> handles.db().getLatestSequenceNumber());
   }
 
@@ -261,11 +261,11 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void onlyOneWriteOfAChunkIsUnderWay() {
+  void openWriteExcludesOtherWritesAndDeletes() {
     try (ChunkWrite _ = store().write(SMALL, BLOCK, 1)) {
-      ChunkRefusedException refusal =
+      ChunkRefusedException error =
           assertThrows(ChunkRefusedException.class, () -> store().write(SMALL, BLOCK, 1));
-      assertEquals(ErrorCode.CHUNK_CONFLICT, refusal.code());
+      assertEquals(ErrorCode.CHUNK_CONFLICT, error.code());
       assertEquals(
           ErrorCode.BUSY,
           assertThrows(ChunkRefusedException.class, () -> store().delete(SMALL)).code());
@@ -274,11 +274,11 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void anAbandonedWriteLeavesNothing() throws Exception {
+  void abandonedWriteIsCleanedUp() throws Exception {
     try (ChunkWrite write = store().write(BULK, BLOCK, 1)) {
       for (int block = 0; block < 20; block++) {
         ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        write.append(new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes.duplicate()));
+        write.append(new EncryptedBlock(block, TestChunk.checksum(bytes), bytes.duplicate()));
       }
       assertEquals(1, temporaryFiles());
     }
@@ -287,7 +287,7 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void leftoversOfAKilledProcessAreRemovedAtStart() throws Exception {
+  void temporaryFilesAreRemovedAtStartup() throws Exception {
     data.close();
     Files.writeString(dir.resolve("data/ingest/x.sst"), "half a file");
     data = open(dir.resolve("data"));
@@ -295,25 +295,25 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void aFlippedByteInABulkFileIsFound() throws Exception {
+  void detectsBitFlipInBulkFile() throws Exception {
     ChunkRecord record = BULK_CHUNK.storeIn(store(), BULK);
     data.close();
     flip(file(".sst"), 0.5);
     data = open(dir.resolve("data"));
-    ChunkRefusedException refusal =
+    ChunkRefusedException error =
         assertThrows(ChunkRefusedException.class, () -> store().read(record, 0, 41));
-    assertEquals(ErrorCode.CHECKSUM_MISMATCH, refusal.code());
+    assertEquals(ErrorCode.CHECKSUM_MISMATCH, error.code());
   }
 
   @Test
-  void aDamagedListOfFilesRefusesToStart() throws Exception {
+  void corruptManifestFailsStartup() throws Exception {
     data.close();
     try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
       flip(files.filter(f -> f.toString().contains("MANIFEST")).max(bySize()).orElseThrow(), 0.25);
     }
     Path directory = dir.resolve("data");
     String reason = assertThrows(StartRefusedException.class, () -> open(directory)).toString();
-    assertTrue(reason.contains("no data was touched"), reason);
+    assertTrue(reason.contains("no data was modified"), reason);
   }
 
   @Test
@@ -321,25 +321,25 @@ final class RocksChunkStoreTest {
     data.close();
     Path directory = dir.resolve("data");
     for (String[] other : new String[][] {{"c2", "s1"}, {"c1", "s2"}}) {
-      StartRefusedException refusal =
+      StartRefusedException error =
           assertThrows(
               StartRefusedException.class,
               () -> DataDirectory.open(directory, other[0], other[1], Clock.systemUTC()));
-      assertTrue(String.valueOf(refusal.getMessage()).contains("belongs to node s1 of cluster c1"));
+      assertTrue(String.valueOf(error.getMessage()).contains("belongs to node s1 of cluster c1"));
     }
   }
 
   @Test
-  void aMissingDatabaseIsNotReplacedByAnEmptyOne() throws Exception {
+  void missingDatabaseIsNotRecreated() throws Exception {
     data.close();
     Path database = dir.resolve("data/chunks");
     Files.move(database, dir.resolve("elsewhere"));
     assertThrows(StartRefusedException.class, () -> open(dir.resolve("data")));
-    assertFalse(Files.exists(database), "nothing was made");
+    assertFalse(Files.exists(database), "no database may be created");
   }
 
   @Test
-  void theNewestIncarnationIsRemembered() throws Exception {
+  void highestIncarnationIsPersisted() throws Exception {
     data.raise(42);
     data.raise(41);
     data.close();
@@ -367,9 +367,9 @@ final class RocksChunkStoreTest {
     }
   }
 
-  private static void flip(Path file, double where) throws IOException {
+  private static void flip(Path file, double fraction) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
-      long position = (long) (bytes.length() * where);
+      long position = (long) (bytes.length() * fraction);
       bytes.seek(position);
       int value = bytes.read();
       bytes.seek(position);

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,25 +18,25 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.FlushOptions;
 
-/// What a full node gets back when small files are deleted, though nobody writes any more.
+/// Tests that a full node reclaims the space of deleted small chunks without further writes.
 final class SpaceReclaimerTest {
   private static final int BLOCK = 64 * 1024;
   private static final int FILES = 8;
   private static final int CHUNKS_PER_FILE = 10;
-  private static final SealedChunk SMALL = SealedChunk.random(1, 2 * BLOCK, BLOCK);
+  private static final TestChunk SMALL = TestChunk.random(1, 2 * BLOCK, BLOCK);
 
   @TempDir private Path dir;
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void deletedSmallChunksLeaveTheDisk(boolean deletionsGoOn) throws Exception {
+  void reclaimsSpaceOfDeletedSmallChunks(boolean deletesContinue) throws Exception {
     try (DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC())) {
       RocksChunkStore store = data.store();
       for (int file = 0; file < FILES; file++) {
         chunksOf(file).forEach(key -> SMALL.storeIn(store, key));
         flush(store);
       }
-      SpaceReclaimer room = new SpaceReclaimer(store.database(), dir.resolve("chunks"));
+      SpaceReclaimer reclaimer = new SpaceReclaimer(store.database(), dir.resolve("chunks"));
       long full = blobBytes();
       chunksOf(0).forEach(key -> store.delete(key).join());
       chunksOf(1).forEach(key -> store.delete(key).join());
@@ -44,19 +44,21 @@ final class SpaceReclaimerTest {
           .forEach(file -> chunksOf(file).skip(4).forEach(key -> store.delete(key).join()));
       assertEquals(full, blobBytes());
 
-      room.runPass();
-      assertEquals(0.75, (double) blobBytes() / full, 0.01, "files of which nothing is left");
+      reclaimer.runPass();
+      assertEquals(
+          0.75, (double) blobBytes() / full, 0.01, "blob files without live data are deleted");
       store.setBlobGcEnabled(true);
-      room.setRelocationAllowed(true);
-      if (deletionsGoOn) {
-        room.recordDelete();
+      reclaimer.setRelocationAllowed(true);
+      if (deletesContinue) {
+        reclaimer.recordDelete();
       }
-      room.runPass();
-      assertEquals(0.3, (double) blobBytes() / full, 0.01, "and the rest of the others");
+      reclaimer.runPass();
+      assertEquals(
+          0.3, (double) blobBytes() / full, 0.01, "partially live blob files are rewritten");
       for (ChunkKey key :
           IntStream.range(2, FILES).boxed().flatMap(f -> chunksOf(f).limit(4)).toList()) {
-        ChunkRecord kept = store.find(key).orElseThrow();
-        assertEquals(SMALL.run(0, 2), store.read(kept, 0, 2));
+        ChunkRecord live = store.find(key).orElseThrow();
+        assertEquals(SMALL.run(0, 2), store.read(live, 0, 2));
       }
       assertTrue(store.failure().isEmpty());
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.testing.SealedChunk;
+import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class TornLogTest {
   private static final int BLOCK = 64 * 1024;
-  private static final SealedChunk CONTENT = SealedChunk.random(1, 3 * BLOCK, BLOCK);
-  private static final ChunkKey WHOLE = new ChunkKey(9, ChunkId.of(77, 1, 1));
+  private static final TestChunk CONTENT = TestChunk.random(1, 3 * BLOCK, BLOCK);
+  private static final ChunkKey INTACT = new ChunkKey(9, ChunkId.of(77, 1, 1));
   private static final ChunkKey TORN = new ChunkKey(9, ChunkId.of(77, 1, 2));
 
   @TempDir private Path dir;
@@ -29,11 +29,11 @@ final class TornLogTest {
     return DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
   }
 
-  /// As after a power cut: the file has its new length, but not all pages of the last record.
+  /// Simulates power loss: the WAL has its new length, but a page of the last record is missing.
   @Test
-  void aHoleInTheLastRecordCostsNothingElse() throws Exception {
+  void tornLastRecordDoesNotAffectEarlierOnes() throws Exception {
     try (DataDirectory data = open()) {
-      CONTENT.storeIn(data.store(), WHOLE);
+      CONTENT.storeIn(data.store(), INTACT);
       CONTENT.storeIn(data.store(), TORN);
     }
     try (RandomAccessFile log = new RandomAccessFile(log().toFile(), "rw")) {
@@ -41,17 +41,17 @@ final class TornLogTest {
       log.write(new byte[4096]);
     }
     try (DataDirectory data = open()) {
-      assertHolds(data.store(), WHOLE);
+      assertStored(data.store(), INTACT);
       assertTrue(data.store().find(TORN).isEmpty());
       CONTENT.storeIn(data.store(), TORN);
     }
     try (DataDirectory data = open()) {
-      assertHolds(data.store(), WHOLE);
-      assertHolds(data.store(), TORN);
+      assertStored(data.store(), INTACT);
+      assertStored(data.store(), TORN);
     }
   }
 
-  private static void assertHolds(RocksChunkStore store, ChunkKey key) {
+  private static void assertStored(RocksChunkStore store, ChunkKey key) {
     ChunkRecord chunk = store.find(key).orElseThrow();
     assertEquals(CONTENT.run(0, 3), store.read(chunk, 0, 3));
   }

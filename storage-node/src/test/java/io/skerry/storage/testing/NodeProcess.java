@@ -11,18 +11,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// A storage node as a process of its own, with the smallest heap that it must live with.
+/// Runs a storage node in a separate process with the minimum supported heap.
 public final class NodeProcess implements AutoCloseable {
-  private final NodeFolder dir;
+  private final TestNodeDirectory dir;
   private final Process process;
 
-  private NodeProcess(NodeFolder dir, Process process) {
+  private NodeProcess(TestNodeDirectory dir, Process process) {
     this.dir = dir;
     this.process = process;
   }
 
   /// Starts the process and waits for its `ready` line.
-  public static NodeProcess ready(NodeFolder dir) {
+  public static NodeProcess startAndAwaitReady(TestNodeDirectory dir) {
     NodeProcess node = start(dir);
     await()
         .atMost(Duration.ofSeconds(60))
@@ -32,7 +32,7 @@ public final class NodeProcess implements AutoCloseable {
     return node;
   }
 
-  public static NodeProcess start(NodeFolder dir) {
+  public static NodeProcess start(TestNodeDirectory dir) {
     try {
       Process process =
           new ProcessBuilder(
@@ -64,32 +64,30 @@ public final class NodeProcess implements AutoCloseable {
     return process.pid();
   }
 
-  public boolean alive() {
+  public boolean isAlive() {
     return process.isAlive();
   }
 
-  /// What it said on standard error.
+  /// Returns the lines written to standard error.
   public List<String> errors() throws IOException {
     return Files.readAllLines(dir.directory().resolve("error"));
   }
 
-  /// SIGTERM.
-  ///
-  /// @return exit code
+  /// Sends SIGTERM and returns the exit code.
   public int stop() throws InterruptedException {
     process.destroy();
     return exitCode();
   }
 
-  /// Waits for the end.
+  /// Waits for the process to exit and returns its exit code.
   public int exitCode() throws InterruptedException {
     if (!process.waitFor(20, TimeUnit.SECONDS)) {
-      throw new IllegalStateException("the node did not end");
+      throw new IllegalStateException("timed out waiting for the node to exit");
     }
     return process.exitValue();
   }
 
-  /// SIGKILL.
+  /// Sends SIGKILL and waits for the process to exit.
   public void kill() {
     process.destroyForcibly().onExit().join();
   }

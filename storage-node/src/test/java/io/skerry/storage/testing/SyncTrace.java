@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/// The syncs that a process has ended, as `strace` sees them. Each is held up for a moment, so that
-/// whoever does not wait for one is seen to answer before it.
+/// Records the completed syncs of a process with `strace`. Each sync is delayed briefly, so that a
+/// response that does not wait for it arrives first.
 public final class SyncTrace implements AutoCloseable {
   private static final Pattern SYNCED = Pattern.compile("sync\\(\\d+<(.*)>\\) += 0");
 
@@ -23,10 +23,10 @@ public final class SyncTrace implements AutoCloseable {
     this.file = file;
   }
 
-  /// Watches from now on. Skips the test where that is not possible.
-  public static SyncTrace of(long pid, Path directory) throws IOException {
+  /// Attaches to the process. Skips the test if `strace` cannot attach.
+  public static SyncTrace attach(long pid, Path directory) throws IOException {
     Path file = directory.resolve("trace");
-    Path said = directory.resolve("strace");
+    Path stderr = directory.resolve("strace");
     String calls = "fsync,fdatasync";
     Process strace =
         new ProcessBuilder(
@@ -37,17 +37,17 @@ public final class SyncTrace implements AutoCloseable {
                 "--inject=" + calls + ":delay_enter=100ms",
                 "--output=" + file,
                 "--attach=" + pid)
-            .redirectError(said.toFile())
+            .redirectError(stderr.toFile())
             .start();
     await()
         .atMost(Duration.ofSeconds(60))
-        .until(() -> !strace.isAlive() || Files.readString(said).contains("attached"));
+        .until(() -> !strace.isAlive() || Files.readString(stderr).contains("attached"));
     return strace.isAlive()
         ? new SyncTrace(strace, file)
-        : abort("needs strace, and the right to use it: " + Files.readString(said));
+        : abort("requires strace and ptrace permission: " + Files.readString(stderr));
   }
 
-  /// Names of the files and directories, in the order in which their syncs have ended.
+  /// Returns the names of the synced files and directories, in completion order.
   public List<String> synced() throws IOException {
     return SYNCED
         .matcher(Files.readString(file))

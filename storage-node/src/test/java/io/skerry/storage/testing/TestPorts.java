@@ -7,30 +7,31 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Ports of the loopback address that were free a moment ago, each drawn once. They lie below those
-/// that the system gives to outgoing connections, which would take one before its server starts.
+/// Allocates free loopback ports, each at most once. The ports are below the ephemeral range, so an
+/// outgoing connection cannot take one before its server starts.
 public final class TestPorts {
   private static final int FIRST = 15_000;
-  private static final int TRIES = 2_000;
+  private static final int MAX_ATTEMPTS = 2_000;
   private static final int PROCESSES = 100;
-  private static final int APART = 20;
+  private static final int PORTS_PER_PROCESS = 20;
 
-  /// Where processes that run at the same time begin is mostly different.
+  /// The starting port depends on the PID, which makes collisions between processes unlikely.
   private static final AtomicInteger NEXT =
-      new AtomicInteger(FIRST + (int) (ProcessHandle.current().pid() % PROCESSES) * APART);
+      new AtomicInteger(
+          FIRST + (int) (ProcessHandle.current().pid() % PROCESSES) * PORTS_PER_PROCESS);
 
   private TestPorts() {}
 
   public static int next() throws IOException {
-    for (int tried = 0; tried < TRIES; tried++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
       int port = NEXT.getAndIncrement();
       try (ServerSocket socket = new ServerSocket()) {
         socket.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return port;
       } catch (BindException e) {
-        // Somebody has it.
+        // The port is in use; try the next one.
       }
     }
-    throw new IOException("no port is free from " + FIRST + " on");
+    throw new IOException("no free port at " + FIRST + " or above");
   }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class StreamLimiterTest {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final StreamLimiter limit = new StreamLimiter(1, 2, Duration.ofMinutes(1), timer);
+  private final StreamLimiter limiter = new StreamLimiter(1, 2, Duration.ofMinutes(1), timer);
   private final List<String> admitted = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -21,12 +21,12 @@ final class StreamLimiterTest {
     timer.shutdownNow();
   }
 
-  private StreamLimiter.Permit enter(String name) {
-    return enter(limit, "alice", name);
+  private StreamLimiter.Permit acquire(String name) {
+    return acquire(limiter, "alice", name);
   }
 
-  private StreamLimiter.Permit enter(StreamLimiter at, String user, String name) {
-    return at.acquire(user, () -> admitted.add(name), () -> admitted.add(name + " refused"));
+  private StreamLimiter.Permit acquire(StreamLimiter target, String user, String name) {
+    return target.acquire(user, () -> admitted.add(name), () -> admitted.add(name + " refused"));
   }
 
   private void awaitAdmitted(String... names) {
@@ -34,63 +34,63 @@ final class StreamLimiterTest {
   }
 
   @Test
-  void slowStreamsLendTheirPlaces() {
-    StreamLimiter.Permit slow = enter("slow");
-    StreamLimiter.Permit second = enter("second");
-    StreamLimiter.Permit third = enter("third");
+  void suspendedStreamYieldsItsPermit() {
+    StreamLimiter.Permit slow = acquire("slow");
+    StreamLimiter.Permit second = acquire("second");
+    StreamLimiter.Permit third = acquire("third");
     assertEquals(List.of("slow"), admitted);
     slow.suspend();
     slow.suspend();
     awaitAdmitted("slow", "second");
     slow.resume();
-    assertEquals(2, limit.admitted());
+    assertEquals(2, limiter.admitted());
     second.release();
-    assertEquals(1, limit.waiting(), "the slow one has its place again");
+    assertEquals(1, limiter.waiting(), "the resumed stream holds its permit again");
     slow.release();
     awaitAdmitted("slow", "second", "third");
     third.suspend();
     third.release();
-    assertEquals(0, limit.admitted());
-    var _ = enter("fourth");
+    assertEquals(0, limiter.admitted());
+    var _ = acquire("fourth");
     awaitAdmitted("slow", "second", "third", "fourth");
   }
 
   @Test
-  void onlySoManyRest() {
+  void suspendedStreamsAreBounded() {
     for (String name : List.of("a", "b", "c")) {
-      enter(name).suspend();
+      acquire(name).suspend();
     }
-    var _ = enter("d");
+    var _ = acquire("d");
     awaitAdmitted("a", "b", "c");
-    assertEquals(1, limit.waiting());
+    assertEquals(1, limiter.waiting());
   }
 
   @Test
-  void whoHasAllPlacesKeepsNobodyOut() {
+  void oneUserCannotStarveOthers() {
     StreamLimiter eight = new StreamLimiter(8, 0, Duration.ofMinutes(1), timer);
     for (int i = 0; i < 8; i++) {
-      var _ = enter(eight, "greedy", "greedy");
+      var _ = acquire(eight, "greedy", "greedy");
     }
     admitted.clear();
     for (String user : List.of("greedy", "bob", "bob", "carol", "dave")) {
-      var _ = enter(eight, user, user);
+      var _ = acquire(eight, user, user);
     }
     assertEquals(
         List.of("greedy refused", "bob", "bob refused", "carol", "dave refused"), admitted);
   }
 
   @Test
-  void whoHasLessWaitsLess() {
-    StreamLimiter.Permit first = enter("alice 1");
-    var _ = enter("alice 2");
-    var _ = enter("alice 3");
-    StreamLimiter.Permit spare = enter(limit, "bob", "bob");
-    StreamLimiter.Permit carol = enter(limit, "carol", "carol");
+  void usersWithFewerPermitsHavePriority() {
+    StreamLimiter.Permit first = acquire("alice 1");
+    var _ = acquire("alice 2");
+    var _ = acquire("alice 3");
+    StreamLimiter.Permit spare = acquire(limiter, "bob", "bob");
+    StreamLimiter.Permit carol = acquire(limiter, "carol", "carol");
     awaitAdmitted("alice 1", "bob", "alice 3 refused");
     spare.release();
     awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol");
     carol.release();
-    assertEquals(1, limit.waiting(), "the spare place is not for who has the others");
+    assertEquals(1, limiter.waiting(), "the spare permit is reserved for other users");
     first.release();
     awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol", "alice 2");
   }

@@ -13,8 +13,8 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import java.net.InetAddress;
@@ -33,14 +33,14 @@ final class ChunkFetcherTest {
 
   @TempDir private Path dir;
 
-  /// As a node whose disk hangs does. Its process still answers pings.
+  /// Simulates a source with a hung disk, whose process still responds to pings.
   @Test
-  void aSilentSourceIsLeftForTheNextOne() throws Exception {
-    try (ServerSocket silent = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
+  void failsOverFromStalledSource() throws Exception {
+    try (ServerSocket stalled = new ServerSocket(0, 8, InetAddress.getLoopbackAddress());
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
         PeerChannels peers =
-            new PeerChannels(new TestAuthority("c1").issue(Role.STORAGE, "s1"), "peers")) {
+            new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers")) {
       StalledStreamMonitor stalls =
           new StalledStreamMonitor(Duration.ofMillis(200), System::nanoTime);
       stalls.start(timer);
@@ -51,23 +51,24 @@ final class ChunkFetcherTest {
               new TrafficCounters(),
               new CorruptReplicas(System::nanoTime),
               stalls);
-      String address = "127.0.0.1:" + silent.getLocalPort();
-      ReplicationTask order =
+      String address = "127.0.0.1:" + stalled.getLocalPort();
+      ReplicationTask task =
           new ReplicationTask(
               KEY, 1, 5, 5, false, List.of(source("s2", address), source("s3", "x")));
       String reason =
           String.valueOf(
               assertTimeoutPreemptively(
                       Duration.ofSeconds(15),
-                      () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)))
+                      () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(task)))
                   .getMessage());
       assertTrue(
-          reason.contains("s2: it has stalled") && reason.contains("is not host:port"), reason);
+          reason.contains("s2: the source has stalled") && reason.contains("is not host:port"),
+          reason);
 
       String next =
           String.valueOf(
-              assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(order)).getMessage());
-      assertTrue(next.contains("[s3: "), "the silent one is asked last: " + next);
+              assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(task)).getMessage());
+      assertTrue(next.contains("[s3: "), "the stalled source must be tried last: " + next);
     }
   }
 
@@ -75,7 +76,7 @@ final class ChunkFetcherTest {
     return new ReplicationTask.Source(
         name,
         address,
-        MembershipDouble.sign(
+        FakeMembershipService.sign(
             new Capability(KEY.chunk(), KEY.pg(), 1, ChunkOperation.READ, "storage/s1", 2, 0)));
   }
 }

@@ -23,8 +23,8 @@ import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.ReplicationTask;
-import io.skerry.storage.testing.MembershipDouble;
-import io.skerry.storage.testing.TestAuthority;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -40,10 +40,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// P6: a fragment of rs-6-3 is made of six others, whose blocks differ in number and length.
+/// P6: an rs-6-3 shard is rebuilt from six others whose blocks differ in count and length.
 @Timeout(60)
 final class ShardRebuilderTest {
-  private static final ErasureScheme CODING = new ErasureScheme(6, 3);
+  private static final ErasureScheme SCHEME = new ErasureScheme(6, 3);
   private static final int BLOCKS = 16;
   private static final int BLOCK_BYTES = 4_096;
 
@@ -52,18 +52,18 @@ final class ShardRebuilderTest {
   private final PeerChannels peers;
   private volatile Set<Integer> lost = Set.of();
 
-  /// Of those who are said to have each fragment.
-  private List<String> names = List.of("s2");
+  /// The nodes listed as sources of every shard.
+  private List<String> sourceNames = List.of("s2");
 
   ShardRebuilderTest() throws Exception {
-    TestAuthority authority = new TestAuthority("c1");
+    TestCa ca = new TestCa("c1");
     source =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
-            .sslContext(authority.issue(Role.STORAGE, "s2").serverContext())
-            .addService(new Holder())
+            .sslContext(ca.issue(Role.STORAGE, "s2").serverContext())
+            .addService(new FakeShardService())
             .build()
             .start();
-    peers = new PeerChannels(authority.issue(Role.STORAGE, "s1"), "peers");
+    peers = new PeerChannels(ca.issue(Role.STORAGE, "s1"), "peers");
   }
 
   @AfterEach
@@ -73,68 +73,71 @@ final class ShardRebuilderTest {
   }
 
   @Test
-  void eachIsMadeAgainWhileTwoMoreAreLostButNotThree() {
-    for (int wanted = 0; wanted < CODING.shards(); wanted++) {
-      lost = Set.of((wanted + 1) % CODING.shards(), (wanted + 5) % CODING.shards());
+  void rebuildToleratesTwoMoreLostShardsButNotThree() {
+    for (int target = 0; target < SCHEME.shards(); target++) {
+      lost = Set.of((target + 1) % SCHEME.shards(), (target + 5) % SCHEME.shards());
 
-      assertEquals(shards.get(wanted).stream().map(ByteBuffer::wrap).toList(), made(wanted));
+      assertEquals(shards.get(target).stream().map(ByteBuffer::wrap).toList(), rebuild(target));
     }
     lost = Set.of(1, 2, 8);
-    assertThrows(ChunkRefusedException.class, () -> made(0));
+    assertThrows(ChunkRefusedException.class, () -> rebuild(0));
   }
 
   @Test
-  void everyHolderOfAFragmentIsAsked() {
-    names = List.of("s9", "s2");
-    assertEquals(shards.get(0).stream().map(ByteBuffer::wrap).toList(), made(0));
+  void triesEverySourceOfShard() {
+    sourceNames = List.of("s9", "s2");
+    assertEquals(shards.get(0).stream().map(ByteBuffer::wrap).toList(), rebuild(0));
   }
 
-  private List<ByteBuffer> made(int wanted) {
+  private List<ByteBuffer> rebuild(int target) {
     List<ReplicationTask.Shard> others =
-        IntStream.range(0, CODING.shards())
-            .filter(number -> number != wanted)
-            .mapToObj(number -> new ReplicationTask.Shard(number, order(number)))
+        IntStream.range(0, SCHEME.shards())
+            .filter(index -> index != target)
+            .mapToObj(index -> new ReplicationTask.Shard(index, task(index)))
             .toList();
     return new ShardRebuilder(
             peers, new StalledStreamMonitor(Duration.ofMinutes(1), System::nanoTime))
-            .rebuild(order(wanted), new ReplicationTask.Rebuild(CODING, wanted, others))
+            .rebuild(task(target), new ReplicationTask.Rebuild(SCHEME, target, others))
             .blocks()
             .stream()
             .map(EncryptedBlock::bytes)
             .toList();
   }
 
-  /// The number of a fragment is that of its placement group.
-  private ReplicationTask order(int number) {
-    ChunkId id = ChunkId.of(77, 1, 1 + number);
-    Capability right = new Capability(id, number, 1, ChunkOperation.READ, "storage/s1", 2, 0);
-    CRC32C whole = new CRC32C();
-    shards.get(number).forEach(whole::update);
+  /// Returns the task for a shard. The shard index is also used as its placement group ID.
+  private ReplicationTask task(int index) {
+    ChunkId id = ChunkId.of(77, 1, 1 + index);
+    Capability capability = new Capability(id, index, 1, ChunkOperation.READ, "storage/s1", 2, 0);
+    CRC32C crc = new CRC32C();
+    shards.get(index).forEach(crc::update);
     String address = "127.0.0.1:" + source.getPort();
     return new ReplicationTask(
-        new ChunkKey(number, id),
+        new ChunkKey(index, id),
         1,
-        CODING.shardBytes(BLOCKS, BLOCK_BYTES, number),
-        (int) whole.getValue(),
+        SCHEME.shardBytes(BLOCKS, BLOCK_BYTES, index),
+        (int) crc.getValue(),
         false,
-        names.stream()
-            .map(name -> new ReplicationTask.Source(name, address, MembershipDouble.sign(right)))
+        sourceNames.stream()
+            .map(
+                name ->
+                    new ReplicationTask.Source(
+                        name, address, FakeMembershipService.sign(capability)))
             .toList());
   }
 
   private static List<List<byte[]>> shards() {
     Random random = new Random(1);
     List<List<byte[]>> all = new ArrayList<>();
-    int[] data = IntStream.range(0, CODING.data()).toArray();
-    for (int number = 0; number < CODING.shards(); number++) {
+    int[] data = IntStream.range(0, SCHEME.data()).toArray();
+    for (int index = 0; index < SCHEME.shards(); index++) {
       List<byte[]> blocks = new ArrayList<>();
-      for (int row = 0; row < CODING.blocksIn(BLOCKS, number); row++) {
-        if (number < CODING.data()) {
+      for (int row = 0; row < SCHEME.blocksIn(BLOCKS, index); row++) {
+        if (index < SCHEME.data()) {
           byte[] block = new byte[random.nextInt(100, BLOCK_BYTES)];
           random.nextBytes(block);
           blocks.add(block);
         } else {
-          blocks.add(new StripeRow(CODING, number, data).block(row(all, row)).orElseThrow());
+          blocks.add(new StripeRow(SCHEME, index, data).block(row(all, row)).orElseThrow());
         }
       }
       all.add(blocks);
@@ -144,22 +147,22 @@ final class ShardRebuilderTest {
 
   private static ByteBuffer[] row(List<List<byte[]>> all, int row) {
     return all.stream()
-        .limit(CODING.data())
+        .limit(SCHEME.data())
         .map(blocks -> ByteBuffer.wrap(row < blocks.size() ? blocks.get(row) : new byte[0]))
         .toArray(ByteBuffer[]::new);
   }
 
-  /// Plays the nodes of all fragments.
-  private final class Holder extends ChunkServiceGrpc.ChunkServiceImplBase {
+  /// Serves all shards.
+  private final class FakeShardService extends ChunkServiceGrpc.ChunkServiceImplBase {
     @Override
     public void read(ReadRequest request, StreamObserver<ReadFrame> response) {
-      int number = request.getCapability().getPg();
-      if (lost.contains(number)) {
+      int index = request.getCapability().getPg();
+      if (lost.contains(index)) {
         response.onError(Status.NOT_FOUND.asException());
         return;
       }
       EncryptedBlockBatch.Builder run = EncryptedBlockBatch.newBuilder();
-      for (byte[] block : shards.get(number)) {
+      for (byte[] block : shards.get(index)) {
         run.addChecksums(BlockLayout.checksum(block))
             .addLengths(block.length)
             .setPayload(run.getPayload().concat(ByteString.copyFrom(block)));

@@ -22,20 +22,19 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Work goes on while a leader and a storage node die, and stops with one clear line without a
-/// majority.
+/// Operations continue when a leader and a storage node crash, and fail with a one-line error when
+/// the quorum is lost.
 @ExtendWith(PrivateCluster.class)
 class FailoverTest {
   private static final int FILES = 60;
 
   private static final List<String> SERVERS = List.of("m1", "m2", "m3");
 
-  /// More than the first answer of an examination has findings.
+  /// More files than the findings that fit in the first fsck response.
   private static final int CLONES = 40 * FILES;
 
   @Test
-  void writesAndReadsGoOnThroughTheDeathOfALeaderAndOfAStorageNode(LocalCluster cluster)
-      throws Exception {
+  void readsAndWritesSurviveLeaderAndStorageNodeCrash(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       for (int i = 0; i < FILES; i++) {
         if (i == FILES / 4) {
@@ -54,9 +53,8 @@ class FailoverTest {
   }
 
   @Test
-  void anExaminationOutlivesItsServerAndTellsEachFindingOnce(LocalCluster cluster)
-      throws Exception {
-    MetadataJoins.bringBack(cluster, SERVERS);
+  void fsckSurvivesFailoverAndReportsEachFindingOnce(LocalCluster cluster) throws Exception {
+    MetadataJoins.ensureRunning(cluster, SERVERS);
     try (Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
       alice.files().createDirectory("/demo/clone", 0755);
@@ -66,29 +64,28 @@ class FailoverTest {
       for (int i = 1; i < CLONES / FILES; i++) {
         alice.files().cloneTree("/demo/clone", "/demo/clone" + i, false);
       }
-      List<String> told = new ArrayList<>();
-      Consumer<FsckFinding> found =
+      List<String> reported = new ArrayList<>();
+      Consumer<FsckFinding> onFinding =
           finding -> {
-            if (told.isEmpty()) {
+            if (reported.isEmpty()) {
               cluster.kill(cluster.awaitLeader(0));
             }
-            told.add(finding.subject());
+            reported.add(finding.subject());
           };
-      admin.cluster().fsckData(List.of("s1", "s2", "s3", "s4"), found);
+      admin.cluster().fsckData(List.of("s1", "s2", "s3", "s4"), onFinding);
 
-      told.removeIf(path -> !path.startsWith("/demo/clone"));
-      assertEquals(CLONES, told.size());
-      assertEquals(CLONES, Set.copyOf(told).size());
+      reported.removeIf(path -> !path.startsWith("/demo/clone"));
+      assertEquals(CLONES, reported.size());
+      assertEquals(CLONES, Set.copyOf(reported).size());
     } finally {
-      MetadataJoins.bringBack(cluster, SERVERS);
+      MetadataJoins.ensureRunning(cluster, SERVERS);
     }
   }
 
   @Test
-  void withoutAMajorityEveryCallEndsWithinItsDeadlineAndWorkResumesAfterwards(LocalCluster cluster)
-      throws Exception {
-    List<String> most = List.of("m1", "m2");
-    most.stream().filter(name -> cluster.server(name).isAlive()).forEach(cluster::kill);
+  void requestsTimeOutWithoutQuorumAndResumeAfterRecovery(LocalCluster cluster) throws Exception {
+    List<String> majority = List.of("m1", "m2");
+    majority.stream().filter(name -> cluster.server(name).isAlive()).forEach(cluster::kill);
     Duration limit = Duration.ofSeconds(6);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withCallTimeout(limit))) {
       Instant before = Instant.now();
@@ -97,7 +94,7 @@ class FailoverTest {
       assertTrue(Duration.between(before, Instant.now()).compareTo(limit.multipliedBy(2)) < 0);
       assertEquals(-1, String.valueOf(refused.getMessage()).indexOf('\n'));
 
-      most.forEach(cluster::restart);
+      majority.forEach(cluster::restart);
       cluster.awaitLeader(1);
       await()
           .atMost(Duration.ofMinutes(1))

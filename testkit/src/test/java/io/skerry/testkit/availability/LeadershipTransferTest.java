@@ -18,18 +18,18 @@ class LeadershipTransferTest {
 
   /// The leader waits only a second for its successor, so a busy machine needs several attempts.
   @Test
-  void aLeaderThatIsStoppedFollowsItsSuccessorBeforeItEnds(LocalCluster cluster) throws Exception {
-    String handedOver = "group 1: handed over before the stop";
-    String last = "";
-    MetadataJoins.bringBack(cluster, SERVERS);
-    for (int i = 0; i < MAX_STOPS && !last.contains(handedOver); i++) {
+  void leaderTransfersLeadershipBeforeShutdown(LocalCluster cluster) throws Exception {
+    String transferMessage = "group 1: leadership transferred before shutdown";
+    String shutdownLog = "";
+    MetadataJoins.ensureRunning(cluster, SERVERS);
+    for (int i = 0; i < MAX_STOPS && !shutdownLog.contains(transferMessage); i++) {
       String leader = cluster.awaitLeader(1);
       Path log = cluster.server(leader).log();
       int before = Files.readString(log).length();
       cluster.stop(leader);
-      last = Files.readString(log).substring(before);
-      MetadataJoins.bringBack(cluster, SERVERS);
+      shutdownLog = Files.readString(log).substring(before);
+      MetadataJoins.ensureRunning(cluster, SERVERS);
     }
-    assertTrue(last.contains(handedOver), last);
+    assertTrue(shutdownLog.contains(transferMessage), shutdownLog);
   }
 }

@@ -30,111 +30,112 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P1 and P2 while metadata servers come and go: what was acknowledged is there, and clients and
-/// storage nodes go on when all servers that they were configured with are gone.
+/// P1 and P2 during metadata membership changes: acknowledged writes survive, and clients and
+/// storage nodes keep working after every server in their configuration has been replaced.
 @Order(1)
 @Tag("e2e")
 class P1MetadataServersTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// Beside other tests, six processes that start at once on two cores may take most of a minute.
-  private static final Duration RESTART = Duration.ofMinutes(2);
+  /// Starting six processes at once on two cores can take almost a minute while other tests run.
+  private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(2);
 
   private static final int WRITERS = 16;
-  private static final String WRITTEN = "/demo/written";
+  private static final String WRITE_DIRECTORY = "/demo/written";
 
-  /// Of each writer while no leader is about to die: all files are read at the end.
-  private static final Duration PACE = Duration.ofMillis(800);
+  /// Delay between writes, except around the leader crash. Limits the number of files to verify.
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(800);
 
-  private static final List<String> FOUNDERS = List.of("m1", "m2", "m3");
+  private static final List<String> INITIAL_SERVERS = List.of("m1", "m2", "m3");
 
   @TempDir Path directory;
 
   @Test
-  void allServersAreReplacedWhileClientsWriteAndNothingIsLost() throws Exception {
+  void replacingAllServersUnderLoadLosesNoWrites() throws Exception {
     ClusterSpec spec = ClusterSpec.standard().withProcesses("m.");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      Writers writers = Writers.start(alice.files(), WRITTEN, WRITERS, PACE);
+      Writers writers = Writers.start(alice.files(), WRITE_DIRECTORY, WRITERS, WRITE_INTERVAL);
       try (writers) {
-        MetadataJoins.learn(cluster, cli, "m4", "far");
-        assertEquals(FOUNDERS, votersOf(admin));
-        answersNearby(cluster, "far");
-        String killed = giveAVoteAndKillTheLeader(cluster, admin, writers);
+        MetadataJoins.addLearner(cluster, cli, "m4", "far");
+        assertEquals(INITIAL_SERVERS, votersOf(admin));
+        assertLocalFollowerReads(cluster, "far");
+        String killed = killLeaderDuringPromotion(cluster, admin, writers);
         cli.succeed("node", "voter", "m4");
         await().atMost(TIMEOUT).until(() -> votersOf(admin).contains("m4"));
         assertEquals(List.of("m1", "m2", "m3", "m4"), votersOf(admin));
         admin
             .cluster()
             .updateNamespace("demo", NamespaceUpdate.builder().voters(List.of()).build());
-        MetadataJoins.bringBack(cluster, List.of(killed));
-        replaceFounders(cluster, cli, admin, writers);
+        MetadataJoins.ensureRunning(cluster, List.of(killed));
+        replaceInitialServers(cluster, cli, admin, writers);
       }
-      System.out.println("files written while servers came and went: " + writers.written());
-      everythingComesBack(cluster, alice);
-      Writers.check(alice.files(), WRITTEN, writers.written());
+      System.out.println("files written during membership changes: " + writers.written());
+      assertSurvivesFullRestart(cluster, alice);
+      Writers.check(alice.files(), WRITE_DIRECTORY, writers.written());
     }
   }
 
-  /// In the group of the writers. The learner sleeps, so the change that gives it a vote there
-  /// cannot end before the leader's death.
+  /// Kills the leader of the writers' metadata group while it promotes a learner. The learner is
+  /// paused so that the membership change cannot complete first.
   ///
-  /// @return who has led
-  private static String giveAVoteAndKillTheLeader(
+  /// @return the name of the killed leader
+  private static String killLeaderDuringPromotion(
       LocalCluster cluster, Skerry admin, Writers writers) throws IOException {
-    writers.pause(Duration.ZERO);
+    writers.setInterval(Duration.ZERO);
     writers.awaitMore();
     cluster.pause("m4");
     admin
         .cluster()
         .updateNamespace(
             "demo", NamespaceUpdate.builder().voters(List.of("m1", "m2", "m3", "m4")).build());
-    String changing = "skerry_raft_voter_change_status{group=\"1\"}";
+    String changeMetric = "skerry_raft_voter_change_status{group=\"1\"}";
     String leader =
         await()
             .atMost(TIMEOUT)
             .until(
                 () ->
-                    FOUNDERS.stream()
-                        .filter(name -> StatusPages.metric(cluster, name, changing) > 0)
+                    INITIAL_SERVERS.stream()
+                        .filter(name -> StatusPages.metric(cluster, name, changeMetric) > 0)
                         .findAny(),
                 Optional::isPresent)
             .orElseThrow();
     cluster.kill(leader);
     cluster.resume("m4");
     writers.awaitMore();
-    writers.pause(PACE);
+    writers.setInterval(WRITE_INTERVAL);
     return leader;
   }
 
-  private static void replaceFounders(
+  private static void replaceInitialServers(
       LocalCluster cluster, CliRun cli, Skerry admin, Writers writers) throws IOException {
     String leader = cluster.awaitLeader(0);
     remove(cluster, cli, leader);
-    doesNotStartAgain(cluster.server(leader));
+    assertRestartRefused(cluster.server(leader));
     writers.awaitMore();
     assertEquals(
         Stream.of("m1", "m2", "m3", "m4").filter(name -> !name.equals(leader)).toList(),
         votersOf(admin));
-    killOneAndGoOn(cluster, writers, leader);
+    assertToleratesOneCrash(cluster, writers, leader);
 
-    for (String founder : FOUNDERS) {
-      if (!founder.equals(leader)) {
-        String successor = founder.replace('m', 'n');
+    for (String initial : INITIAL_SERVERS) {
+      if (!initial.equals(leader)) {
+        String successor = initial.replace('m', 'n');
         join(cluster, cli, successor);
-        // Who makes no call while all whom it knows leave, cannot find those who came.
+        // A client discovers new servers only if it sends a request before all known servers leave.
         assertTrue(votersOf(admin).contains(successor));
-        remove(cluster, cli, founder);
+        remove(cluster, cli, initial);
       }
     }
     writers.awaitMore();
-    assertTrue(FOUNDERS.stream().noneMatch(founder -> votersOf(admin).contains(founder)));
+    assertTrue(INITIAL_SERVERS.stream().noneMatch(initial -> votersOf(admin).contains(initial)));
   }
 
-  /// Clients at its site are answered there, if they allow answers of an age.
-  private static void answersNearby(LocalCluster cluster, String site) throws IOException {
+  /// Verifies that the learner at `site` serves local clients that allow stale reads.
+  private static void assertLocalFollowerReads(LocalCluster cluster, String site)
+      throws IOException {
     ClientConfig config =
         cluster
             .config("alice", site)
@@ -164,18 +165,18 @@ class P1MetadataServersTest {
 
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
     cli.succeed("node", "remove", name);
-    ClusterNode gone = cluster.server(name);
-    await().atMost(TIMEOUT).until(() -> !gone.isAlive());
-    assertTrue(gone.logTail().contains("was removed from the cluster"), gone::logTail);
+    ClusterNode removed = cluster.server(name);
+    await().atMost(TIMEOUT).until(() -> !removed.isAlive());
+    assertTrue(removed.logTail().contains("was removed from the cluster"), removed::logTail);
   }
 
-  private static void doesNotStartAgain(ClusterNode gone) {
-    ClusterNode.ExitResult ended = gone.startExpectingFailure();
-    assertEquals(1, ended.exitCode());
-    assertTrue(String.join("\n", ended.stderr()).contains("was removed from the cluster"));
+  private static void assertRestartRefused(ClusterNode removed) {
+    ClusterNode.ExitResult exit = removed.startExpectingFailure();
+    assertEquals(1, exit.exitCode());
+    assertTrue(String.join("\n", exit.stderr()).contains("was removed from the cluster"));
   }
 
-  /// Those that vote in every group.
+  /// Returns the servers that are voters in every metadata group.
   private static List<String> votersOf(Skerry admin) {
     return await()
         .atMost(TIMEOUT)
@@ -189,36 +190,37 @@ class P1MetadataServersTest {
             voters -> !voters.isEmpty());
   }
 
-  /// Three are left: one of them may die.
-  private static void killOneAndGoOn(LocalCluster cluster, Writers writers, String removed) {
+  /// Verifies that the remaining three voters tolerate one crash.
+  private static void assertToleratesOneCrash(
+      LocalCluster cluster, Writers writers, String removed) {
     String victim =
-        FOUNDERS.stream().filter(name -> !name.equals(removed)).findFirst().orElseThrow();
+        INITIAL_SERVERS.stream().filter(name -> !name.equals(removed)).findFirst().orElseThrow();
     cluster.kill(victim);
     writers.awaitMore();
-    MetadataJoins.bringBack(cluster, List.of(victim));
+    MetadataJoins.ensureRunning(cluster, List.of(victim));
   }
 
-  /// Every process ends and starts again, storage nodes with the configuration of the beginning.
-  private static void everythingComesBack(LocalCluster cluster, Skerry alice) {
+  /// Kills and restarts all servers. The storage nodes still have their original configuration.
+  private static void assertSurvivesFullRestart(LocalCluster cluster, Skerry alice) {
     List<String> names =
         cluster.servers().stream().filter(ClusterNode::isAlive).map(ClusterNode::name).toList();
     cluster.killAll();
     assertFalse(cluster.servers().stream().anyMatch(ClusterNode::isAlive));
     names.forEach(cluster::restart);
-    eventually(cluster, names, () -> alice.files().stat(WRITTEN));
-    // An attempt that fails may have made the file.
+    eventually(cluster, names, () -> alice.files().stat(WRITE_DIRECTORY));
+    // Overwrite, because a failed attempt may have created the file.
     eventually(
         cluster,
         names,
         () -> Contents.overwrite(alice.files(), "/demo/after", Contents.of(7, 7_000)));
   }
 
-  /// Says why the step failed last, and then what these servers have logged.
+  /// Retries `step` until it succeeds. On timeout, reports the last failure and the servers' logs.
   private static void eventually(LocalCluster cluster, List<String> names, ThrowingRunnable step) {
-    AtomicReference<String> reason = new AtomicReference<>("the first attempt did not end");
+    AtomicReference<String> reason = new AtomicReference<>("the first attempt did not complete");
     try {
       await()
-          .atMost(RESTART)
+          .atMost(RESTART_TIMEOUT)
           .ignoreExceptionsMatching(
               failure -> {
                 reason.set(failure.toString());

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An outage that is over within the time of a call costs a writer nothing but that time.
+/// An outage shorter than the call timeout delays a writer but does not fail it.
 final class ShortOutageTest {
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final byte[] BYTES = new byte[200_000];
@@ -49,22 +49,22 @@ final class ShortOutageTest {
     cluster.close();
   }
 
-  private static Skerry waiting(int seconds) {
+  private static Skerry connectWithTimeout(int seconds) {
     return Skerry.connect(
         cluster.config("alice", "a").withCallTimeout(Duration.ofSeconds(seconds)));
   }
 
   @Test
-  void nodesThatAreDownAreWaitedForAndNotCalledFull() throws Exception {
+  void writesWaitForDownNodesInsteadOfReportingNoSpace() throws Exception {
     cluster.stop("s1");
     cluster.stop("s2");
     cluster.awaitStorageNodesUp(1);
-    try (Skerry hasty = waiting(3);
-        Skerry patient = waiting(90)) {
-      FutureTask<Long> written = new FutureTask<>(() -> write(patient, "/demo/patient"));
+    try (Skerry shortTimeout = connectWithTimeout(3);
+        Skerry longTimeout = connectWithTimeout(90)) {
+      FutureTask<Long> written = new FutureTask<>(() -> write(longTimeout, "/demo/patient"));
       Thread.ofVirtual().start(written);
       SkerryException refused =
-          assertThrows(SkerryException.class, () -> write(hasty, "/demo/hasty"));
+          assertThrows(SkerryException.class, () -> write(shortTimeout, "/demo/hasty"));
       cluster.restart("s1");
       assertEquals(BYTES.length, written.get());
       assertEquals(ErrorCode.NOT_ENOUGH_REPLICAS, refused.errorCode());
@@ -79,31 +79,33 @@ final class ShortOutageTest {
   }
 
   @Test
-  void aSessionLastsWhileItsClientWouldWait() {
+  void sessionOutlivesLeaseUntilRequestTimeout() {
     try (ChannelPool channels = new ChannelPool(cluster.config("bob", "a").tls())) {
       var sessions =
           SessionServiceGrpc.newBlockingStub(
               channels.metadata(cluster.metadataServers().getFirst()).channel());
-      OpenSessionRequest.Builder opening = OpenSessionRequest.newBuilder().setNamespace("demo");
-      OpenSessionReply patient =
-          sessions.openSession(opening.setRequestTimeoutMillis(60_000).build());
-      OpenSessionReply hasty = sessions.openSession(opening.clearRequestTimeoutMillis().build());
+      OpenSessionRequest.Builder request = OpenSessionRequest.newBuilder().setNamespace("demo");
+      OpenSessionReply longTimeout =
+          sessions.openSession(request.setRequestTimeoutMillis(60_000).build());
+      OpenSessionReply shortTimeout =
+          sessions.openSession(request.clearRequestTimeoutMillis().build());
 
       await()
           .atMost(LEASE.multipliedBy(15))
-          .pollInterval(LEASE.multipliedBy(2)) // a look that comes too early renews it
+          .pollInterval(LEASE.multipliedBy(2)) // polling within the lease would renew it
           .untilAsserted(
               () ->
                   assertThrows(
-                      StatusRuntimeException.class, () -> sessions.renewSession(renewal(hasty))));
-      assertEquals(LEASE.toMillis(), sessions.renewSession(renewal(patient)).getLeaseMillis());
+                      StatusRuntimeException.class,
+                      () -> sessions.renewSession(renewal(shortTimeout))));
+      assertEquals(LEASE.toMillis(), sessions.renewSession(renewal(longTimeout)).getLeaseMillis());
     }
   }
 
-  private static RenewSessionRequest renewal(OpenSessionReply of) {
+  private static RenewSessionRequest renewal(OpenSessionReply session) {
     return RenewSessionRequest.newBuilder()
-        .setGroup(of.getGroup())
-        .setSession(of.getSession())
+        .setGroup(session.getGroup())
+        .setSession(session.getSession())
         .build();
   }
 }

@@ -28,21 +28,22 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// All metadata servers burn down. From a backup and the master key come new ones, and every file
-/// that the backup knows is read byte for byte, though most were changed or deleted after it and
-/// the garbage of the time between was collected. Nothing unknown is deleted before an
-/// administrator says so. Of what somebody writes during the backup it has all up to one moment.
+/// P1: after all metadata servers are lost, a backup and the master key restore every backed-up
+/// file, even though most files were later modified or deleted and garbage collection has run.
+///
+/// Unreferenced chunks are retained until an administrator finalizes the restore. The backup
+/// contains a consistent prefix of concurrent writes.
 class P1BackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
-  private static final String DELETED = "skerry_storage_chunks_deleted";
+  private static final String DELETED_METRIC = "skerry_storage_chunks_deleted";
   private static final int FILES = 24;
-  private static final String MEANWHILE = "/lake/meanwhile";
-  private static final Duration PACE = Duration.ofMillis(2);
+  private static final String CONCURRENT_DIRECTORY = "/lake/meanwhile";
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(2);
 
   @TempDir Path directory;
 
   @Test
-  void everyBackedUpFileOutlivesAllMetadataServers() throws Exception {
+  void restoreRecoversAllFilesAfterLosingAllMetadataServers() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 3, 1, "256m")
             .withSetting("nodeLease", "3s")
@@ -52,18 +53,18 @@ class P1BackupTest {
       int acknowledged;
       try (Skerry alice = cluster.connect("alice");
           Skerry admin = cluster.connect("admin")) {
-        fill(alice, admin);
+        populate(alice, admin);
         SkerryException refused =
             assertThrows(
                 SkerryException.class, () -> alice.cluster().backups().create(backup, TIMEOUT));
         assertEquals(ErrorCode.ROLE_REFUSED, refused.errorCode());
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-        acknowledged = backUpBesideAWriter(cli, admin, backup);
+        acknowledged = backUpUnderLoad(cli, admin, backup);
         admin.files().delete("/lake/f");
-        undo(alice);
+        modifyAfterBackup(alice);
         collectGarbage(cluster, alice);
         assertTrue(admin.cluster().backups().retainedBytes() > 0);
-        examineBesideAWriter(cli, alice);
+        fsckUnderLoad(cli, alice);
       }
       cluster.restoreMetadata(backup);
       cluster.awaitStorageNodesUp(3);
@@ -76,12 +77,12 @@ class P1BackupTest {
             alice.files().list("/demo").toList().stream().map(FileStatus::name).sorted().toList();
         assertEquals(FILES, names.size(), names::toString);
         assertArrayEquals(content(1), Contents.read(admin.files(), "/lake/f"));
-        int kept = admin.files().list(MEANWHILE).toList().size();
-        assertTrue(kept >= acknowledged, kept + " of " + acknowledged);
-        Writers.check(admin.files(), MEANWHILE, kept);
-        assertSound(admin);
-        assertTrue(subjects(admin).contains("restore"), () -> "health does not say it");
-        writeAgain(alice);
+        int restored = admin.files().list(CONCURRENT_DIRECTORY).toList().size();
+        assertTrue(restored >= acknowledged, restored + " of " + acknowledged);
+        Writers.check(admin.files(), CONCURRENT_DIRECTORY, restored);
+        assertFsckClean(admin);
+        assertTrue(subjects(admin).contains("restore"), () -> "health must report the restore");
+        assertWritable(alice);
         admin.cluster().backups().finalizeRestore();
         await()
             .atMost(TIMEOUT)
@@ -91,34 +92,35 @@ class P1BackupTest {
     }
   }
 
-  /// Answers how many files he had written before.
-  private static int backUpBesideAWriter(CliRun cli, Skerry admin, Path backup) throws IOException {
+  /// Takes a backup under write load and returns the number of files acknowledged before it
+  /// started.
+  private static int backUpUnderLoad(CliRun cli, Skerry admin, Path backup) throws IOException {
     List<String> create = List.of("backup", "create", "--json", "--keep", "2", backup.toString());
     int before;
-    try (Writers writer = Writers.start(admin.files(), MEANWHILE, 1, PACE)) {
+    try (Writers writer = Writers.start(admin.files(), CONCURRENT_DIRECTORY, 1, WRITE_INTERVAL)) {
       writer.awaitMore();
       before = writer.written();
-      String made = cli.succeed(create.toArray(String[]::new));
-      assertTrue(made.startsWith("{\"id\":1,"), made);
-      assertTrue(made.endsWith("\"bytes\":" + Files.size(backup) + "}"), made);
+      String output = cli.succeed(create.toArray(String[]::new));
+      assertTrue(output.startsWith("{\"id\":1,"), output);
+      assertTrue(output.endsWith("\"bytes\":" + Files.size(backup) + "}"), output);
     }
-    assertEquals(1, cli.run(create).exitCode(), "the file is there");
+    assertEquals(1, cli.run(create).exitCode(), "an existing file must not be overwritten");
     String listed = cli.run(List.of("backup", "list")).out();
     assertTrue(listed.contains("admin/admin") && listed.contains("complete"), listed);
     return before;
   }
 
-  private static void examineBesideAWriter(CliRun cli, Skerry alice) throws IOException {
-    try (Writers writer = Writers.start(alice.files(), "/demo/examined", 1, PACE)) {
+  private static void fsckUnderLoad(CliRun cli, Skerry alice) throws IOException {
+    try (Writers writer = Writers.start(alice.files(), "/demo/examined", 1, WRITE_INTERVAL)) {
       writer.awaitMore();
-      CliRun.Result examined = cli.run(List.of("fsck"));
-      assertEquals(0, examined.exitCode(), examined::out);
-      assertTrue(examined.out().endsWith(" 0 findings\n"), examined::out);
+      CliRun.Result result = cli.run(List.of("fsck"));
+      assertEquals(0, result.exitCode(), result::out);
+      assertTrue(result.out().endsWith(" 0 problems found\n"), result::out);
     }
   }
 
-  /// In a group of the beginning, and in one that was made later.
-  private static void fill(Skerry alice, Skerry admin) throws IOException {
+  /// Writes files to an initial metadata group and to one created at runtime.
+  private static void populate(Skerry alice, Skerry admin) throws IOException {
     for (int i = 0; i < FILES; i++) {
       Contents.write(alice.files(), path(i), content(i));
     }
@@ -130,42 +132,43 @@ class P1BackupTest {
     return "/demo/f" + i;
   }
 
-  /// Some are kept with the metadata, others are of several chunks.
+  /// Returns a mix of inline, single-chunk and multi-chunk data.
   private static byte[] content(int i) {
     return Contents.of(i, i % 3 == 0 ? 1 + 100 * i : i % 3 == 1 ? 200_000 + i : 17_000_000 + i);
   }
 
-  /// What came after the backup: most files are changed or gone, and there are new ones.
-  private static void undo(Skerry alice) throws IOException {
+  /// Overwrites, deletes or renames most backed-up files, and adds a new one.
+  private static void modifyAfterBackup(Skerry alice) throws IOException {
     for (int i = 0; i < FILES; i++) {
       switch (i % 4) {
         case 0 -> Contents.overwrite(alice.files(), path(i), Contents.of(-i, 300_000));
         case 1 -> alice.files().delete(path(i));
         case 2 -> alice.files().rename(path(i), "/demo/renamed" + i, false);
         default -> {
-          // stays as it is
+          // Left unchanged.
         }
       }
     }
     Contents.write(alice.files(), "/demo/later", Contents.of(99, 100_000));
   }
 
-  /// Waits until chunks are deleted that died after those of the backup, and that it does not know.
+  /// Creates and deletes files that are not in the backup and waits until their chunks are
+  /// collected. Garbage collection has then also processed the earlier deletions.
   private static void collectGarbage(LocalCluster cluster, Skerry alice) throws IOException {
     for (int i = 0; i < 3; i++) {
       Contents.write(alice.files(), "/demo/short" + i, Contents.of(i, 100_000));
     }
-    double before = StatusPages.metric(cluster, "s1", DELETED);
+    double before = StatusPages.metric(cluster, "s1", DELETED_METRIC);
     for (int i = 0; i < 3; i++) {
       alice.files().delete("/demo/short" + i);
     }
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> StatusPages.metric(cluster, "s1", DELETED) >= before + 3);
+        .until(() -> StatusPages.metric(cluster, "s1", DELETED_METRIC) >= before + 3);
   }
 
-  private static void assertSound(Skerry admin) throws SkerryException {
+  private static void assertFsckClean(Skerry admin) throws SkerryException {
     List<FsckFinding> findings = new ArrayList<>();
     assertTrue(admin.cluster().fsck(findings::add) > FILES);
     assertEquals(List.of(), findings);
@@ -175,8 +178,8 @@ class P1BackupTest {
     return admin.cluster().health().problems().stream().map(HealthReport.Problem::subject).toList();
   }
 
-  /// The nodes take new chunks of the new incarnation.
-  private static void writeAgain(Skerry alice) {
+  /// Verifies that the storage nodes accept chunks of the new incarnation.
+  private static void assertWritable(Skerry alice) {
     byte[] fresh = Contents.of(77, 3_000_000);
     await()
         .atMost(TIMEOUT)

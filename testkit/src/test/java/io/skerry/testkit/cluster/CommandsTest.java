@@ -9,11 +9,11 @@ import org.junit.jupiter.api.Test;
 
 class CommandsTest {
   @Test
-  void aCommandThatHangsIsEnded() {
+  void hungCommandTimesOut() {
     var failure =
         assertThrows(
             IllegalStateException.class,
             () -> Commands.run(List.of("sleep", "60"), Duration.ofMillis(10)));
-    assertEquals("[sleep, 60] hangs: ", failure.getMessage());
+    assertEquals("[sleep, 60] timed out: ", failure.getMessage());
   }
 }

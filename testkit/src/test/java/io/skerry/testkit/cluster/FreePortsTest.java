@@ -9,20 +9,21 @@ import org.junit.jupiter.api.Test;
 class FreePortsTest {
   private static final int PORTS = 30;
 
-  /// More clusters come and go than the range has room for at once.
+  /// Allocates more ports over time than the range contains, which forces reuse.
   @Test
-  void portsOfAClusterAreNotGivenAwayWhileItsServersAreDown() {
+  void portsStayReservedWhileUnbound() {
     try (FreePorts ours = new FreePorts(PORTS)) {
-      Set<Integer> kept = drawAll(ours);
+      Set<Integer> reserved = allocateAll(ours);
       for (int cluster = 0; cluster < 40; cluster++) {
         try (FreePorts others = new FreePorts(PORTS)) {
-          assertFalse(drawAll(others).stream().anyMatch(kept::contains), "cluster " + cluster);
+          assertFalse(
+              allocateAll(others).stream().anyMatch(reserved::contains), "cluster " + cluster);
         }
       }
     }
   }
 
-  private static Set<Integer> drawAll(FreePorts ports) {
+  private static Set<Integer> allocateAll(FreePorts ports) {
     Set<Integer> all = new HashSet<>();
     for (int i = 0; i < PORTS; i++) {
       all.add(ports.next());

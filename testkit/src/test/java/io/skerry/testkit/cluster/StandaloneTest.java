@@ -179,7 +179,7 @@ class StandaloneTest {
     joined.add(server);
   }
 
-  /// From files that are stored with the metadata to files of many blocks.
+  /// Returns test data whose size grows with `number`, from inline files to many blocks.
   private static byte[] content(int number) {
     return Contents.of(number, 1 + number * number * 1_000);
   }

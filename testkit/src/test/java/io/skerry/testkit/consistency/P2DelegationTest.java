@@ -19,7 +19,7 @@ import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.support.Contents;
-import io.skerry.testkit.support.Onlooker;
+import io.skerry.testkit.support.StatPoller;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -34,19 +34,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// P2 with clients that answer from memory (ADR 0012): what somebody has changed with success is
-/// seen by everybody from then on, whatever has happened to those who had it in memory.
+/// P2 with client metadata caches (ADR 0012): every client sees a completed change, even if it was
+/// paused or partitioned while it had the old value cached.
 @ExclusiveCluster
 class P2DelegationTest {
   private static final int DATA_GROUP = 1;
   private static final long CACHE_BYTES = 8 << 20;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// One lease of 600 ms and what a busy machine or an election adds; far less than a session's.
+  /// One 600 ms delegation lease plus slack for load or an election; well below the session lease.
   private static final long MAX_WAIT_MILLIS = 10_000;
 
-  /// Of what a stall of the machine or an election may spoil.
-  private static final int MAX_TRIES = 3;
+  /// Maximum number of attempts for checks that a machine stall or an election can disturb.
+  private static final int MAX_ATTEMPTS = 3;
 
   private static LocalCluster cluster;
 
@@ -55,7 +55,7 @@ class P2DelegationTest {
     cluster = given;
   }
 
-  private static Skerry keeping() {
+  private static Skerry cachingClient() {
     return Skerry.connect(cluster.config("alice", "a").withMetadataCacheBytes(CACHE_BYTES));
   }
 
@@ -67,35 +67,35 @@ class P2DelegationTest {
     return client.files().stat(path).mode();
   }
 
-  /// Looks until an answer came from memory.
-  private static void awaitKept(Skerry client, String path) {
-    awaitKept(client, () -> client.files().exists(path));
+  /// Repeats a lookup until it hits the cache.
+  private static void awaitCached(Skerry client, String path) {
+    awaitCached(client, () -> client.files().exists(path));
   }
 
-  private static void awaitKept(Skerry client, Callable<?> look) {
+  private static void awaitCached(Skerry client, Callable<?> lookup) {
     long before = client.metadataCache().hits();
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(20))
         .until(
             () -> {
-              look.call();
+              lookup.call();
               return client.metadataCache().hits() > before;
             });
   }
 
   @Test
-  void whatOneChangesTheOtherSeesAtOnce() throws SkerryException {
-    try (Skerry one = keeping();
-        Skerry other = keeping()) {
+  void changesAreImmediatelyVisibleToOtherClients() throws SkerryException {
+    try (Skerry one = cachingClient();
+        Skerry other = cachingClient()) {
       one.files().createDirectory("/demo/both", 0755);
       create(one, "/demo/both/f");
-      // Nothing is asked back from a client whose lease a stall has ended.
-      for (int i = 0; i < 4 || !recalled(one) || !recalled(other); i++) {
-        assertTrue(i < 4 * MAX_TRIES, "nothing is asked back");
+      // A client whose lease expired during a stall receives no recall, so repeat if necessary.
+      for (int i = 0; i < 4 || !wasRecalled(one) || !wasRecalled(other); i++) {
+        assertTrue(i < 4 * MAX_ATTEMPTS, "no delegation was recalled");
         Skerry writer = i % 2 == 0 ? one : other;
-        awaitKept(one, "/demo/both/f");
-        awaitKept(other, "/demo/both/f");
+        awaitCached(one, "/demo/both/f");
+        awaitCached(other, "/demo/both/f");
         writer.files().setMode("/demo/both/f", 0600 + i);
         assertEquals(0600 + i, mode(one, "/demo/both/f"));
         assertEquals(0600 + i, mode(other, "/demo/both/f"));
@@ -103,51 +103,53 @@ class P2DelegationTest {
     }
   }
 
-  private static boolean recalled(Skerry client) {
+  private static boolean wasRecalled(Skerry client) {
     return client.metadataCache().recalls() > 0;
   }
 
   @Test
-  void attributesAndListsOfRightsAreKeptUntilSomebodyChangesThem() throws SkerryException {
+  void xattrsAndAclsAreCachedUntilModified() throws SkerryException {
     String path = "/demo/tagged";
-    try (Skerry one = keeping();
-        Skerry other = keeping()) {
+    try (Skerry one = cachingClient();
+        Skerry other = cachingClient()) {
       FileAttributes seen = one.files().attributes();
       FileAttributes changed = other.files().attributes();
       create(other, path);
 
-      awaitKept(one, () -> seen.list(path));
+      awaitCached(one, () -> seen.list(path));
       changed.set(path, "user.a", new byte[] {1}, FileAttributes.SetMode.MUST_NOT_EXIST);
       assertEquals(List.of("user.a"), seen.list(path));
 
-      awaitKept(one, () -> seen.get(path, "user.a"));
+      awaitCached(one, () -> seen.get(path, "user.a"));
       changed.set(path, "user.a", new byte[] {2}, FileAttributes.SetMode.MUST_EXIST);
       assertArrayEquals(new byte[] {2}, seen.get(path, "user.a"));
 
-      awaitKept(one, () -> seen.acl(path));
+      awaitCached(one, () -> seen.acl(path));
       other.files().setMode(path, 0400);
       assertEquals(0400, seen.acl(path).modeWithoutAcl());
     }
   }
 
-  /// Who allows old answers gets them at his own site (ADR 0005), even when nobody else can answer.
-  /// A client gives that server one second only: silence is tried again, a wrong answer is not.
+  /// A client that allows stale reads is served at its own site (ADR 0005), even if all other
+  /// servers are unresponsive. The client waits only one second for the local server, so the test
+  /// retries after a timeout, but not after a wrong result.
   @Test
-  void aServerNearByAnswersWhatMayBeOldWithoutTheOthers() throws SkerryException {
-    for (int tries = 1; !answersNearBy("/demo/near" + tries); tries++) {
-      assertTrue(tries < MAX_TRIES, "the server near by never answers alone");
+  void localFollowerServesStaleReadsWithoutQuorum() throws SkerryException {
+    for (int tries = 1; !tryLocalFollowerRead("/demo/near" + tries); tries++) {
+      assertTrue(tries < MAX_ATTEMPTS, "the local follower never served a read on its own");
     }
   }
 
-  private static boolean answersNearBy(String directory) throws SkerryException {
+  private static boolean tryLocalFollowerRead(String directory) throws SkerryException {
     try (Skerry writer = cluster.connect("alice")) {
-      writer.files().createDirectory(directory, 0755); // the election after a try is over
+      // Waits for any election caused by the previous attempt.
+      writer.files().createDirectory(directory, 0755);
     }
-    String near = cluster.awaitLeader(DATA_GROUP).equals("m1") ? "m2" : "m1";
-    List<String> others = Stream.of("m1", "m2", "m3").filter(name -> !name.equals(near)).toList();
+    String local = cluster.awaitLeader(DATA_GROUP).equals("m1") ? "m2" : "m1";
+    List<String> others = Stream.of("m1", "m2", "m3").filter(name -> !name.equals(local)).toList();
     ClientConfig config =
         cluster
-            .config("alice", near.equals("m1") ? "a" : "b")
+            .config("alice", local.equals("m1") ? "a" : "b")
             .withMetadataCacheBytes(CACHE_BYTES)
             .withMetadataStaleness(Duration.ofSeconds(20))
             .withCallTimeout(Duration.ofSeconds(10));
@@ -158,10 +160,10 @@ class P2DelegationTest {
           .atMost(TIMEOUT)
           .until(
               () -> {
-                assertTrue(reader.files().exists(directory + "/own"), "it has made it itself");
+                assertTrue(reader.files().exists(directory + "/own"), "must see its own write");
                 reader.files().exists(directory + '/' + reader.metadataCache().misses());
                 return reader.metadataCache().followerReads() > 0
-                    || cluster.awaitLeader(DATA_GROUP).equals(near);
+                    || cluster.awaitLeader(DATA_GROUP).equals(local);
               });
       long before = reader.metadataCache().followerReads();
       others.forEach(cluster::pause);
@@ -178,20 +180,20 @@ class P2DelegationTest {
   }
 
   @Test
-  void namesThatComeAndGoAndDirectoriesThatMoveAreSeenAtOnce() throws SkerryException {
-    try (Skerry one = keeping();
-        Skerry other = keeping()) {
+  void createRenameAndChmodInvalidateCachedPaths() throws SkerryException {
+    try (Skerry one = cachingClient();
+        Skerry other = cachingClient()) {
       one.files().createDirectory("/demo/names", 0755);
-      awaitKept(one, "/demo/names/x");
+      awaitCached(one, "/demo/names/x");
       create(other, "/demo/names/x");
       assertTrue(one.files().exists("/demo/names/x"));
 
-      awaitKept(one, "/demo/names/x");
+      awaitCached(one, "/demo/names/x");
       other.files().rename("/demo/names", "/demo/moved", false);
       assertTrue(!one.files().exists("/demo/names/x"));
       assertTrue(one.files().exists("/demo/moved/x"));
 
-      awaitKept(one, "/demo/moved/x");
+      awaitCached(one, "/demo/moved/x");
       other.files().setMode("/demo/moved", 0);
       SkerryException refused =
           assertThrows(SkerryException.class, () -> one.files().stat("/demo/moved/x"));
@@ -200,9 +202,9 @@ class P2DelegationTest {
   }
 
   @Test
-  void aFileIsOpenedFromMemoryUntilSomebodyWritesIt() throws IOException {
-    try (Skerry one = keeping();
-        Skerry other = keeping()) {
+  void opensAreCachedUntilFileIsWritten() throws IOException {
+    try (Skerry one = cachingClient();
+        Skerry other = cachingClient()) {
       Contents.write(one.files(), "/demo/content", Contents.of(1, 300_000));
       await()
           .atMost(TIMEOUT)
@@ -221,50 +223,51 @@ class P2DelegationTest {
   }
 
   @Test
-  void whoCannotBeReachedIsWaitedForAndThenKnowsThatItsMemoryIsVoid() throws Exception {
+  void partitionedClientServesNoStaleReads() throws Exception {
     String leader = cluster.awaitLeader(DATA_GROUP);
     String address = address(leader);
     try (FaultProxy proxy = FaultProxy.inFrontOf(address);
-        Skerry lonely = Skerry.connect(behind(proxy, address));
+        Skerry partitioned = Skerry.connect(proxiedConfig(proxy, address));
         Skerry writer = cluster.connect("alice")) {
       create(writer, "/demo/lonely");
-      awaitKept(lonely, "/demo/lonely");
-      CompletableFuture<List<Look>> looks = new CompletableFuture<>();
-      Thread looking = Thread.ofPlatform().unstarted(() -> looks.complete(look(lonely)));
+      awaitCached(partitioned, "/demo/lonely");
+      CompletableFuture<List<Sample>> samples = new CompletableFuture<>();
+      Thread poller = Thread.ofPlatform().unstarted(() -> samples.complete(pollMode(partitioned)));
       proxy.dropReplies();
-      looking.start();
-      long began = System.nanoTime();
+      poller.start();
+      long startNanos = System.nanoTime();
       writer.files().setMode("/demo/lonely", 0601);
       long changed = System.nanoTime();
-      long waited = Duration.ofNanos(changed - began).toMillis();
+      long waited = Duration.ofNanos(changed - startNanos).toMillis();
       assertTrue(waited < MAX_WAIT_MILLIS, () -> "the change took " + waited + " ms");
-      for (Look look : looks.get()) {
-        if (look.mode() != 0601) {
-          assertTrue(look.began() < changed, "an old answer after the change");
+      for (Sample sample : samples.get()) {
+        if (sample.mode() != 0601) {
+          assertTrue(sample.startNanos() < changed, "stale read after the change completed");
         }
       }
     }
   }
 
-  private record Look(long began, int mode) {}
+  private record Sample(long startNanos, int mode) {}
 
-  /// Looks until it gets no answer any more, which takes as long as a call's time.
-  private static List<Look> look(Skerry client) {
-    List<Look> looks = new ArrayList<>();
+  /// Polls the file's mode until a request fails, for at most one call timeout.
+  private static List<Sample> pollMode(Skerry client) {
+    List<Sample> samples = new ArrayList<>();
     long end = System.nanoTime() + Duration.ofSeconds(4).toNanos();
     while (System.nanoTime() < end) {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       try {
-        looks.add(new Look(began, mode(client, "/demo/lonely")));
+        samples.add(new Sample(startNanos, mode(client, "/demo/lonely")));
       } catch (SkerryException e) {
-        break; // no answer is not a wrong answer
+        break; // unavailability does not violate consistency
       }
     }
-    return looks;
+    return samples;
   }
 
-  /// The client sees the leader through the proxy only, and the other servers directly.
-  private static ClientConfig behind(FaultProxy proxy, String leader) {
+  /// Returns a configuration that reaches the leader through the proxy and the other servers
+  /// directly.
+  private static ClientConfig proxiedConfig(FaultProxy proxy, String leader) {
     ClientConfig direct = cluster.config("alice", "a");
     List<String> servers = new ArrayList<>();
     servers.add(proxy.address());
@@ -281,38 +284,40 @@ class P2DelegationTest {
   }
 
   @Test
-  void whoSleepsWakesUpWithAnEmptyMemory() throws Exception {
+  void pausedClientServesNoStaleReadsAfterResume() throws Exception {
     try (Skerry writer = cluster.connect("alice")) {
       create(writer, "/demo/asleep");
       writer.files().setMode("/demo/asleep", 0600);
-      Process onlooker = onlooker("/demo/asleep");
+      Process poller = startPoller("/demo/asleep");
       try {
-        ConcurrentLinkedQueue<String> lines = lines(onlooker);
+        ConcurrentLinkedQueue<String> lines = lines(poller);
         for (int i = 1; i <= 3; i++) {
           awaitHits(lines);
-          signal(onlooker, "STOP");
+          signal(poller, "STOP");
           int mode = 0600 + i;
-          long began = System.nanoTime();
+          long startNanos = System.nanoTime();
           writer.files().setMode("/demo/asleep", mode);
           long changed = System.nanoTime();
-          long waited = Duration.ofNanos(changed - began).toMillis();
+          long waited = Duration.ofNanos(changed - startNanos).toMillis();
           assertTrue(waited < MAX_WAIT_MILLIS, () -> "the change took " + waited + " ms");
-          signal(onlooker, "CONT");
-          await().atMost(TIMEOUT).until(() -> last(lines).began() > changed);
+          signal(poller, "CONT");
+          await().atMost(TIMEOUT).until(() -> last(lines).startNanos() > changed);
           for (String line : lines) {
-            Look look = parse(line);
-            assertTrue(look.began() < changed || look.mode() == mode, () -> "old: " + line);
+            Sample sample = parse(line);
+            assertTrue(
+                sample.startNanos() < changed || sample.mode() == mode,
+                () -> "stale read: " + line);
           }
           lines.clear();
         }
       } finally {
-        onlooker.destroyForcibly().waitFor();
+        poller.destroyForcibly().waitFor();
       }
     }
   }
 
-  private static Process onlooker(String path) throws IOException {
-    List<String> command = TestJvm.client(Onlooker.class, "-Xmx64m");
+  private static Process startPoller(String path) throws IOException {
+    List<String> command = TestJvm.client(StatPoller.class, "-Xmx64m");
     command.addAll(List.of(cluster.identity("alice").toString(), path));
     command.addAll(cluster.metadataServers());
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
@@ -329,13 +334,13 @@ class P2DelegationTest {
                       new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
                 reader.lines().forEach(lines::add);
               } catch (IOException | java.io.UncheckedIOException e) {
-                lines.add("0 0 0 0"); // it was ended
+                lines.add("0 0 0 0"); // the process was killed
               }
             });
     return lines;
   }
 
-  /// Waits until the last looks came from memory.
+  /// Waits until the poller is reading from its cache.
   private static void awaitHits(ConcurrentLinkedQueue<String> lines) {
     await()
         .atMost(TIMEOUT)
@@ -348,13 +353,13 @@ class P2DelegationTest {
     return Long.parseLong(line.split(" ", -1)[3]);
   }
 
-  private static Look last(ConcurrentLinkedQueue<String> lines) {
+  private static Sample last(ConcurrentLinkedQueue<String> lines) {
     return parse(lines.stream().reduce("0 0 0 0", (first, second) -> second));
   }
 
-  private static Look parse(String line) {
-    String[] words = line.split(" ", -1);
-    return new Look(Long.parseLong(words[0]), Integer.parseInt(words[2]));
+  private static Sample parse(String line) {
+    String[] fields = line.split(" ", -1);
+    return new Sample(Long.parseLong(fields[0]), Integer.parseInt(fields[2]));
   }
 
   private static void signal(Process process, String name) throws Exception {
@@ -364,12 +369,12 @@ class P2DelegationTest {
   }
 
   @Test
-  void aNewLeaderChangesNothingThatSomebodyMayHaveInMemory() throws Exception {
-    try (Skerry reader = keeping();
+  void newLeaderHonorsOutstandingDelegations() throws Exception {
+    try (Skerry reader = cachingClient();
         Skerry writer = cluster.connect("alice")) {
       create(writer, "/demo/failover");
       for (int i = 0; i < 2; i++) {
-        awaitKept(reader, "/demo/failover");
+        awaitCached(reader, "/demo/failover");
         String leader = cluster.awaitLeader(DATA_GROUP);
         cluster.kill(leader);
         writer.files().setMode("/demo/failover", 0601 + i);

@@ -12,14 +12,13 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P3: a reader sees one version of a file, P2: whoever opens after a close sees what was closed.
+/// P3: a reader sees a single version of a file. P2: close-to-open consistency.
 @ExtendWith(SharedCluster.class)
 class P3AtomicContentTest {
   private static final int LENGTH = 5_000_000;
 
   @Test
-  void openReaderStaysOnItsVersionWhileOthersReplaceTheContent(LocalCluster cluster)
-      throws Exception {
+  void openReaderKeepsItsVersionAfterOverwrite(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {
       byte[] before = Contents.of(1, LENGTH);
@@ -31,9 +30,9 @@ class P3AtomicContentTest {
         Contents.overwrite(alice.files(), "/demo/file", after);
 
         byte[] tail = new byte[1000];
-        int at = LENGTH - 1000;
-        assertEquals(1000, reader.read(at, tail, 0, tail.length));
-        assertArrayEquals(Arrays.copyOfRange(before, at, LENGTH), tail);
+        int offset = LENGTH - 1000;
+        assertEquals(1000, reader.read(offset, tail, 0, tail.length));
+        assertArrayEquals(Arrays.copyOfRange(before, offset, LENGTH), tail);
         assertEquals(-1, reader.read(LENGTH, tail, 0, tail.length));
       }
       assertArrayEquals(after, Contents.read(other.files(), "/demo/file"));

@@ -37,8 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P8: a request whose reply was lost with its leader is applied once, and the retry gets the first
-/// outcome.
+/// P8: a request whose response is lost in a leader crash is applied once, and the retry returns
+/// the original outcome.
 @ExtendWith(PrivateCluster.class)
 class P8ExactlyOnceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
@@ -51,16 +51,16 @@ class P8ExactlyOnceTest {
   }
 
   @Test
-  void retryAfterLostReplyAndDeadLeaderGetsTheFirstOutcome() throws Exception {
+  void retryAfterLostResponseAndFailoverReturnsOriginalOutcome() throws Exception {
     String leader = cluster.awaitLeader(1);
     String address = address(leader);
     try (FaultProxy proxy = FaultProxy.inFrontOf(address);
         Skerry observer = cluster.connect("alice");
-        Skerry alice = Skerry.connect(behind(proxy, address))) {
+        Skerry alice = Skerry.connect(proxiedConfig(proxy, address))) {
       alice.files().createDirectory("/demo/first", 0755);
 
       proxy.dropReplies();
-      CompletableFuture<FileStatus> made =
+      CompletableFuture<FileStatus> created =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
@@ -72,7 +72,7 @@ class P8ExactlyOnceTest {
       await().atMost(Duration.ofSeconds(20)).until(() -> observer.files().exists("/demo/second"));
       cluster.kill(leader);
 
-      FileStatus status = made.get(60, TimeUnit.SECONDS);
+      FileStatus status = created.get(60, TimeUnit.SECONDS);
       assertEquals(observer.files().stat("/demo/second").inode(), status.inode());
     } finally {
       cluster.restart(leader);
@@ -80,17 +80,17 @@ class P8ExactlyOnceTest {
   }
 
   @Test
-  void aLateLowerNumberIsADuplicateAtEveryLeaderAndNeverExecuted() throws Exception {
+  void delayedOldRequestIsRejectedAsDuplicateAcrossFailover() throws Exception {
     String leader = cluster.awaitLeader(1);
     long session = onLeader(P8ExactlyOnceTest::openSession);
-    long made = onLeader(channel -> make(channel, id(session, 5, 5), "five"));
+    long created = onLeader(channel -> mkdir(channel, id(session, 5, 5), "five"));
 
     assertDuplicate(id(session, 3, 3), "late");
     cluster.kill(leader);
     try {
-      assertEquals(made, (long) onLeader(channel -> make(channel, id(session, 5, 5), "five")));
+      assertEquals(created, (long) onLeader(channel -> mkdir(channel, id(session, 5, 5), "five")));
       assertDuplicate(id(session, 3, 3), "late");
-      onLeader(channel -> make(channel, id(session, 6, 6), "six"));
+      onLeader(channel -> mkdir(channel, id(session, 6, 6), "six"));
       try (Skerry observer = cluster.connect("alice")) {
         assertFalse(observer.files().exists("/demo/late"));
         assertTrue(observer.files().exists("/demo/six"));
@@ -103,15 +103,15 @@ class P8ExactlyOnceTest {
   private static void assertDuplicate(RequestId id, String name) {
     StatusRuntimeException refused =
         assertThrows(
-            StatusRuntimeException.class, () -> onLeader(channel -> make(channel, id, name)));
+            StatusRuntimeException.class, () -> onLeader(channel -> mkdir(channel, id, name)));
     assertEquals(ErrorCode.DUPLICATE, code(refused), refused.getMessage());
   }
 
-  private static RequestId id(long session, long number, long answeredBelow) {
+  private static RequestId id(long session, long number, long acknowledgedBelow) {
     return RequestId.newBuilder()
         .setSession(session)
         .setNumber(number)
-        .setAcknowledgedBelow(answeredBelow)
+        .setAcknowledgedBelow(acknowledgedBelow)
         .build();
   }
 
@@ -122,8 +122,8 @@ class P8ExactlyOnceTest {
         .getSession();
   }
 
-  /// Answers the inode of the directory that was made.
-  private static long make(ManagedChannel channel, RequestId id, String name) {
+  /// Creates a directory and returns its inode ID.
+  private static long mkdir(ManagedChannel channel, RequestId id, String name) {
     return NamespaceServiceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(5, TimeUnit.SECONDS)
         .createDirectory(
@@ -136,7 +136,7 @@ class P8ExactlyOnceTest {
         .getInode();
   }
 
-  /// Asks one server after the other until one leads; every other refusal is the caller's.
+  /// Tries each server in turn until the leader responds. Non-retryable errors are rethrown.
   private static <T> T onLeader(Function<ManagedChannel, T> call) {
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
@@ -145,8 +145,8 @@ class P8ExactlyOnceTest {
         try {
           return call.apply(channel);
         } catch (StatusRuntimeException e) {
-          boolean elsewhere = ErrorTrailer.detail(e).isEmpty() || code(e).retryable();
-          if (!elsewhere || System.nanoTime() > deadline) {
+          boolean retryable = ErrorTrailer.detail(e).isEmpty() || code(e).retryable();
+          if (!retryable || System.nanoTime() > deadline) {
             throw e;
           }
         } finally {
@@ -175,8 +175,9 @@ class P8ExactlyOnceTest {
     return cluster.metadataServers().get(Integer.parseInt(server.substring(1)) - 1);
   }
 
-  /// The client sees the leader through the proxy only, and the other servers directly.
-  private static ClientConfig behind(FaultProxy proxy, String leader) {
+  /// Returns a configuration that reaches the leader through the proxy and the other servers
+  /// directly.
+  private static ClientConfig proxiedConfig(FaultProxy proxy, String leader) {
     ClientConfig direct = cluster.config("alice", "a");
     List<String> servers = new ArrayList<>();
     servers.add(proxy.address());

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The contract through mounts of alice and of bob, by the JDK's own provider.
+/// Runs the file system contract against FUSE mounts of two users.
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("e2e")
@@ -28,8 +28,8 @@ class MountContractTest {
   private Optional<Skerry> admin = Optional.empty();
   private Optional<MountProcess> alice = Optional.empty();
   private Optional<MountProcess> bob = Optional.empty();
-  private Optional<MountProcess> other = Optional.empty();
-  private Map<String, Integer> numbers = Map.of();
+  private Optional<MountProcess> otherNamespace = Optional.empty();
+  private Map<String, Integer> uids = Map.of();
 
   @BeforeAll
   void mount(LocalCluster cluster, @TempDir Path directory) throws Exception {
@@ -39,48 +39,48 @@ class MountContractTest {
     admin = Optional.of(cluster.connect("admin"));
     admin.get().cluster().createNamespace(NamespaceSpec.of("mounted").withOwner("alice"));
     try (Skerry skerry = cluster.connect("bob")) {
-      numbers = Map.of("bob", skerry.cluster().whoAmI().uid());
+      uids = Map.of("bob", skerry.cluster().whoAmI().uid());
     }
     alice = Optional.of(mount(cluster, "alice", "/demo/mounted", directory.resolve("alice")));
     bob = Optional.of(mount(cluster, "bob", "/demo/mounted", directory.resolve("bob")));
-    other = Optional.of(mount(cluster, "alice", "/mounted", directory.resolve("other")));
+    otherNamespace = Optional.of(mount(cluster, "alice", "/mounted", directory.resolve("other")));
   }
 
   private static MountProcess mount(LocalCluster cluster, String user, String path, Path directory)
       throws Exception {
     return MountProcess.start(
-        cluster, user, path, directory.resolve("folder"), directory.resolve("home"));
+        cluster, user, path, directory.resolve("mount"), directory.resolve("home"));
   }
 
   @AfterAll
   void unmount() {
     alice.ifPresent(MountProcess::close);
     bob.ifPresent(MountProcess::close);
-    other.ifPresent(MountProcess::close);
+    otherNamespace.ifPresent(MountProcess::close);
     admin.ifPresent(Skerry::close);
   }
 
-  /// The kernel's way to the files.
+  /// Accesses the mounts through the JDK's default provider.
   @Nested
   class Mounted extends MultiUserContract {
     @Override
     protected FileSystemAdapter createAdapter(String name) throws Exception {
-      Path made = alice.orElseThrow().dir().resolve(name);
-      return at(Files.createDirectory(made));
+      Path directory = alice.orElseThrow().dir().resolve(name);
+      return adapter(Files.createDirectory(directory));
     }
 
     @Override
     protected FileSystemAdapter asOtherUser(String name) {
-      return at(bob.orElseThrow().dir().resolve(name));
+      return adapter(bob.orElseThrow().dir().resolve(name));
     }
 
-    private FileSystemAdapter at(Path directory) {
-      return new PathDoor(directory, new KernelAcls(directory, numbers));
+    private FileSystemAdapter adapter(Path directory) {
+      return new PathAdapter(directory, new XattrAclAdapter(directory, uids));
     }
 
     @Override
     protected String directoryInOtherNamespace() {
-      return other.orElseThrow().dir().toString();
+      return otherNamespace.orElseThrow().dir().toString();
     }
 
     @Override

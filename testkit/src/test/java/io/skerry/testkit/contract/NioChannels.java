@@ -49,7 +49,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/// Channels of `java.nio.file` beyond what all doors have.
+/// Tests of `java.nio` channel behavior that the shared contract does not cover.
 abstract class NioChannels {
   abstract Path root();
 
@@ -66,7 +66,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void synchronousWritesAreSeenAtOnce() throws Exception {
+  void synchronousWritesAreImmediatelyVisible() throws Exception {
     Path file = root().resolve("synchronous");
     try (FileChannel channel =
         FileChannel.open(
@@ -80,7 +80,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void filesGoWithTheirChannelIfAsked() throws Exception {
+  void deleteOnCloseRemovesFile() throws Exception {
     Path file = root().resolve("passing");
     try (FileChannel channel =
         FileChannel.open(
@@ -95,7 +95,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void anotherFileThatHasTakenTheNameDoesNot() throws Exception {
+  void deleteOnCloseSparesReplacementFile() throws Exception {
     Path file = file("taken", 1);
     try (FileChannel _ = FileChannel.open(file, StandardOpenOption.DELETE_ON_CLOSE)) {
       Files.move(file("taker", 2), file, StandardCopyOption.REPLACE_EXISTING);
@@ -104,22 +104,22 @@ abstract class NioChannels {
   }
 
   @Test
-  void aFileThatIsMovedOntoItselfByAnotherAddressStays() throws Exception {
+  void moveOntoItselfThroughAnotherUriKeepsFile() throws Exception {
     Path file = file("itself", 10);
     URI address = URI.create("skerry://another-address/");
-    try (var again =
+    try (var alias =
         FileSystems.newFileSystem(address, Map.of("client", cluster().config("alice", "a")))) {
-      Files.move(file, again.getPath(file.toString()), StandardCopyOption.REPLACE_EXISTING);
+      Files.move(file, alias.getPath(file.toString()), StandardCopyOption.REPLACE_EXISTING);
     }
     assertArrayEquals(bytes(10), Files.readAllBytes(file));
   }
 
   @Test
-  void newFilesGetTheirBits() throws Exception {
+  void initialPermissionsAreApplied() throws Exception {
     Path file = root().resolve("with-bits");
-    var secret = PosixFilePermissions.fromString("rw-------");
-    Files.createFile(file, PosixFilePermissions.asFileAttribute(secret));
-    assertEquals(secret, Files.getPosixFilePermissions(file));
+    var ownerOnly = PosixFilePermissions.fromString("rw-------");
+    Files.createFile(file, PosixFilePermissions.asFileAttribute(ownerOnly));
+    assertEquals(ownerOnly, Files.getPosixFilePermissions(file));
     Path directory = root().resolve("directory-with-bits");
     Files.createDirectory(
         directory,
@@ -131,7 +131,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void channelsDoWhatTheyWereOpenedFor() throws Exception {
+  void openOptionsAreEnforced() throws Exception {
     Path file = file("modes", 10);
     try (FileChannel channel = FileChannel.open(file)) {
       assertThrows(NonWritableChannelException.class, () -> channel.write(ByteBuffer.allocate(1)));
@@ -154,7 +154,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void aLockThatEndsWithItsChannelLeavesNothing() throws Exception {
+  void closedChannelDoesNotLeakLock() throws Exception {
     WeakReference<FileLock> lock;
     try (FileChannel channel = FileChannel.open(file("left", 10), StandardOpenOption.WRITE)) {
       lock = new WeakReference<>(channel.lock());
@@ -169,7 +169,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void aReaderSeesWhatWasWrittenUnderTheLockBeforeHis() throws Exception {
+  void lockHolderSeesPreviousHoldersWrites() throws Exception {
     Path file = file("settings", 300_000);
     try (FileChannel reader = FileChannel.open(file, StandardOpenOption.READ);
         FileChannel writer = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -178,7 +178,7 @@ abstract class NioChannels {
         try (FileLock _ = writer.lock()) {
           writer.truncate(0).write(ByteBuffer.wrap(new byte[] {round}), round);
         }
-        assertEquals(size, reader.size(), "without a lock it keeps its version");
+        assertEquals(size, reader.size(), "an unlocked reader stays on its version");
         try (FileLock _ = reader.lock(0, Long.MAX_VALUE, true)) {
           ByteBuffer read = ByteBuffer.allocate(10);
           assertEquals(round + 1, reader.position(0).read(read));
@@ -191,15 +191,15 @@ abstract class NioChannels {
   }
 
   @Test
-  void locksOverlapNeitherHereNorElsewhere() throws Exception {
+  void overlappingLocksConflictWithinAndAcrossClients() throws Exception {
     Path file = file("locked", 10);
     try (FileChannel one = FileChannel.open(file, StandardOpenOption.WRITE);
         FileChannel other = FileChannel.open(file, StandardOpenOption.READ);
         AsynchronousFileChannel third =
             AsynchronousFileChannel.open(file, StandardOpenOption.WRITE);
-        Skerry stranger = cluster().connect("alice");
+        Skerry otherClient = cluster().connect("alice");
         FileEditor editor =
-            stranger
+            otherClient
                 .files()
                 .edit(file.toString(), CreateOptions.defaults().updating().withoutCreating())) {
       FileLock lock = one.lock(0, 5, false);
@@ -221,7 +221,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void theOwnPositionMovesThroughTheFile() throws Exception {
+  void relativeReadsAndWritesAdvancePosition() throws Exception {
     Path file = file("position", 300_000);
     byte[] expected = bytes(300_000);
     try (FileChannel channel =
@@ -247,7 +247,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void channelsPassBytesOn() throws Exception {
+  void transfersBetweenChannels() throws Exception {
     Path source = file("pass-source", 1_500_000);
     Path target = root().resolve("pass-target");
     ByteArrayOutputStream sink = new ByteArrayOutputStream();
@@ -270,7 +270,7 @@ abstract class NioChannels {
       List<CompletableFuture<Void>> readers = new ArrayList<>();
       for (int i = 0; i < 4; i++) {
         Random random = new Random(i);
-        readers.add(CompletableFuture.runAsync(() -> readHereAndThere(channel, expected, random)));
+        readers.add(CompletableFuture.runAsync(() -> readRandomOffsets(channel, expected, random)));
       }
       for (CompletableFuture<Void> reader : readers) {
         reader.get(60, TimeUnit.SECONDS);
@@ -278,21 +278,21 @@ abstract class NioChannels {
     }
   }
 
-  private static void readHereAndThere(FileChannel channel, byte[] expected, Random random) {
+  private static void readRandomOffsets(FileChannel channel, byte[] expected, Random random) {
     for (int i = 0; i < 20; i++) {
-      int at = random.nextInt(expected.length - 1_000);
+      int offset = random.nextInt(expected.length - 1_000);
       ByteBuffer buffer = ByteBuffer.allocate(1_000);
       try {
-        assertEquals(1_000, channel.read(buffer, at));
+        assertEquals(1_000, channel.read(buffer, offset));
       } catch (IOException e) {
         throw new IllegalStateException(e);
       }
-      assertArrayEquals(Arrays.copyOfRange(expected, at, at + 1_000), buffer.array());
+      assertArrayEquals(Arrays.copyOfRange(expected, offset, offset + 1_000), buffer.array());
     }
   }
 
   @Test
-  void asynchronousChannelsAnswerLater() throws Exception {
+  void asynchronousChannelReadsAndWrites() throws Exception {
     Path file = root().resolve("asynchronous");
     try (AsynchronousFileChannel channel =
         AsynchronousFileChannel.open(
@@ -326,7 +326,7 @@ abstract class NioChannels {
   }
 
   @Test
-  void failuresNameThePathAsItWasGiven() {
+  void exceptionsReportCallersPath() {
     Path relative = root().getFileSystem().getPath("demo", ".", "none");
     NoSuchFileException missing =
         assertThrows(NoSuchFileException.class, () -> Files.newByteChannel(relative));
@@ -335,7 +335,7 @@ abstract class NioChannels {
 
   @Test
   @Tag("e2e")
-  void largeFilesPassASmallHeap() throws Exception {
+  void streamsFileLargerThanHeap() throws Exception {
     List<String> command =
         TestJvm.client(SmallHeap.class, "-Xmx64m", "-Dmebibytes=" + (SmallHeap.BYTES >> 20));
     command.add(cluster().identity("alice").toString());

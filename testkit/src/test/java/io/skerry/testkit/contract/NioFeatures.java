@@ -43,25 +43,25 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What programs do with `Files`, unchanged.
+/// Tests the standard `Files` API on Skerry paths.
 abstract class NioFeatures extends NioChannels {
   abstract Path otherNamespace();
 
   abstract Path asBob(Path path);
 
   @Test
-  void pathsAndUrisLeadToEachOther() throws Exception {
+  void pathRoundTripsThroughUri() throws Exception {
     Path file = root().resolve("a b%ä?#.txt");
     Files.writeString(file, "text");
-    Path again = Path.of(URI.create(file.toUri().toString()));
-    assertEquals(file, again);
-    assertEquals("text", Files.readString(again));
+    Path parsed = Path.of(URI.create(file.toUri().toString()));
+    assertEquals(file, parsed);
+    assertEquals("text", Files.readString(parsed));
     assertEquals(file, FileSystems.getFileSystem(file.toUri()).getPath(file.toString()));
   }
 
   @Test
-  void aFileSystemIsOpenUntilItIsClosed() throws Exception {
-    URI uri = URI.create("skerry://second-door/");
+  void closingFileSystemClosesChannelsAndUnregistersIt() throws Exception {
+    URI uri = URI.create("skerry://second-instance/");
     Map<String, Object> environment = Map.of("client", cluster().config("alice", "a"));
     Path file = file("open-and-closed", 100);
     FileChannel channel;
@@ -81,7 +81,7 @@ abstract class NioFeatures extends NioChannels {
   }
 
   @Test
-  void aProfileOfTheConfigurationFileNamesTheCluster() throws Exception {
+  void uriHostSelectsProfile() throws Exception {
     Path identity = cluster().identity("bob");
     Path config = Files.createTempFile("skerry-client", ".yaml");
     try {
@@ -176,7 +176,7 @@ abstract class NioFeatures extends NioChannels {
   }
 
   @Test
-  void attributesHaveTheirViews() throws Exception {
+  void supportsAttributeViews() throws Exception {
     Path file = file("views", 12);
     PosixFileAttributes posix = Files.readAttributes(file, PosixFileAttributes.class);
     assertEquals("alice", posix.owner().getName());
@@ -197,9 +197,9 @@ abstract class NioFeatures extends NioChannels {
     UserPrincipal bob =
         root().getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName("bob");
     assertEquals(Files.getOwner(asBob(file)), posix.owner());
-    FileSystemException refused =
+    FileSystemException failure =
         assertThrows(FileSystemException.class, () -> Files.setOwner(file, bob));
-    assertTrue(refused.toString().contains("Operation not permitted"), refused::toString);
+    assertTrue(failure.toString().contains("Operation not permitted"), failure::toString);
     assertThrows(
         UserPrincipalNotFoundException.class,
         () ->
@@ -207,7 +207,7 @@ abstract class NioFeatures extends NioChannels {
   }
 
   @Test
-  void accessIsToldBeforehand() throws Exception {
+  void accessChecksReflectPermissions() throws Exception {
     Path file = file("access", 1);
     assertTrue(Files.isReadable(file) && Files.isWritable(file) && !Files.isExecutable(file));
     assertTrue(Files.isReadable(asBob(file)));
@@ -236,7 +236,7 @@ abstract class NioFeatures extends NioChannels {
   }
 
   @Test
-  void pathsAreResolvedAsTheKernelDoes() throws Exception {
+  void pathResolutionFollowsPosix() throws Exception {
     Files.createDirectories(root().resolve("real/inner"));
     Files.writeString(root().resolve("real/file"), "inside");
     Files.writeString(root().resolve("file"), "outside");
@@ -250,17 +250,17 @@ abstract class NioFeatures extends NioChannels {
   }
 
   @Test
-  void namespacesAreStores() throws Exception {
+  void namespacesAreFileStores() throws Exception {
     FileStore store = Files.getFileStore(root());
     assertEquals("demo", store.name());
     assertTrue(store.getTotalSpace() > 0 && store.getUsableSpace() > 0);
     List<String> names = new ArrayList<>();
     root().getFileSystem().getFileStores().forEach(one -> names.add(one.name()));
-    assertTrue(names.containsAll(List.of("demo", "doors")), names::toString);
-    FileSystemException refused =
+    assertTrue(names.containsAll(List.of("demo", "contract")), names::toString);
+    FileSystemException failure =
         assertThrows(
             FileSystemException.class,
             () -> Files.createDirectory(root().getFileSystem().getPath("/new")));
-    assertTrue(refused.toString().contains("skerry namespace create"), refused::toString);
+    assertTrue(failure.toString().contains("skerry namespace create"), failure::toString);
   }
 }

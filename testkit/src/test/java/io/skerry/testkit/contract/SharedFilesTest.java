@@ -37,14 +37,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Two programs use the same files and names without locks, and neither fails for it (ADR 0015).
+/// Two clients use the same files and names without locks; neither may see spurious errors (ADR
+/// 0015).
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedFilesTest {
   private static final String DIR = "/demo/shared-files/";
 
-  /// More than a page of extents has.
-  private static final int PIECES = 1_200;
+  /// Exceeds one page of extents.
+  private static final int EXTENTS = 1_200;
 
   private static final int STEP = 100;
   private static final int ROUNDS = 20;
@@ -69,19 +70,19 @@ class SharedFilesTest {
     alice.close();
   }
 
-  /// @return its content
-  private byte[] inPieces(String name) throws IOException {
-    byte[] content = new byte[PIECES * STEP];
+  /// Writes a file with many extents and returns its data.
+  private byte[] writeFragmented(String name) throws IOException {
+    byte[] content = new byte[EXTENTS * STEP];
     try (FileChannel file = FileChannel.open(other.getPath(DIR, name), CREATE, WRITE)) {
-      for (int at = STEP / 2; at < content.length; at += STEP) {
-        Arrays.fill(content, at, at + STEP / 2, (byte) (1 + at % 127));
-        file.write(ByteBuffer.wrap(content, at, STEP / 2), at);
+      for (int offset = STEP / 2; offset < content.length; offset += STEP) {
+        Arrays.fill(content, offset, offset + STEP / 2, (byte) (1 + offset % 127));
+        file.write(ByteBuffer.wrap(content, offset, STEP / 2), offset);
       }
     }
     return content;
   }
 
-  /// The version before is gone then, though all bytes stay.
+  /// Commits a new version of the file with unchanged data.
   private int commit(String name) throws IOException {
     try (FileChannel file = FileChannel.open(other.getPath(DIR, name), WRITE)) {
       return file.write(ByteBuffer.allocate(1), 0);
@@ -89,8 +90,8 @@ class SharedFilesTest {
   }
 
   @Test
-  void aChannelThatWritesReadsOnAfterCommitsOfOthers() throws Exception {
-    byte[] content = inPieces("table");
+  void writableChannelReadsAfterConcurrentCommit() throws Exception {
+    byte[] content = writeFragmented("table");
     for (boolean positional : List.of(true, false)) {
       try (FileChannel file = FileChannel.open(one.getPath(DIR, "table"), READ, WRITE)) {
         file.read(ByteBuffer.allocate(1), 0);
@@ -103,8 +104,8 @@ class SharedFilesTest {
   }
 
   @Test
-  void andHandsAllOfItOn() throws Exception {
-    byte[] content = inPieces("handed-on");
+  void writableChannelTransfersAfterConcurrentCommit() throws Exception {
+    byte[] content = writeFragmented("handed-on");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (FileChannel file = FileChannel.open(one.getPath(DIR, "handed-on"), READ, WRITE)) {
       file.read(ByteBuffer.allocate(1), 0);
@@ -115,12 +116,12 @@ class SharedFilesTest {
   }
 
   @Test
-  void attributesThatGoWhileAllAreReadAreLeftOut() throws Exception {
+  void bulkAttributeReadToleratesConcurrentRemoval() throws Exception {
     Path file = Files.createFile(one.getPath(DIR, "marked"));
     Files.setAttribute(file, "user:lasting", bytes(1));
     for (int round = 0; round < ROUNDS; round++) {
       Files.setAttribute(file, "user:passing", bytes(1));
-      together(
+      runConcurrently(
           () -> assertInstanceOf(byte[].class, Files.readAttributes(file, "user:*").get("lasting")),
           () -> {
             alice.files().attributes().remove(file.toString(), "user.passing");
@@ -130,8 +131,8 @@ class SharedFilesTest {
   }
 
   @Test
-  void aChannelThatWritesFindsTheEndWhereOthersHaveCutTheFile() throws Exception {
-    byte[] content = inPieces("cut");
+  void writableChannelSeesEofAfterConcurrentTruncate() throws Exception {
+    byte[] content = writeFragmented("cut");
     try (FileChannel file = FileChannel.open(one.getPath(DIR, "cut"), READ, WRITE)) {
       file.read(ByteBuffer.allocate(1), 0);
       alice.files().truncate(DIR + "cut", STEP);
@@ -140,8 +141,8 @@ class SharedFilesTest {
   }
 
   @Test
-  void whatAnOpenWasForIsReadThoughACommitFollows() throws Exception {
-    byte[] content = inPieces("far");
+  void leasedRangeIsReadableAfterConcurrentCommit() throws Exception {
+    byte[] content = writeFragmented("far");
     byte[] end = new byte[200 * STEP];
     int from = content.length - end.length;
     try (FileReader file = alice.files().openWithLease(DIR + "far", from, end.length)) {
@@ -152,7 +153,7 @@ class SharedFilesTest {
   }
 
   @Test
-  void truncatingCountsWhatOthersHaveDoneSinceTheOpen() throws Exception {
+  void truncateUsesCurrentSize() throws Exception {
     Path log = Files.createFile(other.getPath(DIR, "log"));
     try (FileChannel file = FileChannel.open(one.getPath(DIR, "log"), WRITE)) {
       Files.write(log, bytes(100), APPEND);
@@ -165,11 +166,11 @@ class SharedFilesTest {
   }
 
   @Test
-  void copiesReplaceATargetThatAppearsMeanwhile() throws Exception {
+  void copyReplacesConcurrentlyCreatedTarget() throws Exception {
     Files.write(one.getPath(DIR, "original"), bytes(10));
     for (int round = 0; round < ROUNDS; round++) {
       String name = "copy-" + round;
-      together(() -> copy(one, name), () -> copy(other, name));
+      runConcurrently(() -> copy(one, name), () -> copy(other, name));
       assertArrayEquals(bytes(10), Files.readAllBytes(one.getPath(DIR, name)));
     }
   }
@@ -179,17 +180,18 @@ class SharedFilesTest {
   }
 
   @Test
-  void directoriesAreMadeThoughTheirTopIsRemovedMeanwhile() throws Exception {
+  void createDirectoriesToleratesConcurrentAncestorRemoval() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
       String top = DIR + "top-" + round;
       alice.files().createDirectory(top, 0755);
-      together(
+      runConcurrently(
           () -> {
             alice.files().createDirectories(top + "/a/b/c", 0755);
             return true;
           },
           () -> {
-            for (int wait = 0; wait < 3; wait++) { // so long until the other one has found it
+            // Give the other thread time to look up the directory.
+            for (int wait = 0; wait < 3; wait++) {
               alice.files().touch(top);
             }
             alice.files().deleteTree(top);
@@ -198,7 +200,8 @@ class SharedFilesTest {
     }
   }
 
-  private static void together(Callable<Object> first, Callable<Object> second) throws Exception {
+  private static void runConcurrently(Callable<Object> first, Callable<Object> second)
+      throws Exception {
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       for (Future<Object> done : threads.invokeAll(List.of(first, second))) {
         done.get();

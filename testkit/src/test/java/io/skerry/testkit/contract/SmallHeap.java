@@ -19,36 +19,37 @@ import java.util.Queue;
 import java.util.SplittableRandom;
 import java.util.concurrent.Future;
 
-/// Writes a file that is larger than its heap and reads it back, by both kinds of channels and with
-/// default settings: `SmallHeap URI`, or `SmallHeap IDENTITY SERVERS FILE`. The system property
-/// `mebibytes` says how large.
+/// Writes and verifies a file larger than the heap, using synchronous and asynchronous channels
+/// with default settings.
+///
+/// Usage: `SmallHeap URI` or `SmallHeap IDENTITY SERVERS FILE`. The system property `mebibytes`
+/// sets the file size.
 final class SmallHeap {
-  private static final int PIECE = 1 << 20;
+  private static final int BUFFER_BYTES = 1 << 20;
   private static final int IN_FLIGHT = 4;
-  static final long BYTES = Long.getLong("mebibytes", 96) * PIECE;
+  static final long BYTES = Long.getLong("mebibytes", 96) * BUFFER_BYTES;
 
   private SmallHeap() {}
 
-  /// A piece that is being read.
-  private record Reading(long at, ByteBuffer piece, Future<Integer> done) {}
+  private record PendingRead(long offset, ByteBuffer buffer, Future<Integer> future) {}
 
   public static void main(String[] arguments) throws Exception {
     if (arguments.length == 1) {
-      pass(Path.of(URI.create(arguments[0])));
+      roundTrip(Path.of(URI.create(arguments[0])));
       return;
     }
     ClientConfig config =
         ClientConfig.ofIdentity(Path.of(arguments[0]), List.of(arguments[1].split(",")));
     if (config.memoryBytes() > Runtime.getRuntime().maxMemory() / 2) {
-      throw new IllegalStateException("slow servers would make it fill its heap");
+      throw new IllegalStateException("the default memory budget exceeds half of the heap");
     }
-    try (FileSystem paths =
+    try (FileSystem fileSystem =
         FileSystems.newFileSystem(URI.create("skerry://small/"), Map.of("client", config))) {
-      pass(paths.getPath(arguments[2]));
+      roundTrip(fileSystem.getPath(arguments[2]));
     }
   }
 
-  private static void pass(Path file) throws Exception {
+  private static void roundTrip(Path file) throws Exception {
     write(file);
     read(file);
     writeAsynchronously(file);
@@ -56,31 +57,31 @@ final class SmallHeap {
   }
 
   private static ByteBuffer content(long seed) {
-    byte[] bytes = new byte[PIECE];
+    byte[] bytes = new byte[BUFFER_BYTES];
     new SplittableRandom(seed).nextBytes(bytes);
     return ByteBuffer.wrap(bytes);
   }
 
-  private static void require(ByteBuffer read, long seed) {
+  private static void verify(ByteBuffer read, long seed) {
     if (!read.flip().equals(content(seed))) {
-      throw new IllegalStateException("piece " + seed + " is not what was written");
+      throw new IllegalStateException("data mismatch in the buffer with seed " + seed);
     }
   }
 
   private static void write(Path file) throws Exception {
     try (FileChannel channel = FileChannel.open(file, CREATE, WRITE)) {
-      for (long at = 0; at < BYTES; at += PIECE) {
-        channel.write(content(at));
+      for (long offset = 0; offset < BYTES; offset += BUFFER_BYTES) {
+        channel.write(content(offset));
       }
     }
   }
 
   private static void read(Path file) throws Exception {
-    ByteBuffer piece = ByteBuffer.allocate(PIECE);
+    ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     try (FileChannel channel = FileChannel.open(file)) {
-      for (long at = 0; at < BYTES; at += PIECE) {
-        channel.read(piece.clear());
-        require(piece, at);
+      for (long offset = 0; offset < BYTES; offset += BUFFER_BYTES) {
+        channel.read(buffer.clear());
+        verify(buffer, offset);
       }
     }
   }
@@ -88,11 +89,11 @@ final class SmallHeap {
   private static void writeAsynchronously(Path file) throws Exception {
     Queue<Future<Integer>> writes = new ArrayDeque<>();
     try (var channel = AsynchronousFileChannel.open(file, WRITE, TRUNCATE_EXISTING)) {
-      for (long at = 0; at < BYTES || !writes.isEmpty(); at += PIECE) {
-        if (at < BYTES) {
-          writes.add(channel.write(content(BYTES + at), at));
+      for (long offset = 0; offset < BYTES || !writes.isEmpty(); offset += BUFFER_BYTES) {
+        if (offset < BYTES) {
+          writes.add(channel.write(content(BYTES + offset), offset));
         }
-        if (at >= BYTES || writes.size() == IN_FLIGHT) {
+        if (offset >= BYTES || writes.size() == IN_FLIGHT) {
           writes.remove().get();
         }
       }
@@ -100,17 +101,17 @@ final class SmallHeap {
   }
 
   private static void readAsynchronously(Path file) throws Exception {
-    Queue<Reading> reads = new ArrayDeque<>();
+    Queue<PendingRead> reads = new ArrayDeque<>();
     try (var channel = AsynchronousFileChannel.open(file)) {
-      for (long at = 0; at < BYTES || !reads.isEmpty(); at += PIECE) {
-        if (at < BYTES) {
-          ByteBuffer piece = ByteBuffer.allocate(PIECE);
-          reads.add(new Reading(at, piece, channel.read(piece, at)));
+      for (long offset = 0; offset < BYTES || !reads.isEmpty(); offset += BUFFER_BYTES) {
+        if (offset < BYTES) {
+          ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
+          reads.add(new PendingRead(offset, buffer, channel.read(buffer, offset)));
         }
-        if (at >= BYTES || reads.size() == IN_FLIGHT) {
-          Reading first = reads.remove();
-          first.done().get();
-          require(first.piece(), BYTES + first.at());
+        if (offset >= BYTES || reads.size() == IN_FLIGHT) {
+          PendingRead first = reads.remove();
+          first.future().get();
+          verify(first.buffer(), BYTES + first.offset());
         }
       }
     }

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Directories watched as the JDK describes it, while somebody else changes them.
+/// Tests the `WatchService` contract while another client modifies the watched directories.
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class WatchServiceTest {
@@ -48,12 +48,13 @@ class WatchServiceTest {
 
   @BeforeAll
   void connect(LocalCluster shared) throws Exception {
-    watching = paths(shared, "alice", "watching");
-    writing = paths(shared, "alice", "writing");
+    watching = openFileSystem(shared, "alice", "watching");
+    writing = openFileSystem(shared, "alice", "writing");
     home = Files.createDirectory(writing.getPath("/demo/watched"));
   }
 
-  private static FileSystem paths(LocalCluster cluster, String user, String name) throws Exception {
+  private static FileSystem openFileSystem(LocalCluster cluster, String user, String name)
+      throws Exception {
     return FileSystems.newFileSystem(
         URI.create("skerry://" + name + "/"), Map.of("client", cluster.config(user, "a")));
   }
@@ -64,16 +65,16 @@ class WatchServiceTest {
     writing.close();
   }
 
-  private Path seen(Path path) {
+  private Path watcherPath(Path path) {
     return watching.getPath(path.toString());
   }
 
-  /// Events as they come, until there are so many.
+  /// Collects events until at least `count` have arrived.
   private static List<String> take(WatchService service, int count) throws Exception {
     List<String> events = new ArrayList<>();
     while (events.size() < count) {
       WatchKey key = service.poll(20, TimeUnit.SECONDS);
-      assertTrue(key != null, () -> "only " + events);
+      assertTrue(key != null, () -> "timed out after receiving " + events);
       for (WatchEvent<?> event : key.pollEvents()) {
         events.add(event.kind().name().substring("ENTRY_".length()) + " " + event.context());
       }
@@ -83,12 +84,12 @@ class WatchServiceTest {
   }
 
   @Test
-  void entriesThatComeChangeAndGoAreTold() throws Exception {
+  void reportsCreateModifyAndDelete() throws Exception {
     Path dir = Files.createDirectory(home.resolve("entries"));
     Path other = Files.createDirectory(home.resolve("other"));
     Files.createDirectory(dir.resolve("below"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(dir).register(service, ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY);
+      WatchKey key = watcherPath(dir).register(service, ENTRY_CREATE, ENTRY_DELETE, ENTRY_MODIFY);
       assertNull(service.poll());
 
       Path file = Files.createFile(dir.resolve("f"));
@@ -99,30 +100,30 @@ class WatchServiceTest {
       Files.move(file, dir.resolve("g"));
       Files.move(dir.resolve("g"), other.resolve("g"));
       Files.delete(other.resolve("g"));
-      List<String> told = take(service, 3);
-      told.remove("MODIFY f"); // a write may count as two
-      while (told.size() < 3) {
-        told.addAll(take(service, 1));
+      List<String> events = take(service, 3);
+      events.remove("MODIFY f"); // one write may produce two events
+      while (events.size() < 3) {
+        events.addAll(take(service, 1));
       }
-      assertEquals(List.of("DELETE f", "CREATE g", "DELETE g"), told);
-      assertSame(key, seen(dir).register(service, ENTRY_DELETE));
-      assertEquals(seen(dir), key.watchable());
+      assertEquals(List.of("DELETE f", "CREATE g", "DELETE g"), events);
+      assertSame(key, watcherPath(dir).register(service, ENTRY_DELETE));
+      assertEquals(watcherPath(dir), key.watchable());
     }
   }
 
   @Test
-  void aKeyWaitsForItsResetAndCountsWhatRepeats() throws Exception {
+  void keyCoalescesRepeatedEventsUntilReset() throws Exception {
     Path dir = Files.createDirectory(home.resolve("reset"));
     Path file = Files.createFile(dir.resolve("f"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(dir).register(service, ENTRY_MODIFY);
+      WatchKey key = watcherPath(dir).register(service, ENTRY_MODIFY);
       Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-------"));
       assertSame(key, service.poll(20, TimeUnit.SECONDS));
       key.pollEvents();
       for (String bits : List.of("rw-r--r--", "rw-------", "rw-rw----")) {
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(bits));
       }
-      assertNull(service.poll(1, TimeUnit.SECONDS), "it was not reset");
+      assertNull(service.poll(1, TimeUnit.SECONDS), "the key must not be queued before reset");
       assertTrue(key.reset());
       assertSame(key, service.poll(20, TimeUnit.SECONDS));
       List<WatchEvent<?>> events = key.pollEvents();
@@ -135,10 +136,10 @@ class WatchServiceTest {
   }
 
   @Test
-  void aWholeTreeIsOneKey() throws Exception {
+  void fileTreeModifierWatchesRecursively() throws Exception {
     Path dir = Files.createDirectories(home.resolve("tree/a/b"));
     try (WatchService service = watching.newWatchService()) {
-      seen(home.resolve("tree"))
+      watcherPath(home.resolve("tree"))
           .register(service, new WatchEvent.Kind<?>[] {ENTRY_CREATE, ENTRY_DELETE}, fileTree());
       Files.createFile(dir.resolve("deep"));
       Files.move(dir.resolve("deep"), home.resolve("tree/high"));
@@ -146,7 +147,7 @@ class WatchServiceTest {
     }
   }
 
-  /// As programs have it; named directly, the compiler warns of it.
+  /// Returns the JDK's `FILE_TREE` modifier. Reflection avoids an internal-API compiler warning.
   private static WatchEvent.Modifier fileTree() throws ReflectiveOperationException {
     return (WatchEvent.Modifier)
         Class.forName("com.sun.nio.file.ExtendedWatchEventModifier")
@@ -155,10 +156,10 @@ class WatchServiceTest {
   }
 
   @Test
-  void aDirectoryThatIsGoneMakesItsKeyInvalid() throws Exception {
+  void deletingDirectoryInvalidatesKey() throws Exception {
     Path dir = Files.createDirectory(home.resolve("gone"));
     try (WatchService service = watching.newWatchService()) {
-      WatchKey key = seen(dir).register(service, ENTRY_CREATE);
+      WatchKey key = watcherPath(dir).register(service, ENTRY_CREATE);
       Files.delete(dir);
       assertSame(key, service.poll(20, TimeUnit.SECONDS));
       assertFalse(key.reset());
@@ -166,9 +167,9 @@ class WatchServiceTest {
   }
 
   @Test
-  void closingWakesWhoWaits() throws Exception {
+  void closeUnblocksTake() throws Exception {
     WatchService service = watching.newWatchService();
-    seen(home).register(service, ENTRY_CREATE);
+    watcherPath(home).register(service, ENTRY_CREATE);
     CompletableFuture<WatchKey> waiting =
         CompletableFuture.supplyAsync(
             () -> {
@@ -179,21 +180,22 @@ class WatchServiceTest {
               }
             });
     service.close();
-    ExecutionException ended =
+    ExecutionException failure =
         assertThrows(ExecutionException.class, () -> waiting.get(10, TimeUnit.SECONDS));
-    assertInstanceOf(ClosedWatchServiceException.class, ended.getCause());
+    assertInstanceOf(ClosedWatchServiceException.class, failure.getCause());
     assertThrows(ClosedWatchServiceException.class, service::poll);
   }
 
   @Test
-  void whatCannotBeWatchedIsRefused(LocalCluster shared) throws Exception {
+  void rejectsFilesAndUnreadableDirectories(LocalCluster shared) throws Exception {
     Path file = Files.createFile(home.resolve("file"));
     Path secret = Files.createDirectory(home.resolve("secret"));
     Files.setPosixFilePermissions(secret, PosixFilePermissions.fromString("rwx------"));
     try (WatchService service = watching.newWatchService()) {
-      assertThrows(NotDirectoryException.class, () -> seen(file).register(service, ENTRY_CREATE));
+      assertThrows(
+          NotDirectoryException.class, () -> watcherPath(file).register(service, ENTRY_CREATE));
     }
-    try (FileSystem bob = paths(shared, "bob", "bob-watching");
+    try (FileSystem bob = openFileSystem(shared, "bob", "bob-watching");
         WatchService service = bob.newWatchService()) {
       assertThrows(
           AccessDeniedException.class,
@@ -202,9 +204,9 @@ class WatchServiceTest {
   }
 
   @Test
-  void aKeyThatIsCancelledLeavesNoThread() throws Exception {
+  void cancellingKeyStopsItsThread() throws Exception {
     try (WatchService service = watching.newWatchService()) {
-      seen(home).register(service, ENTRY_CREATE).cancel();
+      watcherPath(home).register(service, ENTRY_CREATE).cancel();
       await()
           .until(
               () ->

@@ -58,7 +58,7 @@ class DistributionTest {
         until grep -s ready first || ! kill -0 $!; do sleep 0.2; done # prints "ready"
         ./skerry server standalone # fails with "in use"
         head -c 3000000 /dev/urandom >file && ./skerry put file /demo/file
-        ./skerry dev kill all # prints "killed m1 s1 w1"
+        ./skerry dev kill all # prints "killed m1, s1, w1"
         ./skerry ls /demo # fails with "not running"
         ./skerry server standalone --dir .skerry 2>messages &
         until grep -s ready messages || ! kill -0 $!; do sleep 0.2; done # prints "ready"

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/// Follows deploy/README.md in network namespaces.
+/// Follows docs/operations/install.md in network namespaces.
 @Tag("e2e")
 @Isolated("ip netns exec copies the mount table, so other tests could not release their mounts")
 class InstallationTest {
@@ -17,6 +17,7 @@ class InstallationTest {
     Prerequisites.root();
     Prerequisites.programs("ip");
     Transcript.run(
-        directory, List.of("'" + Transcript.REPOSITORY + "/deploy/checks/hosts' --patience 2"));
+        directory,
+        List.of("'" + Transcript.REPOSITORY + "/deploy/checks/hosts' --timeout-factor 2"));
   }
 }

@@ -41,7 +41,7 @@ final class MetricsReferenceTest {
       The `group` label is the number of a metadata (Raft) group. All servers also export
       Micrometer's standard `jvm_*`, `process_*` and `system_*` metrics.
 
-      The distribution has [alerting rules](../../deploy/src/dist/prometheus/skerry-alerts.yml).
+      The distribution has alerting rules in `prometheus/skerry-alerts.yml`.
       """;
 
   private static final Map<String, List<Metric>> BY_ROLE = new LinkedHashMap<>();

@@ -19,14 +19,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
-/// P1: what was acknowledged survives SIGKILL of every process at once.
+/// P1: acknowledged writes survive a simultaneous SIGKILL of all servers.
 @ExclusiveCluster
 class P1DurabilityTest {
   private static final int FILES_BEFORE_KILL = 40;
 
   @Test
-  void everyAcknowledgedFileIsWholeAfterAllProcessesAreKilledAtOnce(LocalCluster cluster)
-      throws Exception {
+  void acknowledgedFilesSurviveKillingAllServers(LocalCluster cluster) throws Exception {
     Map<String, Integer> acknowledged = writeUntilKilled(cluster);
     assertTrue(acknowledged.size() >= FILES_BEFORE_KILL, "acknowledged " + acknowledged.size());
 
@@ -43,17 +42,17 @@ class P1DurabilityTest {
 
   private static Map<String, Integer> writeUntilKilled(LocalCluster cluster) throws Exception {
     Map<String, Integer> acknowledged = new ConcurrentHashMap<>();
-    CountDownLatch enough = new CountDownLatch(FILES_BEFORE_KILL);
+    CountDownLatch progress = new CountDownLatch(FILES_BEFORE_KILL);
     try (Skerry alice =
         Skerry.connect(cluster.config("alice", "a").withCallTimeout(Duration.ofSeconds(3)))) {
-      AtomicBoolean ended = new AtomicBoolean();
+      AtomicBoolean killed = new AtomicBoolean();
       Thread writer =
-          Thread.ofPlatform().start(() -> write(alice, acknowledged, enough, ended::get));
-      assertTrue(enough.await(120, TimeUnit.SECONDS), "the writer came to a halt");
-      ended.set(true);
+          Thread.ofPlatform().start(() -> write(alice, acknowledged, progress, killed::get));
+      assertTrue(progress.await(120, TimeUnit.SECONDS), "the writer stalled");
+      killed.set(true);
       cluster.killAll();
       writer.join(Duration.ofSeconds(60));
-      assertFalse(writer.isAlive(), "the writer did not notice that the cluster is gone");
+      assertFalse(writer.isAlive(), "the writer did not stop after the cluster was killed");
     }
     for (ClusterNode server : cluster.servers()) {
       assertFalse(server.isAlive());
@@ -64,24 +63,24 @@ class P1DurabilityTest {
   private static void write(
       Skerry alice,
       Map<String, Integer> acknowledged,
-      CountDownLatch enough,
-      BooleanSupplier ended) {
+      CountDownLatch progress,
+      BooleanSupplier killed) {
     for (int i = 0; i < 100_000; i++) {
       String path = "/demo/f" + i;
       try {
         Contents.write(alice.files(), path, Contents.of(i, lengthOf(i)));
       } catch (IOException e) {
-        if (ended.getAsBoolean()) {
-          return; // the cluster was killed; what was acknowledged before is what counts
+        if (killed.getAsBoolean()) {
+          return; // the cluster was killed; only earlier acknowledged writes count
         }
-        continue; // a slow machine; not acknowledged, so nothing is expected of it
+        continue; // timed out on a slow machine; unacknowledged writes are not checked
       }
       acknowledged.put(path, i);
-      enough.countDown();
+      progress.countDown();
     }
   }
 
-  /// In streams, in one message, and with the metadata.
+  /// Returns a mix of sizes: streamed uploads, single-message uploads and inline files.
   private static int lengthOf(int i) {
     return i % 10 == 0 ? 2_500_000 : i % 2 == 0 ? 70_000 + 37 * i : 1 + 37 * i;
   }

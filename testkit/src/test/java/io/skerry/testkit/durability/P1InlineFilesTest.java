@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Small files need a majority of the metadata servers and nothing else: they are written and read
-/// while every storage node is gone, and outlive the leader and then SIGKILL of all servers. Who
-/// has one open keeps what he opened.
+/// P1: inline files need only a metadata quorum. They can be written and read with all storage
+/// nodes down, and survive a leader crash and a SIGKILL of all servers. An open reader keeps its
+/// version.
 @ExclusiveCluster
 class P1InlineFilesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -33,14 +33,13 @@ class P1InlineFilesTest {
   private static final int BATCH = 300;
 
   @Test
-  void smallFilesOutliveEverythingButAMajorityOfTheMetadataServers(LocalCluster cluster)
-      throws Exception {
+  void inlineFilesNeedOnlyMetadataQuorum(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       STORAGE.forEach(cluster::kill);
       write(alice, 0, 10);
       awaitDown(cluster);
       write(alice, 10, 20);
-      aBatchTakesFewEntries(cluster, alice);
+      assertBatchUsesFewLogEntries(cluster, alice);
       String leader = cluster.awaitLeader(1);
       var batch = CompletableFuture.runAsync(() -> createAll(alice, "/demo/during"));
       await()
@@ -51,7 +50,7 @@ class P1InlineFilesTest {
       batch.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
       write(alice, 20, FILES);
       cluster.restart(leader);
-      whatIsOpenStays(alice);
+      assertOpenReadersKeepVersion(alice);
     }
     METADATA.forEach(cluster::kill);
     METADATA.forEach(cluster::restart);
@@ -66,7 +65,8 @@ class P1InlineFilesTest {
     }
   }
 
-  /// One that was applied twice would find its name taken (P8).
+  /// Creates a batch of files. A create that was applied twice would fail because the name exists
+  /// (P8).
   private static void createAll(Skerry alice, String prefix) {
     List<SmallFile> files =
         IntStream.range(0, BATCH).mapToObj(i -> SmallFile.of(prefix + i, content(i))).toList();
@@ -75,16 +75,17 @@ class P1InlineFilesTest {
     }
   }
 
-  private static void aBatchTakesFewEntries(LocalCluster cluster, Skerry alice) throws Exception {
+  private static void assertBatchUsesFewLogEntries(LocalCluster cluster, Skerry alice)
+      throws Exception {
     try (Skerry admin = cluster.connect("admin")) {
-      long before = entries(admin);
+      long before = appliedIndex(admin);
       createAll(alice, "/demo/before");
-      long taken = entries(admin) - before;
-      assertTrue(taken < BATCH / 2, taken + " entries of the log");
+      long appended = appliedIndex(admin) - before;
+      assertTrue(appended < BATCH / 2, appended + " log entries");
     }
   }
 
-  private static long entries(Skerry admin) throws SkerryException {
+  private static long appliedIndex(Skerry admin) throws SkerryException {
     return admin.cluster().describe().groups().stream()
         .filter(group -> group.group() == 1)
         .mapToLong(MetadataGroup::appliedIndex)
@@ -114,7 +115,7 @@ class P1InlineFilesTest {
     }
   }
 
-  private static void whatIsOpenStays(Skerry alice) throws Exception {
+  private static void assertOpenReadersKeepVersion(Skerry alice) throws Exception {
     for (String path : List.of("/demo/replaced", "/demo/removed")) {
       Contents.write(alice.files(), path, content(25));
     }

@@ -34,18 +34,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P1 when the power of a whole room fails: every machine loses what it had not synced, at the same
-/// moment. What was acknowledged is there afterwards, whole, and the metadata fits together.
+/// P1 under a cluster-wide power failure: all servers lose their unsynced writes at once.
+/// Acknowledged files must be intact and the metadata consistent.
 @Tag("e2e")
 @Requires(Feature.LOOP_DEVICES)
 class P1PowerCutTest {
   private static final int METADATA_MEBIBYTES = 512;
   private static final int STORAGE_MEBIBYTES = 384;
-  private static final int CUTS = 2;
+  private static final int ROUNDS = 2;
   private static final int WRITERS = 3;
 
-  /// Acknowledged in each round before the power fails.
-  private static final int ENOUGH = 60;
+  /// Number of files acknowledged in each round before the power is cut.
+  private static final int FILES_PER_ROUND = 60;
 
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
@@ -59,24 +59,24 @@ class P1PowerCutTest {
     disks.values().forEach(PowerCutDisk::close);
   }
 
-  private void onItsOwnDisk(ClusterNode server) {
+  private void mountDisk(ClusterNode server) {
     int mebibytes = server.name().startsWith("m") ? METADATA_MEBIBYTES : STORAGE_MEBIBYTES;
     disks.put(server.name(), PowerCutDisk.mountOver(server.directory().resolve("data"), mebibytes));
   }
 
   @Test
-  void everythingAcknowledgedIsThereAfterThePowerHasFailed() throws Exception {
+  void acknowledgedFilesSurvivePowerFailure() throws Exception {
     try (LocalCluster cluster =
         LocalCluster.start(
             ClusterSpec.standard().withProcesses(),
             directory.resolve("cluster"),
-            this::onItsOwnDisk)) {
-      othersGoOnWhileADiskHangs(cluster, "s2");
-      othersGoOnWhileADiskHangs(cluster, cluster.awaitLeader(1));
-      othersGoOnWithoutADiskThatFails(cluster, "s1");
-      othersGoOnWithoutADiskThatFails(cluster, cluster.awaitLeader(1));
-      for (int round = 0; round < CUTS; round++) {
-        writeUntilThePowerFails(cluster, round);
+            this::mountDisk)) {
+      assertToleratesHungDisk(cluster, "s2");
+      assertToleratesHungDisk(cluster, cluster.awaitLeader(1));
+      assertToleratesFailedDisk(cluster, "s1");
+      assertToleratesFailedDisk(cluster, cluster.awaitLeader(1));
+      for (int round = 0; round < ROUNDS; round++) {
+        writeUntilPowerCut(cluster, round);
         disks.values().forEach(PowerCutDisk::powerOn);
         cluster.servers().forEach(server -> cluster.restart(server.name()));
         cluster.awaitLeader(1);
@@ -85,8 +85,8 @@ class P1PowerCutTest {
             Skerry admin = cluster.connect("admin")) {
           for (Map.Entry<String, Integer> file : acknowledged.entrySet()) {
             byte[] expected = Contents.of(file.getValue(), lengthOf(file.getValue()));
-            byte[] there = Contents.read(alice.files(), file.getKey());
-            assertArrayEquals(expected, there, file.getKey() + ", round " + round);
+            byte[] actual = Contents.read(alice.files(), file.getKey());
+            assertArrayEquals(expected, actual, file.getKey() + ", round " + round);
           }
           List<FsckFinding> findings = new ArrayList<>();
           assertTrue(admin.cluster().fsck(findings::add) > 0);
@@ -96,8 +96,8 @@ class P1PowerCutTest {
     }
   }
 
-  /// No write to the disk of one server ends for a while, as before it fails.
-  private void othersGoOnWhileADiskHangs(LocalCluster cluster, String name) throws Exception {
+  /// Temporarily blocks all writes to one server's disk, as a failing disk might.
+  private void assertToleratesHungDisk(LocalCluster cluster, String name) throws Exception {
     PowerCutDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
     try (Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
@@ -117,8 +117,8 @@ class P1PowerCutTest {
     }
   }
 
-  /// Every access to the disk of one server is an error from now on.
-  private void othersGoOnWithoutADiskThatFails(LocalCluster cluster, String name) throws Exception {
+  /// Fails all I/O to one server's disk.
+  private void assertToleratesFailedDisk(LocalCluster cluster, String name) throws Exception {
     PowerCutDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
     try (Skerry alice = cluster.connect("alice")) {
       disk.cutPower();
@@ -128,32 +128,32 @@ class P1PowerCutTest {
       }
     }
     try (Skerry admin = cluster.connect("admin")) {
-      await().atMost(TIMEOUT).ignoreExceptions().until(() -> down(admin, name));
+      await().atMost(TIMEOUT).ignoreExceptions().until(() -> isDown(admin, name));
     }
     if (cluster.server(name).isAlive()) {
-      cluster.kill(name); // it stays away by itself until somebody has looked at the disk
+      cluster.kill(name); // a server with a failed disk stays down until it is restarted
     }
     disk.powerOn();
     cluster.restart(name);
     cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
   }
 
-  private static boolean down(Skerry admin, String name) throws SkerryException {
+  private static boolean isDown(Skerry admin, String name) throws SkerryException {
     return admin.cluster().describe().nodes().stream()
         .anyMatch(node -> node.name().equals(name) && !node.state().equals("up"));
   }
 
-  private void writeUntilThePowerFails(LocalCluster cluster, int round) throws Exception {
-    CountDownLatch enough = new CountDownLatch(ENOUGH);
+  private void writeUntilPowerCut(LocalCluster cluster, int round) throws Exception {
+    CountDownLatch progress = new CountDownLatch(FILES_PER_ROUND);
     AtomicBoolean failed = new AtomicBoolean();
     List<Thread> writers = new ArrayList<>();
     try (Skerry alice =
         Skerry.connect(cluster.config("alice", "a").withCallTimeout(Duration.ofSeconds(3)))) {
       for (int i = 0; i < WRITERS; i++) {
         int first = (round * WRITERS + i) * 100_000;
-        writers.add(Thread.ofPlatform().start(() -> write(alice, first, enough, failed)));
+        writers.add(Thread.ofPlatform().start(() -> write(alice, first, progress, failed)));
       }
-      assertTrue(enough.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the writers have halted");
+      assertTrue(progress.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the writers stalled");
       disks.values().parallelStream().forEach(PowerCutDisk::cutPower);
       failed.set(true);
       cluster.killAll();
@@ -164,20 +164,20 @@ class P1PowerCutTest {
     }
   }
 
-  private void write(Skerry alice, int first, CountDownLatch enough, AtomicBoolean failed) {
+  private void write(Skerry alice, int first, CountDownLatch progress, AtomicBoolean failed) {
     for (int i = first; !failed.get(); i++) {
       String path = "/demo/f" + i;
       try (FileWriter writer = alice.files().create(path, CreateOptions.defaults())) {
         writer.write(Contents.of(i, lengthOf(i)));
       } catch (IOException e) {
-        continue; // not acknowledged, so nothing is expected of it
+        continue; // unacknowledged writes are not checked
       }
       acknowledged.put(path, i);
-      enough.countDown();
+      progress.countDown();
     }
   }
 
-  /// In streams, in one message, and with the metadata.
+  /// Returns a mix of sizes: streamed uploads, single-message uploads and inline files.
   private static int lengthOf(int i) {
     return i % 10 == 0 ? 2_500_000 : i % 2 == 0 ? 70_000 + 37 * (i % 1_000) : 1 + 37 * (i % 100);
   }

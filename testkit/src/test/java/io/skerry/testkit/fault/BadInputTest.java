@@ -18,14 +18,14 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whatever a user gets wrong, or finds broken, ends in one line that says what and why, and in the
-/// exit code of the contract: 1 refused or failed, 2 wrong usage.
+/// The CLI reports each error in one line and with the documented exit code: 1 for a rejected or
+/// failed operation, 2 for a usage error.
 @ExclusiveCluster
 class BadInputTest {
-  /// One command and what must come of it.
-  private record Case(int exitCode, String words, List<String> command) {
-    static Case of(int exitCode, String words, String... command) {
-      return new Case(exitCode, words, List.of(command));
+  /// A command with its expected exit code and error substring.
+  private record Case(int exitCode, String expectedError, List<String> command) {
+    static Case of(int exitCode, String expectedError, String... command) {
+      return new Case(exitCode, expectedError, List.of(command));
     }
   }
 
@@ -51,11 +51,11 @@ class BadInputTest {
   private static List<Case> cases() {
     return List.of(
         Case.of(2, "Unknown option: '--bogus'", "ls", "--bogus", "/demo"),
-        Case.of(2, "no such command: nonsense", "nonsense"),
+        Case.of(2, "unknown command: nonsense", "nonsense"),
         Case.of(2, "Missing required parameter", "mkdir"),
         Case.of(2, "unknown scheme \"http\"", "ls", "http://host/demo"),
-        Case.of(2, "the URI names no cluster", "ls", "skerry:///demo"),
-        Case.of(2, "not a path in a cluster", "ls", "demo"),
+        Case.of(2, "missing cluster name", "ls", "skerry:///demo"),
+        Case.of(2, "not a cluster path", "ls", "demo"),
         Case.of(2, "\"..\" is not allowed in a path", "ls", "/demo/../demo"),
         Case.of(2, "--timeout must be at least 1", "--timeout", "0", "ls", "/demo"),
         Case.of(1, "/demo/missing: No such file or directory", "cat", "/demo/missing"),
@@ -70,57 +70,58 @@ class BadInputTest {
         Case.of(1, "File name too long", "mkdir", "/demo/" + LONG_NAME),
         Case.of(1, "path longer than 4096 bytes", "mkdir", LONG_PATH),
         Case.of(2, "Missing required parameter", "node", "drain"),
-        Case.of(1, "is no administrator", "--as", "alice", "node", "drain", "s1"),
-        Case.of(1, "is no administrator", "--as", "alice", "node", "resume", "s1"),
-        Case.of(1, "is no administrator", "--as", "alice", "node", "remove", "s1", "--lost"),
-        Case.of(1, "no cluster \"nowhere\"", "-C", "nowhere", "ls", "/demo"));
+        Case.of(1, "is not an administrator", "--as", "alice", "node", "drain", "s1"),
+        Case.of(1, "is not an administrator", "--as", "alice", "node", "resume", "s1"),
+        Case.of(1, "is not an administrator", "--as", "alice", "node", "remove", "s1", "--lost"),
+        Case.of(1, "unknown cluster \"nowhere\"", "-C", "nowhere", "ls", "/demo"));
   }
 
   @Test
-  void everyMistakeIsOneLineWithTheRightExitCode() {
-    List<String> wrong = new ArrayList<>();
-    for (Case one : cases()) {
-      CliRun.Result result = cli.run(one.command());
-      if (result.exitCode() != one.exitCode()
+  void errorsPrintOneLineWithCorrectExitCode() {
+    List<String> failures = new ArrayList<>();
+    for (Case testCase : cases()) {
+      CliRun.Result result = cli.run(testCase.command());
+      if (result.exitCode() != testCase.exitCode()
           || result.errorLines().size() != 1
-          || !result.err().contains(one.words())) {
-        wrong.add(one.words() + " expected of " + one.command() + ": " + result);
+          || !result.err().contains(testCase.expectedError())) {
+        failures.add(
+            testCase.expectedError() + " expected from " + testCase.command() + ": " + result);
       }
     }
-    assertEquals(List.of(), wrong);
+    assertEquals(List.of(), failures);
   }
 
   @Test
-  void aLocalNameThatIsNoUtf8IsNamedAndTheRestIsKept() throws Exception {
+  void putReportsNonUtf8NameAndUploadsTheRest() throws Exception {
     Path tree = cli.home().resolve("tree");
     Files.createDirectories(tree.resolve("good"));
-    int made =
+    int touchStatus =
         new ProcessBuilder("sh", "-c", "touch \"$0/$(printf 'bad\\377')\"", tree.toString())
             .start()
             .waitFor();
-    assertEquals(0, made);
+    assertEquals(0, touchStatus);
 
     CliRun.Result result = cli.run(List.of("put", "-r", "tree", "/demo/tree"));
     assertEquals(1, result.exitCode(), result.toString());
-    assertTrue(result.err().contains("the name is not valid UTF-8"), result.err());
+    assertTrue(result.err().contains("file name is not valid UTF-8"), result.err());
     assertEquals(0, cli.run(List.of("stat", "/demo/tree/good")).exitCode());
   }
 
   @Test
-  void withoutAClusterTheCommandThatStartsOneIsNamed() {
-    CliRun nowhere = new CliRun(directory.resolve("nobody"));
-    CliRun.Result result = nowhere.run(List.of("ls", "/demo"));
+  void missingClusterSuggestsDevStart() {
+    CliRun unconfigured = new CliRun(directory.resolve("nobody"));
+    CliRun.Result result = unconfigured.run(List.of("ls", "/demo"));
     assertEquals(1, result.exitCode());
     assertTrue(result.err().contains("skerry dev start"), result.err());
     assertEquals(1, result.errorLines().size(), result.err());
   }
 
   @Test
-  void withoutAMajorityEveryCommandEndsInTimeWithOneLine() {
+  void commandsTimeOutWithOneLineWithoutQuorum() {
     cluster.pause("m1");
     cluster.pause("m2");
     try {
-      awaitEndOfLease();
+      awaitLeaseExpiry();
       for (List<String> command :
           List.of(List.of("ls", "/demo"), List.of("mkdir", "/demo/m"), List.of("health"))) {
         List<String> timed = new ArrayList<>(List.of("--timeout", "3"));
@@ -141,9 +142,9 @@ class BadInputTest {
     assertEquals(0, cli.run(List.of("ls", "/demo")).exitCode());
   }
 
-  /// A leader that has just lost its followers answers reads until its lease is over, and rightly:
-  /// nobody else can lead so soon. A lease that does not end fails here.
-  private static void awaitEndOfLease() {
+  /// Waits for the leader lease to expire. Until then, a leader without followers may safely serve
+  /// reads, because no other leader can be elected.
+  private static void awaitLeaseExpiry() {
     await()
         .atMost(Duration.ofSeconds(10))
         .until(() -> cli.run(List.of("--timeout", "3", "ls", "/demo")).exitCode() != 0);

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers whose wall clocks are off, at start and while they run: named by `health` with the
-/// amount, and no reason to refuse a file to anybody.
+/// Wall-clock skew at startup and at runtime: `health` reports the server and the offset, and files
+/// stay accessible.
 @Order(1)
 @Tag("e2e")
 @Requires(Feature.FAKETIME)
@@ -42,7 +42,7 @@ class ClockSkewTest {
   }
 
   @Test
-  void aStorageNodeIsNamedAndServes() throws Exception {
+  void skewedStorageNodeIsReportedAndKeepsServing() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(
                 new ClusterSpec(1, 3, 1, "256m").withProcesses(),
@@ -51,7 +51,9 @@ class ClockSkewTest {
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       Contents.writeToAll(alice.files(), "/demo/before", CONTENT);
-      for (int hours : List.of(-3, 3)) { // behind, the certificate would refuse the start
+      // End with the clock ahead: if it were behind, the certificate check would fail the restart
+      // first.
+      for (int hours : List.of(-3, 3)) {
         clock("s1").set(Duration.ofHours(hours));
         awaitProblem(
             admin, "storage node s1", "(2 h 59|3 h 0) min " + (hours > 0 ? "ahead" : "behind"));
@@ -63,18 +65,19 @@ class ClockSkewTest {
         cluster.awaitStorageNodesUp(3);
         Contents.write(alice.files(), "/demo/while" + hours, CONTENT);
       }
-      refusesToStart(cluster);
+      assertStartRefused(cluster);
       clock("s1").set(Duration.ZERO);
       cluster.restart("s1");
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().problems().isEmpty());
-      // The leader first: it gives one to itself, and to others by its own clock.
-      getsItsNextCertificate(cluster, "m1", "conf/tls/certificate.pem");
-      getsItsNextCertificate(cluster, "s1", "conf/tls/certificate.pem");
+      // Start with the leader, which uses its own clock to renew all certificates, including its
+      // own.
+      assertCertificateRenewed(cluster, "m1", "conf/tls/certificate.pem");
+      assertCertificateRenewed(cluster, "s1", "conf/tls/certificate.pem");
     }
   }
 
   @Test
-  void aLeaderGivesWayAndNothingIsLost() throws Exception {
+  void skewedLeaderStepsDownWithoutDataLoss() throws Exception {
     try (LocalCluster cluster =
             LocalCluster.start(
                 new ClusterSpec(3, 0, 1, "256m").withProcesses(),
@@ -84,38 +87,42 @@ class ClockSkewTest {
         Skerry alice = cluster.connect("alice")) {
       alice.files().createDirectory("/demo/before", 0755);
       for (int hours : List.of(2, -2)) {
-        String wrong = cluster.awaitLeader(0);
-        clock(wrong).set(Duration.ofHours(hours));
-        awaitOtherLeaders(cluster, wrong);
+        String skewed = cluster.awaitLeader(0);
+        clock(skewed).set(Duration.ofHours(hours));
+        awaitOtherLeaders(cluster, skewed);
         awaitProblem(
             admin,
-            "metadata server " + wrong,
+            "metadata server " + skewed,
             "(1 h 59|2 h 0) min " + (hours > 0 ? "ahead" : "behind"));
         alice.files().createDirectory("/demo/while" + hours, 0755);
         assertTrue(alice.files().stat("/demo/before").isDirectory());
-        clock(wrong).set(Duration.ZERO);
-        await().atMost(TIMEOUT).until(() -> clocksNamed(admin) == 0);
+        clock(skewed).set(Duration.ZERO);
+        await().atMost(TIMEOUT).until(() -> countClockProblems(admin) == 0);
       }
       assertTrue(alice.files().stat("/demo/while2").isDirectory());
       assertTrue(alice.files().stat("/demo/while-2").isDirectory());
     }
   }
 
-  private static void awaitOtherLeaders(LocalCluster cluster, String than) {
+  private static void awaitOtherLeaders(LocalCluster cluster, String previous) {
     await()
         .atMost(TIMEOUT)
-        .until(() -> !cluster.awaitLeader(0).equals(than) && !cluster.awaitLeader(1).equals(than));
+        .until(
+            () ->
+                !cluster.awaitLeader(0).equals(previous)
+                    && !cluster.awaitLeader(1).equals(previous));
   }
 
-  private static long clocksNamed(Skerry admin) throws Exception {
+  private static long countClockProblems(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
         .filter(problem -> problem.description().contains("clock"))
         .count();
   }
 
-  /// Gives a server that has not started yet a clock of its own, if its name begins so.
-  private void withFakeClock(ClusterNode server, String begins) {
-    if (server.name().startsWith(begins)) {
+  /// Installs a fake clock if the server's name starts with `prefix`. Call before the server
+  /// starts.
+  private void withFakeClock(ClusterNode server, String prefix) {
+    if (server.name().startsWith(prefix)) {
       clocks.install(server);
     }
   }
@@ -124,8 +131,8 @@ class ClockSkewTest {
     return clocks.of(name);
   }
 
-  /// ADR 0006, when most of a year is over.
-  private void getsItsNextCertificate(LocalCluster cluster, String name, String file)
+  /// Verifies that a certificate is renewed late in its one-year lifetime (ADR 0006).
+  private void assertCertificateRenewed(LocalCluster cluster, String name, String file)
       throws Exception {
     Path certificate = cluster.server(name).directory().resolve(file);
     String first = Files.readString(certificate);
@@ -136,16 +143,17 @@ class ClockSkewTest {
         Pem.certificates(Files.readString(certificate)).getFirst().getPublicKey());
   }
 
-  private static void refusesToStart(LocalCluster cluster) {
+  private static void assertStartRefused(LocalCluster cluster) {
     cluster.stop("s1");
-    ClusterNode.ExitResult ended = cluster.server("s1").startExpectingFailure();
-    assertEquals(1, ended.exitCode());
-    assertEquals(1, ended.stderr().size(), ended.toString());
-    assertTrue(ended.stderr().getFirst().contains("clock says"), ended.toString());
-    assertTrue(ended.stderr().getFirst().contains("the metadata leader's"), ended.toString());
+    ClusterNode.ExitResult exit = cluster.server("s1").startExpectingFailure();
+    assertEquals(1, exit.exitCode());
+    assertEquals(1, exit.stderr().size(), exit.toString());
+    assertTrue(exit.stderr().getFirst().contains("clock reads"), exit.toString());
+    assertTrue(exit.stderr().getFirst().contains("the metadata leader's"), exit.toString());
   }
 
-  /// Measuring takes time, so that an amount shows as it is or a little less.
+  /// Waits for a clock skew report. `amount` is a regex, because latency can reduce the measured
+  /// skew.
   private static void awaitProblem(Skerry admin, String subject, String amount) {
     await()
         .atMost(TIMEOUT)
@@ -155,6 +163,7 @@ class ClockSkewTest {
                 admin.cluster().health().problems().stream()
                     .filter(problem -> problem.subject().equals(subject))
                     .map(HealthReport.Problem::description)
-                    .anyMatch(what -> what.matches(".*its clock is " + amount + ".*")));
+                    .anyMatch(
+                        description -> description.matches(".*clock skew: " + amount + ".*")));
   }
 }

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whatever `health` names, `explain` finds and says what to do; `node list` has every server.
+/// `explain` suggests an action for every problem that `health` reports, and `node list` shows
+/// every server.
 @ExtendWith(PrivateCluster.class)
 class ExplainTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -31,7 +32,7 @@ class ExplainTest {
   @TempDir Path directory;
 
   @Test
-  void everyProblemOfHealthIsExplained(LocalCluster cluster) throws Exception {
+  void explainsEveryHealthProblem(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
       await()
@@ -42,12 +43,12 @@ class ExplainTest {
         assertTrue(node(admin, name).filter(n -> n.state().equals("up")).isPresent(), name);
         assertTrue(cli.run(List.of("node", "list")).out().contains(name), name);
       }
-      // An election may come between any two commands.
+      // Retry, because an election can happen between any two commands.
       List<String> all = List.of("m1", "node s1", "group 0", "group/1", "pg/1", "demo", "alice");
-      await().atMost(TIMEOUT).untilAsserted(() -> explainsEverything(cli, all));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertNoActionNeeded(cli, all));
 
       await().atMost(TIMEOUT).until(() -> writtenToS1(admin));
-      assertTrue(cli.succeed("explain", "file", FILE).contains("nothing is to be done"));
+      assertTrue(cli.succeed("explain", "file", FILE).contains("no action needed"));
 
       String follower =
           List.of("m1", "m2", "m3").stream()
@@ -61,19 +62,22 @@ class ExplainTest {
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptions()
-          .until(() -> subjects(admin).containsAll(List.of(server, "storage node s1")));
+          .until(() -> downSubjects(admin).containsAll(List.of(server, "storage node s1")));
 
-      await().atMost(TIMEOUT).untilAsserted(() -> explainsProblems(cli, admin));
-      assertTrue(cli.run(List.of("explain", follower)).out().contains("you: start it"));
+      await().atMost(TIMEOUT).untilAsserted(() -> assertProblemsExplained(cli, admin));
+      assertTrue(
+          cli.run(List.of("explain", follower))
+              .out()
+              .contains("operator action: start the server"));
       String json = cli.succeed("explain", "--json", follower);
       assertTrue(json.startsWith("{\"subject\":\"" + follower + "\",\"lines\":[\""), json);
       assertTrue(json.contains("\"problems\":[{\"subject\":\"" + server + '"'), json);
-      for (String subject : List.of(FILE, "pg/" + groupOfS1(admin))) {
-        String said = cli.succeed("explain", subject);
-        assertTrue(said.contains("storage node s1: down"), said);
+      for (String subject : List.of(FILE, "pg/" + placementGroupOfS1(admin))) {
+        String output = cli.succeed("explain", subject);
+        assertTrue(output.contains("storage node s1: down"), output);
       }
-      await().atMost(TIMEOUT).untilAsserted(() -> namesFilesOutOfReach(cli));
-      tellsOfOnePath(cli);
+      await().atMost(TIMEOUT).untilAsserted(() -> assertFsckReportsUnavailableFiles(cli));
+      assertFsckFiltersByPath(cli);
       CliRun.Result unknown = cli.run(List.of("explain", "nobody"));
       assertEquals(1, unknown.exitCode());
       assertEquals(1, unknown.errorLines().size(), unknown.err());
@@ -88,7 +92,7 @@ class ExplainTest {
     }
   }
 
-  private static int groupOfS1(Skerry admin) throws Exception {
+  private static int placementGroupOfS1(Skerry admin) throws Exception {
     int s1 = node(admin, "s1").orElseThrow().id();
     return admin.cluster().describe().placementGroups().stream()
         .filter(group -> group.nodes().contains(s1))
@@ -97,29 +101,29 @@ class ExplainTest {
         .id();
   }
 
-  /// While s1 is down.
-  private static void namesFilesOutOfReach(CliRun cli) {
-    CliRun.Result now = fsck(cli, "--data");
-    assertTrue(now.out().contains(" rows examined"), now.err());
-    assertFalse(now.out().contains(FILE), now.out());
+  /// Requires s1 to be down.
+  private static void assertFsckReportsUnavailableFiles(CliRun cli) {
+    CliRun.Result current = fsck(cli, "--data");
+    assertTrue(current.out().contains(" rows checked"), current.err());
+    assertFalse(current.out().contains(FILE), current.out());
 
-    CliRun.Result foreseen = fsck(cli, "--without", "site/b,s3,s4");
-    assertEquals(1, foreseen.exitCode(), foreseen.err());
-    assertTrue(foreseen.out().contains(FILE + ": 100000 bytes are out of reach"), foreseen.out());
-    assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
+    CliRun.Result simulated = fsck(cli, "--without", "site/b,s3,s4");
+    assertEquals(1, simulated.exitCode(), simulated.err());
+    assertTrue(simulated.out().contains(FILE + ": 100000 bytes are unavailable"), simulated.out());
+    assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is neither a storage node"));
     CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--data"));
     assertEquals("", denied.out());
     assertEquals(1, denied.errorLines().size(), denied.err());
   }
 
-  private static void tellsOfOnePath(CliRun cli) {
+  private static void assertFsckFiltersByPath(CliRun cli) {
     assertTrue(fsck(cli, "--without", "site/b,s3,s4", FILE).out().startsWith(FILE + ": 100000"));
-    String beside = FILE.substring(0, FILE.length() - 1);
-    cli.succeed("--as", "admin", "mkdir", beside);
-    assertEquals(0, fsck(cli, "--without", "site/b,s3,s4", beside).exitCode());
-    cli.succeed("--as", "admin", "ln", "-s", FILE, beside + "/link");
-    assertTrue(fsck(cli, beside + "/link").err().contains("is a symbolic link"));
-    assertTrue(fsck(cli, beside + "/missing").err().contains("No such file"));
+    String sibling = FILE.substring(0, FILE.length() - 1);
+    cli.succeed("--as", "admin", "mkdir", sibling);
+    assertEquals(0, fsck(cli, "--without", "site/b,s3,s4", sibling).exitCode());
+    cli.succeed("--as", "admin", "ln", "-s", FILE, sibling + "/link");
+    assertTrue(fsck(cli, sibling + "/link").err().contains("is a symbolic link"));
+    assertTrue(fsck(cli, sibling + "/missing").err().contains("No such file"));
   }
 
   private static CliRun.Result fsck(CliRun cli, String... options) {
@@ -128,17 +132,17 @@ class ExplainTest {
     return cli.run(command);
   }
 
-  private static void explainsEverything(CliRun cli, List<String> subjects) {
+  private static void assertNoActionNeeded(CliRun cli, List<String> subjects) {
     for (String subject : subjects) {
       List<String> command = new ArrayList<>(List.of("explain"));
       command.addAll(List.of(subject.split(" ", -1)));
       CliRun.Result result = cli.run(command);
       assertEquals(0, result.exitCode(), subject + ": " + result.err());
-      assertTrue(result.out().contains("nothing is to be done"), result.out());
+      assertTrue(result.out().contains("no action needed"), result.out());
     }
   }
 
-  private static List<String> subjects(Skerry admin) throws Exception {
+  private static List<String> downSubjects(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
         .filter(it -> it.description().startsWith("down"))
         .map(HealthReport.Problem::subject)
@@ -152,14 +156,15 @@ class ExplainTest {
         .findFirst();
   }
 
-  private static void explainsProblems(CliRun cli, Skerry admin) throws Exception {
+  private static void assertProblemsExplained(CliRun cli, Skerry admin) throws Exception {
     HealthReport report = admin.cluster().health();
     assertEquals("degraded", report.status());
     for (HealthReport.Problem problem : report.problems()) {
       CliRun.Result result = cli.run(List.of("explain", problem.subject()));
       assertEquals(0, result.exitCode(), result.err());
       assertFalse(problem.operatorAction().isEmpty(), problem.toString());
-      assertTrue(result.out().contains("you: " + problem.operatorAction()), result.out());
+      assertTrue(
+          result.out().contains("operator action: " + problem.operatorAction()), result.out());
     }
   }
 }

@@ -23,49 +23,49 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Connections without a certificate take no server's descriptors (ADR 0027).
+/// Unauthenticated connections cannot exhaust a server's file descriptors (ADR 0027).
 @ExclusiveCluster
 @EnabledOnOs(OS.LINUX)
 final class FloodTest {
   private static final int DESCRIPTORS = 1_024;
 
-  /// Less than a handshake may take, after which a stranger goes anyway.
+  /// Shorter than the handshake timeout, which would close the connection anyway.
   private static final int TIMEOUT_MILLIS = 9_000;
 
   @Test
-  void strangersMakeRoomAndWhoIsKnownStays(LocalCluster cluster) throws Exception {
+  void floodEvictsOnlyUnauthenticatedConnections(LocalCluster cluster) throws Exception {
     Prerequisites.programs("prlimit");
     String address = cluster.metadataServers().getFirst();
-    List<Socket> strangers = new ArrayList<>();
-    limit(cluster, DESCRIPTORS);
+    List<Socket> sockets = new ArrayList<>();
+    limitDescriptors(cluster, DESCRIPTORS);
     try (ChannelPool channels = new ChannelPool(cluster.config("alice", "a").tls())) {
-      ManagedChannel known = (ManagedChannel) channels.metadata(address).channel();
-      var calls = ClusterServiceGrpc.newBlockingStub(known);
-      var _ = calls.listServers(ListServersRequest.getDefaultInstance());
+      ManagedChannel authenticated = (ManagedChannel) channels.metadata(address).channel();
+      var stub = ClusterServiceGrpc.newBlockingStub(authenticated);
+      var _ = stub.listServers(ListServersRequest.getDefaultInstance());
       AtomicBoolean dropped = new AtomicBoolean();
-      known.notifyWhenStateChanged(ConnectivityState.READY, () -> dropped.set(true));
+      authenticated.notifyWhenStateChanged(ConnectivityState.READY, () -> dropped.set(true));
 
       HostPort port = HostPort.parse(address);
-      while (strangers.size() < DESCRIPTORS / 2) {
-        strangers.add(new Socket(port.host(), port.port()));
+      while (sockets.size() < DESCRIPTORS / 2) {
+        sockets.add(new Socket(port.host(), port.port()));
       }
-      strangers.getFirst().setSoTimeout(TIMEOUT_MILLIS);
-      assertEquals(-1, strangers.getFirst().getInputStream().read());
+      sockets.getFirst().setSoTimeout(TIMEOUT_MILLIS);
+      assertEquals(-1, sockets.getFirst().getInputStream().read());
 
-      var _ = calls.listServers(ListServersRequest.getDefaultInstance());
+      var _ = stub.listServers(ListServersRequest.getDefaultInstance());
       assertFalse(dropped.get());
     } finally {
-      for (Socket stranger : strangers) {
-        stranger.close();
+      for (Socket socket : sockets) {
+        socket.close();
       }
-      limit(
+      limitDescriptors(
           cluster,
           ManagementFactory.getPlatformMXBean(UnixOperatingSystemMXBean.class)
               .getMaxFileDescriptorCount());
     }
   }
 
-  private static void limit(LocalCluster cluster, long descriptors) {
+  private static void limitDescriptors(LocalCluster cluster, long descriptors) {
     Commands.run("prlimit", "--pid=" + cluster.server("m1").pid(), "--nofile=" + descriptors + ':');
   }
 }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The chunk store on a disk that others fill to the last byte, past every reserve.
+/// Tests the chunk store on a disk that another process fills completely, including the reserve.
 @Tag("e2e")
 @Requires(Feature.ROOT)
 class FullDiskStoreTest {
@@ -41,7 +41,7 @@ class FullDiskStoreTest {
   private static final long RESERVE_BYTES = 64L << 20;
   private static final int BLOCK_BYTES = 64 * 1024;
 
-  /// More than the log that RocksDB has claimed before it needs to grow.
+  /// Enough writes to exceed the write-ahead log space that RocksDB preallocates.
   private static final int ATTEMPTS = 400;
 
   private static final int SMALL_BLOCKS = 2;
@@ -65,22 +65,23 @@ class FullDiskStoreTest {
   }
 
   @Test
-  void nothingIsLostAndWritesGoOnOnceThereIsRoom() throws Exception {
+  void fullDiskLosesNoDataAndRecoversWhenSpaceIsFreed() throws Exception {
     List<ChunkKey> acknowledged = new ArrayList<>();
     for (int i = 0; i < 8; i++) {
       acknowledged.add(key(i));
       write(key(i), i % 2 == 0 ? SMALL_BLOCKS : LARGE_BLOCKS);
     }
     disk.fillUpTo(0);
-    // Large chunks fail as files of their own, small ones in the log, after which RocksDB stops.
-    long refused = refusedAfter(1_000, LARGE_BLOCKS, acknowledged);
-    assertHolds(acknowledged);
-    assertTrue(store().find(key(refused)).isEmpty(), "a refused chunk is not there");
-    refused = refusedAfter(2_000, SMALL_BLOCKS, acknowledged);
+    // Large chunks fail while their own file is written. Small chunks fail in the write-ahead log,
+    // which stops RocksDB.
+    long refused = writeUntilRejected(1_000, LARGE_BLOCKS, acknowledged);
+    assertStored(acknowledged);
+    assertTrue(store().find(key(refused)).isEmpty(), "a rejected chunk must not be stored");
+    refused = writeUntilRejected(2_000, SMALL_BLOCKS, acknowledged);
     assertTrue(store().isOutOfSpace());
-    assertHolds(acknowledged);
-    assertTrue(store().find(key(refused)).isEmpty(), "a refused chunk is not there");
-    assertTrue(store().failure().isEmpty(), "a full disk is no broken disk");
+    assertStored(acknowledged);
+    assertTrue(store().find(key(refused)).isEmpty(), "a rejected chunk must not be stored");
+    assertTrue(store().failure().isEmpty(), "a full disk must not be marked as failed");
 
     disk.free();
     await().atMost(TIMEOUT).until(() -> !store().isOutOfSpace());
@@ -88,13 +89,13 @@ class FullDiskStoreTest {
     write(key(501), LARGE_BLOCKS);
     acknowledged.add(key(500));
     acknowledged.add(key(501));
-    assertHolds(acknowledged);
+    assertStored(acknowledged);
     reopen();
-    assertHolds(acknowledged);
+    assertStored(acknowledged);
   }
 
   @Test
-  void aFileSystemWithoutDirectWritesTakesLargeChunks() throws Exception {
+  void storesLargeChunksWithoutDirectIo() throws Exception {
     close();
     data = Optional.empty();
     disk = SmallDisk.mountWithoutDirectWrites(directory.resolve("disk"));
@@ -103,72 +104,73 @@ class FullDiskStoreTest {
     assertFalse(data.orElseThrow().tryDirectWrites());
     write(key(1), LARGE_BLOCKS);
 
-    assertHolds(List.of(key(1)));
+    assertStored(List.of(key(1)));
   }
 
   @Test
-  void theBallastLetsAFullDiskDeleteAndStart() throws Exception {
-    measured();
+  void ballastAllowsDeleteAndRestartOnFullDisk() throws Exception {
+    checkFreeSpace();
     for (int i = 0; i < 8; i++) {
       write(key(i), LARGE_BLOCKS);
     }
     disk.fillUpTo(0);
-    assertEquals(Optional.of(ErrorCode.NO_SPACE), refusal(key(100), LARGE_BLOCKS));
-    // Each look at the disk may give the ballast back, after which RocksDB recovers by itself.
+    assertEquals(Optional.of(ErrorCode.NO_SPACE), tryWrite(key(100), LARGE_BLOCKS));
+    // Each free-space check may release the ballast, after which RocksDB recovers automatically.
     await()
         .atMost(TIMEOUT)
         .until(
             () -> {
-              measured();
+              checkFreeSpace();
               return !store().isOutOfSpace();
             });
     long before = disk.usableBytes();
     store().delete(key(1)).join();
     assertTrue(store().find(key(1)).isEmpty());
-    assertTrue(disk.usableBytes() > before, disk.usableBytes() + " after " + before);
+    assertTrue(
+        disk.usableBytes() > before, disk.usableBytes() + " bytes free, previously " + before);
 
     disk.fillUpTo(0);
     reopenFull();
-    assertHolds(List.of(key(0), key(2), key(7)));
+    assertStored(List.of(key(0), key(2), key(7)));
   }
 
-  /// Writes until one is refused for want of room, and answers which.
-  private long refusedAfter(long first, int blocks, List<ChunkKey> acknowledged) {
+  /// Writes chunks until one is rejected with `NO_SPACE`, and returns its counter.
+  private long writeUntilRejected(long first, int blocks, List<ChunkKey> acknowledged) {
     for (long next = first; next < first + ATTEMPTS; next++) {
-      Optional<ErrorCode> refusal = refusal(key(next), blocks);
+      Optional<ErrorCode> refusal = tryWrite(key(next), blocks);
       if (refusal.isPresent()) {
         assertEquals(Optional.of(ErrorCode.NO_SPACE), refusal);
         return next;
       }
       acknowledged.add(key(next));
     }
-    throw new AssertionError("a full disk took " + ATTEMPTS + " chunks");
+    throw new AssertionError("a full disk accepted " + ATTEMPTS + " chunks");
   }
 
   private void reopenFull() throws Exception {
     data.orElseThrow().close();
     disk.free();
     data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
-    measured();
+    checkFreeSpace();
     data.orElseThrow().close();
     disk.fillUpTo(0);
     assertEquals(0, disk.usableBytes());
     data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
-    assertTrue(disk.usableBytes() > 0, "the ballast is still there");
+    assertTrue(disk.usableBytes() > 0, "the ballast was not released");
   }
 
-  private void measured() throws Exception {
+  private void checkFreeSpace() throws Exception {
     var _ = data.orElseThrow().fileSystemStats(total -> RESERVE_BYTES);
   }
 
   private void reopen() throws Exception {
     data.ifPresent(DataDirectory::close);
     data = Optional.of(DataDirectory.open(disk.directory(), "c1", "s1", Clock.systemUTC()));
-    assertEquals(takesDirectWrites(), data.orElseThrow().tryDirectWrites());
+    assertEquals(supportsDirectIo(), data.orElseThrow().tryDirectWrites());
   }
 
-  /// File systems in memory do since Linux 6.6.
-  private boolean takesDirectWrites() throws Exception {
+  /// Returns whether the disk supports direct I/O, as tmpfs does since Linux 6.6.
+  private boolean supportsDirectIo() throws Exception {
     String to = "of=" + disk.directory().resolve("lost+found/direct");
     return new ProcessBuilder("dd", "if=/dev/null", to, "oflag=direct").start().waitFor() == 0;
   }
@@ -181,7 +183,7 @@ class FullDiskStoreTest {
     return new ChunkKey(9, ChunkId.of(77, 1, counter));
   }
 
-  private Optional<ErrorCode> refusal(ChunkKey key, int blocks) {
+  private Optional<ErrorCode> tryWrite(ChunkKey key, int blocks) {
     try {
       write(key, blocks);
       return Optional.empty();
@@ -204,7 +206,7 @@ class FullDiskStoreTest {
     }
   }
 
-  private void assertHolds(List<ChunkKey> keys) {
+  private void assertStored(List<ChunkKey> keys) {
     for (ChunkKey key : keys) {
       ChunkRecord record = store().find(key).orElseThrow();
       int blocks = record.length() / BLOCK_BYTES;

@@ -28,9 +28,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers whose disks are full are named by `health` and do not stop the others. Storage nodes are
-/// left out of writes, read all the same, and come back by themselves; metadata servers lead no
-/// more, and end with one line before they could answer wrongly.
+/// `health` reports servers with full disks, and the rest of the cluster keeps working.
+///
+/// A full storage node receives no writes, still serves reads and recovers automatically. A full
+/// metadata server gives up leadership, and exits with a one-line error before it could return
+/// wrong results.
 @Order(1)
 @Tag("e2e")
 @Requires(Feature.ROOT)
@@ -38,13 +40,13 @@ class FullDiskTest {
   private static final int STORAGE_MEBIBYTES = 192;
   private static final int METADATA_MEBIBYTES = 512;
 
-  /// Less than the reserve of a metadata server, a tenth of the disk, and more than its last by
-  /// what a server may need for logs before it looks again.
+  /// Below a metadata server's reserve (10% of the disk), but far enough above its shutdown
+  /// threshold to allow for log growth between two checks.
   private static final long LOW_BYTES = 48L << 20;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final byte[] BEFORE = Contents.of(1, 3_000_000);
-  private static final byte[] WHILE = Contents.of(2, 3_000_000);
+  private static final byte[] DURING = Contents.of(2, 3_000_000);
 
   @TempDir Path directory;
   private final List<SmallDisk> disks = new ArrayList<>();
@@ -55,13 +57,13 @@ class FullDiskTest {
   }
 
   @Test
-  void fullStorageNodes() throws Exception {
+  void fullStorageNodesServeReadsAndRecover() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 3, 1, "256m").withProcesses();
     try (LocalCluster cluster =
             LocalCluster.start(
                 spec,
                 directory.resolve("cluster"),
-                server -> onSmallDisk(server, "s", STORAGE_MEBIBYTES));
+                server -> mountSmallDisk(server, "s", STORAGE_MEBIBYTES));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       Contents.writeToAll(alice.files(), "/demo/before", BEFORE);
@@ -69,33 +71,33 @@ class FullDiskTest {
       disks.get(1).fillUpTo(0);
       HealthReport report = awaitProblem(admin, "the disk of s2 is full");
       assertEquals("degraded", report.status());
-      Contents.write(alice.files(), "/demo/while", WHILE);
+      Contents.write(alice.files(), "/demo/while", DURING);
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       assertTrue(cluster.server("s2").isAlive());
-      readsFromTheFullOneAlone(cluster, alice);
+      assertFullNodeServesReads(cluster, alice);
 
       disks.get(0).fillUpTo(0);
       disks.get(2).fillUpTo(0);
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
-      oneLineForOneMistake(cluster);
+      assertPutFailsWithOneLine(cluster);
       alice.files().delete("/demo/before");
 
       disks.forEach(SmallDisk::free);
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().problems().isEmpty());
       Contents.write(alice.files(), "/demo/after", BEFORE);
-      assertArrayEquals(WHILE, Contents.read(alice.files(), "/demo/while"));
+      assertArrayEquals(DURING, Contents.read(alice.files(), "/demo/while"));
       assertArrayEquals(BEFORE, Contents.read(alice.files(), "/demo/after"));
     }
   }
 
   @Test
-  void fullMetadataServers() throws Exception {
+  void fullMetadataServersStepDownAndAllowDeletes() throws Exception {
     List<String> all = List.of("m1", "m2", "m3");
     try (LocalCluster cluster =
             LocalCluster.start(
                 new ClusterSpec(3, 0, 1, "256m").withProcesses(),
                 directory.resolve("cluster"),
-                server -> onSmallDisk(server, "m", METADATA_MEBIBYTES));
+                server -> mountSmallDisk(server, "m", METADATA_MEBIBYTES));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       alice.files().createDirectory("/demo/before", 0755);
@@ -108,18 +110,18 @@ class FullDiskTest {
               () -> !cluster.awaitLeader(1).equals(full) && !cluster.awaitLeader(0).equals(full));
       alice.files().createDirectory("/demo/led-by-another", 0755);
 
-      String ending = aFollower(cluster, all, full);
-      disk(ending).fillUpTo(0);
-      await().atMost(TIMEOUT).until(() -> !cluster.server(ending).isAlive());
-      String last = cluster.server(ending).logTail();
-      assertTrue(last.contains("skerry metadata: the disk of"), last);
+      String exiting = pickFollower(cluster, all, full);
+      disk(exiting).fillUpTo(0);
+      await().atMost(TIMEOUT).until(() -> !cluster.server(exiting).isAlive());
+      String logTail = cluster.server(exiting).logTail();
+      assertTrue(logTail.contains("skerry metadata: the disk of"), logTail);
       alice.files().createDirectory("/demo/without-one", 0755);
-      disk(ending).fillUpTo(0); // its end has given some back
-      refusesToStart(cluster.server(ending));
+      disk(exiting).fillUpTo(0); // the server freed some space on exit
+      assertStartRefused(cluster.server(exiting));
 
-      disk(ending).free();
-      cluster.restart(ending);
-      await().atMost(TIMEOUT).until(() -> up(admin, ending));
+      disk(exiting).free();
+      cluster.restart(exiting);
+      await().atMost(TIMEOUT).until(() -> isUp(admin, exiting));
       await()
           .atMost(TIMEOUT)
           .until(
@@ -127,8 +129,8 @@ class FullDiskTest {
                 all.forEach(name -> disk(name).fillUpTo(LOW_BYTES)); // logs shrink and grow
                 return fullDisks(admin) == all.size();
               });
-      onlyDeletionsAreTaken(cluster);
-      rightsAreTakenAway(admin);
+      assertOnlyDeletesAccepted(cluster);
+      assertRevocationAccepted(admin);
 
       disks.forEach(SmallDisk::free);
       await().atMost(TIMEOUT).until(() -> fullDisks(admin) == 0);
@@ -140,7 +142,7 @@ class FullDiskTest {
     }
   }
 
-  private void onlyDeletionsAreTaken(LocalCluster cluster) throws Exception {
+  private void assertOnlyDeletesAccepted(LocalCluster cluster) throws Exception {
     CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("alice"));
     CliRun.Result refused = cli.run(List.of("mkdir", "/demo/refused"));
     assertEquals(1, refused.exitCode());
@@ -151,13 +153,13 @@ class FullDiskTest {
     assertEquals(0, removed.exitCode(), removed.err());
   }
 
-  private static void rightsAreTakenAway(Skerry admin) throws Exception {
+  private static void assertRevocationAccepted(Skerry admin) throws Exception {
     assertEquals(
         List.of(), admin.cluster().setImpersonation("bob", List.of()).impersonationRanges());
     assertTrue(admin.cluster().revokeUser("bob").revokedAt().isPresent());
   }
 
-  private static boolean up(Skerry admin, String name) throws Exception {
+  private static boolean isUp(Skerry admin, String name) throws Exception {
     return admin.cluster().describe().nodes().stream()
         .anyMatch(node -> node.name().equals(name) && node.state().equals("up"));
   }
@@ -177,29 +179,30 @@ class FullDiskTest {
         .toList();
   }
 
-  private static void refusesToStart(ClusterNode server) throws Exception {
+  private static void assertStartRefused(ClusterNode server) throws Exception {
     ClusterNode.ExitResult refused = server.startExpectingFailure();
     assertEquals(1, refused.exitCode());
     assertEquals(1, refused.stderr().size(), refused.toString());
-    assertTrue(refused.stderr().getFirst().contains("free space there"), refused.toString());
+    assertTrue(refused.stderr().getFirst().contains("free up space"), refused.toString());
   }
 
-  private static String aFollower(LocalCluster cluster, List<String> all, String butNot) {
+  private static String pickFollower(LocalCluster cluster, List<String> all, String excluded) {
     String leader = cluster.awaitLeader(0);
     return all.stream()
-        .filter(name -> !name.equals(butNot) && !name.equals(leader))
+        .filter(name -> !name.equals(excluded) && !name.equals(leader))
         .findFirst()
         .orElseThrow();
   }
 
-  /// Puts the data of a server that has not started yet on a small disk, if its name begins so.
-  private void onSmallDisk(ClusterNode server, String begins, int mebibytes) {
-    if (server.name().startsWith(begins)) {
+  /// Mounts a small data disk if the server's name starts with `prefix`. Call before the server
+  /// starts.
+  private void mountSmallDisk(ClusterNode server, String prefix, int mebibytes) {
+    if (server.name().startsWith(prefix)) {
       disks.add(SmallDisk.mountPreservingFiles(server.directory().resolve("data"), mebibytes));
     }
   }
 
-  private static void readsFromTheFullOneAlone(LocalCluster cluster, Skerry alice)
+  private static void assertFullNodeServesReads(LocalCluster cluster, Skerry alice)
       throws Exception {
     cluster.pause("s1");
     cluster.pause("s3");
@@ -207,12 +210,12 @@ class FullDiskTest {
     cluster.resume("s1");
     cluster.resume("s3");
     cluster.awaitStorageNodesUp(3);
-    assertArrayEquals(WHILE, Contents.read(alice.files(), "/demo/while"));
+    assertArrayEquals(DURING, Contents.read(alice.files(), "/demo/while"));
   }
 
-  private void oneLineForOneMistake(LocalCluster cluster) throws Exception {
+  private void assertPutFailsWithOneLine(LocalCluster cluster) throws Exception {
     CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("alice"));
-    Path local = Files.write(cli.home().resolve("local"), WHILE);
+    Path local = Files.write(cli.home().resolve("local"), DURING);
     CliRun.Result put = cli.run(List.of("put", local.toString(), "/demo/refused"));
     assertEquals(1, put.exitCode());
     assertEquals(1, put.errorLines().size(), put.err());
@@ -220,10 +223,10 @@ class FullDiskTest {
     assertFalse(cli.run(List.of("ls", "/demo")).out().contains("refused"));
   }
 
-  private static HealthReport awaitProblem(Skerry admin, String what) {
+  private static HealthReport awaitProblem(Skerry admin, String text) {
     return await()
         .atMost(TIMEOUT)
-        .until(() -> Optional.of(admin.cluster().health()), found -> names(found.get(), what))
+        .until(() -> Optional.of(admin.cluster().health()), found -> hasProblem(found.get(), text))
         .orElseThrow();
   }
 
@@ -233,9 +236,9 @@ class FullDiskTest {
         .count();
   }
 
-  private static boolean names(HealthReport report, String what) {
+  private static boolean hasProblem(HealthReport report, String text) {
     return report.problems().stream()
         .anyMatch(
-            problem -> problem.description().contains(what) && !problem.operatorAction().isEmpty());
+            problem -> problem.description().contains(text) && !problem.operatorAction().isEmpty());
   }
 }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `put`, `get` and `cp` with trees that somebody else has had his hands in.
+/// Tests `put`, `get` and `cp` on directory trees that another user may have tampered with.
 @ExtendWith(PrivateCluster.class)
 class HostileTreesTest {
   @TempDir static Path directory;
@@ -37,7 +37,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void getDoesNotWriteThroughALinkThatItHasFetchedBefore() throws IOException {
+  void getDoesNotWriteThroughPreviouslyDownloadedSymlink() throws IOException {
     Path secrets = local("secrets");
     local("out");
     cli.succeed("mkdir", "/demo/t");
@@ -51,7 +51,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void putReplacesALinkAndNotWhatItLeadsTo() throws IOException {
+  void putReplacesSymlinkNotItsTarget() throws IOException {
     Files.writeString(local("site").resolve("index"), "page");
     cli.succeed("mkdir", "-p", "/demo/shared/site");
     cli.succeed("touch", "/demo/ledger");
@@ -62,7 +62,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void copiesDoNotRunWithTheRightsOfWhoMadeThem() throws IOException {
+  void copyingDropsSetuidAndSetgid() throws IOException {
     cli.succeed("mkdir", "/demo/bin");
     cli.succeed("touch", "/demo/bin/sh");
     cli.succeed("chmod", "6755", "/demo/bin/sh");
@@ -76,7 +76,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void aSlashBehindALinkMeansItsDirectory() throws IOException {
+  void trailingSlashFollowsSymlink() throws IOException {
     Files.writeString(local("release").resolve("f"), "7");
     Files.createSymbolicLink(cli.home().resolve("current"), Path.of("release"));
     cli.succeed("put", "-r", "current/", "/demo");
@@ -84,7 +84,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void aForcedCopyReplacesLinksAndClonesButNotItsOwnSource() {
+  void forcedCopyReplacesTargetsButNeverItsSource() {
     cli.succeed("mkdir", "/demo/from", "/demo/to");
     cli.succeed("touch", "/demo/from/f");
     cli.succeed("ln", "-s", "f", "/demo/from/l");
@@ -102,7 +102,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void aUriDoesNotTakeOtherPathsToItsCluster() throws IOException {
+  void uriDoesNotRedirectOtherPathsToItsCluster() throws IOException {
     Path config = cli.home().resolve(".config/skerry/config.yaml");
     Files.writeString(
         config,
@@ -118,7 +118,7 @@ class HostileTreesTest {
   }
 
   @Test
-  void whoGivesUpANewFileLeavesItToWhoWritesItToo() throws IOException {
+  void abortedWriterKeepsNewFileThatOthersHaveOpen() throws IOException {
     CreateOptions force = CreateOptions.defaults().overwriting();
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {

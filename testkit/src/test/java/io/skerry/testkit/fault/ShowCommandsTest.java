@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What administration commands make, `show` finds; scripts get both as JSON.
+/// The `show` commands display what the administration commands create, as text and as JSON.
 @ExtendWith(SharedCluster.class)
 class ShowCommandsTest {
   private final CliRun cli;
@@ -37,7 +37,7 @@ class ShowCommandsTest {
   }
 
   @Test
-  void aGroupHasThoseWhoseOwnItIsAndThoseWhoWereAdded() throws IOException {
+  void groupShowsPrimaryAndSupplementaryMembers() throws IOException {
     JsonNode group = json("group create shown");
     assertEquals(group.get("gid"), json("group show shown").get("gid"));
     assertTrue(text("group show shown").endsWith("none"));
@@ -46,20 +46,20 @@ class ShowCommandsTest {
     text("user create shown-two --groups shown,shown-one");
 
     assertEquals(user, json("user show shown-one"));
-    assertTrue(text("user show shown-one").contains("other groups:  shown\n"));
+    assertTrue(text("user show shown-one").contains("other groups:     shown\n"));
     assertTrue(text("group show shown").endsWith("shown-one, shown-two"));
     assertEquals(
         "[\"shown-one\",\"shown-two\"]", json("group show shown-one").get("members").toString());
   }
 
   @Test
-  void aTokenIsShownToItsUserAndToAdministrators() throws IOException {
+  void tokenIsVisibleToOwnerAndAdministrators() throws IOException {
     String id = json("--as bob token create access --note shown").get("id").asText();
 
     assertEquals("shown", json("--as bob token show " + id).get("note").asText());
     assertTrue(text("token show " + id + " --user bob").endsWith("shown"));
-    String refusal = refusal("token show " + id);
-    assertFalse(refusal.contains(id), refusal);
+    String error = runExpectingError("token show " + id);
+    assertFalse(error.contains(id), error);
   }
 
   @Test
@@ -88,18 +88,18 @@ class ShowCommandsTest {
   }
 
   @Test
-  void aNamespaceAndItsKey() throws IOException {
+  void showsNamespaceAndKey() throws IOException {
     assertEquals(json("namespace create shown"), json("namespace show shown"));
     Files.writeString(cli.home().resolve("file"), "content");
     text("put file /shown/file");
-    assertEquals("/shown: key version 1, in use", text("key show shown"));
+    assertEquals("/shown: key version 1, active", text("key show shown"));
 
     assertEquals(2, json("key rotate /shown").get("version").asInt());
     assertEquals(2, json("key show /shown").get("version").asInt());
   }
 
   @Test
-  void serversOfEveryRole() throws IOException {
+  void showsServersOfEachRole() throws IOException {
     assertEquals("metadata", json("node show m1").get("role").asText());
     assertTrue(text("node show s1").contains("storage"));
   }
@@ -110,16 +110,16 @@ class ShowCommandsTest {
     "group show nobody-at-all, see: skerry group list",
     "node show s99, see: skerry node list",
     "key show nowhere, no such namespace",
-    "--as bob key show demo, user/bob is no administrator",
-    "--as bob fsck, user/bob is no administrator"
+    "--as bob key show demo, user/bob is not an administrator",
+    "--as bob fsck, user/bob is not an administrator"
   })
-  void whatIsNotThereOrNotAllowedIsOneLine(String line, String words) {
-    String refusal = refusal(line);
+  void missingOrForbiddenObjectPrintsOneErrorLine(String line, String expected) {
+    String error = runExpectingError(line);
 
-    assertTrue(refusal.contains(words), refusal);
+    assertTrue(error.contains(expected), error);
   }
 
-  private String refusal(String line) {
+  private String runExpectingError(String line) {
     CliRun.Result result = cli.run(List.of(line.split(" ", -1)));
     assertEquals(1, result.exitCode(), result::toString);
     assertEquals(1, result.errorLines().size(), result::toString);

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `skerry watch` as a process of its own, as scripts use it.
+/// Runs `skerry watch` as a separate process, as a script would.
 @ExtendWith(SharedCluster.class)
 @Tag("e2e")
 class WatchCommandTest {
@@ -41,24 +41,24 @@ class WatchCommandTest {
     ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
     builder.environment().put("HOME", home.toString());
     builder.environment().remove("SKERRY_CLUSTER");
-    builder.redirectError(error());
+    builder.redirectError(stderrFile());
     return builder.start();
   }
 
-  private File error() {
+  private File stderrFile() {
     return home.resolve("error").toFile();
   }
 
   private List<String> output(Process process) throws Exception {
     List<String> lines = process.inputReader().lines().toList();
     assertTrue(process.waitFor(20, TimeUnit.SECONDS));
-    assertEquals(0, process.exitValue(), () -> text(error().toPath()));
+    assertEquals(0, process.exitValue(), () -> text(stderrFile().toPath()));
     return lines;
   }
 
-  /// What the command says; the JVM and libraries may have warnings of their own.
-  private List<String> complaints() {
-    return text(error().toPath()).lines().filter(line -> line.startsWith("skerry:")).toList();
+  /// Returns the command's error lines, without warnings from the JVM or libraries.
+  private List<String> errorLines() {
+    return text(stderrFile().toPath()).lines().filter(line -> line.startsWith("skerry:")).toList();
   }
 
   private static String text(Path file) {
@@ -70,31 +70,31 @@ class WatchCommandTest {
   }
 
   @Test
-  void aScriptTakesAPlaceAndGoesOnFromIt(LocalCluster shared) throws Exception {
+  void resumesFromCursor(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
       alice.files().createDirectory("/demo/script", 0755);
-      String place = output(start("--cursor", "/demo/script")).get(0);
+      String cursor = output(start("--cursor", "/demo/script")).get(0);
       alice.files().createDirectory("/demo/script/a", 0755);
       alice.files().rename("/demo/script/a", "/demo/script/b", false);
 
-      List<String> lines = output(start("--from", place, "--until-idle", "1", "/demo/script"));
+      List<String> lines = output(start("--from", cursor, "--until-idle", "1", "/demo/script"));
       assertEquals(2, lines.size(), lines::toString);
       assertTrue(lines.get(0).endsWith(" created    /demo/script/a"), lines.get(0));
       assertTrue(
           lines.get(1).endsWith(" moved      /demo/script/a -> /demo/script/b"), lines.get(1));
 
-      List<String> json = output(start("--json", "-n", "1", "--from", place, "/demo/script"));
+      List<String> json = output(start("--json", "-n", "1", "--from", cursor, "/demo/script"));
       assertEquals(1, json.size());
       assertTrue(json.get(0).contains("\"event\":\"created\",\"path\":\"/demo/script/a\""));
     }
   }
 
   @Test
-  void itPrintsAtOnceAndEndsWhenItIsToldTo(LocalCluster shared) throws Exception {
+  void printsEventsImmediatelyAndExitsOnSigterm(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
       alice.files().createDirectory("/demo/live-script", 0755);
-      String place = output(start("--cursor", "/demo/live-script")).get(0);
-      Process watch = start("--from", place, "/demo/live-script");
+      String cursor = output(start("--cursor", "/demo/live-script")).get(0);
+      Process watch = start("--from", cursor, "/demo/live-script");
       try (BufferedReader lines = watch.inputReader()) {
         for (int i = 0; i < 3; i++) {
           alice.files().createDirectory("/demo/live-script/d" + i, 0755);
@@ -107,21 +107,21 @@ class WatchCommandTest {
       } finally {
         watch.destroyForcibly();
       }
-      assertEquals(List.of(), complaints());
+      assertEquals(List.of(), errorLines());
     }
   }
 
   @Test
-  void itEndsWhenNobodyReadsItAnyMore(LocalCluster shared) throws Exception {
+  void exitsOnClosedPipe(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
       alice.files().createDirectory("/demo/closed-pipe", 0755);
-      String place = output(start("--cursor", "/demo/closed-pipe")).get(0);
-      Process watch = start("--from", place, "/demo/closed-pipe");
+      String cursor = output(start("--cursor", "/demo/closed-pipe")).get(0);
+      Process watch = start("--from", cursor, "/demo/closed-pipe");
       try {
         watch.getInputStream().close();
         alice.files().createDirectory("/demo/closed-pipe/d", 0755);
         assertTrue(watch.waitFor(20, TimeUnit.SECONDS));
-        assertEquals(List.of(), complaints());
+        assertEquals(List.of(), errorLines());
       } finally {
         watch.destroyForcibly();
       }
@@ -129,11 +129,11 @@ class WatchCommandTest {
   }
 
   @Test
-  void whatCannotBeFollowedIsOneLine(LocalCluster shared) throws Exception {
+  void invalidCursorPrintsOneErrorLine(LocalCluster shared) throws Exception {
     Process watch = start("--from", "nonsense", "/demo");
     assertTrue(watch.waitFor(20, TimeUnit.SECONDS));
     assertEquals(1, watch.exitValue());
-    assertEquals(List.of("skerry: \"nonsense\" is no place in a change feed"), complaints());
+    assertEquals(List.of("skerry: \"nonsense\" is not a valid change feed cursor"), errorLines());
     assertTrue(!shared.metadataServers().isEmpty());
   }
 }

@@ -6,10 +6,10 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
-import io.skerry.testkit.fault.CutNetwork;
 import io.skerry.testkit.fault.FakeClocks;
+import io.skerry.testkit.fault.PartitionableNetwork;
 import io.skerry.testkit.fault.PowerCutDisk;
-import io.skerry.testkit.history.NameRun.Mix;
+import io.skerry.testkit.history.NamespaceWorkload.Mix;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -26,8 +26,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Histories of names and of contents on a network that can be cut. [NameRun] and [ContentFaults]
-/// say how to make them long.
+/// Checks linearizability of namespace and data operations under network partitions. See
+/// [NamespaceWorkload] and [DataFaultInjector] for longer runs.
 @Order(1)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("e2e")
@@ -36,21 +36,21 @@ class HistoryUnderPartitionsTest {
   private static final int DATA_GROUP = 1;
   private static final int DISK_MEBIBYTES = 4_096;
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final List<Integer> WRONG_SECONDS = List.of(-7_200, -2, 2, 7_200);
+  private static final List<Integer> SKEW_SECONDS = List.of(-7_200, -2, 2, 7_200);
 
-  /// As long as a client waits for a silent server: it turns to the others when they elect.
-  private static final Duration ELECTION = Duration.ofSeconds(3);
+  /// Equals the client's timeout for one attempt, so clients fail over just as the election starts.
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Raft looks twice in an election timeout whether its leader has been answered within nine
-  /// tenths of one. Who wakes up after this time looks at once, finds nothing wrong, and takes
-  /// himself for the leader until well after the others have elected one.
-  private static final Duration NAP = ELECTION.multipliedBy(8).dividedBy(10);
+  /// Twice per election timeout, a Raft leader checks that a quorum responded within 90% of that
+  /// timeout. After this pause the check runs immediately and passes, so the old leader does not
+  /// step down until well after a new one is elected.
+  private static final Duration SHORT_PAUSE = ELECTION_TIMEOUT.multipliedBy(8).dividedBy(10);
 
-  /// Storage nodes are soon taken for down, and what was replaced is soon garbage.
+  /// Short leases speed up failure detection and garbage collection.
   private static final ClusterSpec SPEC =
       new ClusterSpec(3, 0, 1, "256m")
           .withProcesses()
-          .withSetting("electionTimeout", ELECTION.toMillis() + "ms")
+          .withSetting("electionTimeout", ELECTION_TIMEOUT.toMillis() + "ms")
           .withSetting("nodeLease", "3s")
           .withSetting("openFileLease", "2s");
 
@@ -58,24 +58,24 @@ class HistoryUnderPartitionsTest {
   static Path directory;
 
   private static FakeClocks clocks;
-  private static CutNetwork network;
+  private static PartitionableNetwork network;
   private static LocalCluster cluster;
   private static Optional<PowerCutDisk> disk = Optional.empty();
 
   @BeforeAll
   static void start() {
     clocks = new FakeClocks(directory.resolve("clocks"));
-    network = new CutNetwork(SPEC.metadata() + ContentFaults.NODES.size());
+    network = new PartitionableNetwork(SPEC.metadata() + DataFaultInjector.NODES.size());
     cluster =
         LocalCluster.start(
             SPEC,
             directory.resolve("cluster"),
             server -> {
-              network.enter(server);
-              if (server.name().equals(ContentFaults.AILING)) {
+              network.attach(server);
+              if (server.name().equals(DataFaultInjector.FAULTY_DISK_NODE)) {
                 Path data = server.directory().resolve("data");
                 disk = Optional.of(PowerCutDisk.mountOver(data, DISK_MEBIBYTES));
-              } else if (!ContentFaults.NODES.contains(server.name())) {
+              } else if (!DataFaultInjector.NODES.contains(server.name())) {
                 clocks.install(server);
               }
             });
@@ -88,42 +88,43 @@ class HistoryUnderPartitionsTest {
     network.close();
   }
 
-  /// P1, P2 and P3: clients go on, nothing that was acknowledged is lost, and nobody reads a
-  /// mixture. Comes before any clock has been wrong.
+  /// P1, P2 and P3: clients make progress, acknowledged writes survive, and no read is torn. Must
+  /// run before any clock is skewed.
   @Test
   @Order(1)
-  void oneOrderExplainsContentsWhileServersAndDisksFail(TestReporter reporter) {
+  void dataIsLinearizableUnderServerAndDiskFaults(TestReporter reporter) {
     try {
-      ContentFaults.addNodes(cluster);
-      new ContentFaults(cluster, network, disk.orElseThrow()).check(reporter);
+      DataFaultInjector.addNodes(cluster);
+      new DataFaultInjector(cluster, network, disk.orElseThrow()).check(reporter);
     } finally {
       network.heal();
     }
   }
 
-  /// P2 and P8: a leader that is cut off from the other metadata servers, but not from its clients,
-  /// tells them nothing that has ceased to be true, even if its clock is wrong, too.
+  /// P2 and P8: a leader that is isolated from its peers but not from clients serves no stale
+  /// reads, even with clock skew.
   @Test
   @Order(2)
-  void oneOrderExplainsWhatClientsSawOnBothSides(TestReporter reporter) {
-    NameRun run =
-        new NameRun(cluster, new Mix(NameRun.OPERATIONS, 150, 600, 0, 0, List.of()), directory);
-    run.check(
+  void namespaceIsLinearizableWithIsolatedLeader(TestReporter reporter) {
+    NamespaceWorkload workload =
+        new NamespaceWorkload(
+            cluster, new Mix(NamespaceWorkload.OPERATIONS, 150, 600, 0, 0, List.of()), directory);
+    workload.check(
         reporter,
         (number, random) -> {
           String leader = cluster.awaitLeader(DATA_GROUP);
-          // In turn: after a nap; the same with a wrong clock; that, asleep, and then killed.
+          // Cycle through: short pause; short pause with skew; long pause with skew, then kill.
           int kind = (number - 1) % 3;
-          try (NameRun.Latecomers latecomers = run.latecomers()) {
+          try (NamespaceWorkload.StaleClients staleClients = workload.connectStaleClients()) {
             if (kind > 0) {
-              clocks.of(leader).set(wrong(random));
+              clocks.of(leader).set(randomSkew(random));
             }
-            network.cutOff(leader);
+            network.isolate(leader);
             cluster.pause(leader);
             if (kind == 2) {
-              sleep(run, leader, latecomers);
+              resumeAfterElection(workload, leader, staleClients);
             } else {
-              nap(run, leader, latecomers);
+              resumeBeforeElection(workload, leader, staleClients);
             }
           } finally {
             network.heal();
@@ -136,26 +137,28 @@ class HistoryUnderPartitionsTest {
         });
   }
 
-  private static Duration wrong(SplittableRandom random) {
-    return Duration.ofSeconds(WRONG_SECONDS.get(random.nextInt(WRONG_SECONDS.size())));
+  private static Duration randomSkew(SplittableRandom random) {
+    return Duration.ofSeconds(SKEW_SECONDS.get(random.nextInt(SKEW_SECONDS.size())));
   }
 
-  /// The leader is asked when another one has committed, and only its lease keeps it from
-  /// answering.
-  private static void nap(NameRun run, String leader, NameRun.Latecomers latecomers)
+  /// Reads from the old leader after the new one has committed. Only the expiry of the leader lease
+  /// prevents a stale read.
+  private static void resumeBeforeElection(
+      NamespaceWorkload workload, String leader, NamespaceWorkload.StaleClients staleClients)
       throws InterruptedException {
-    Thread.sleep(NAP); // how long the fault lasts
+    Thread.sleep(SHORT_PAUSE); // fault duration
     cluster.resume(leader);
-    run.awaitCalls(NameRun.CLIENTS * 2);
-    latecomers.ask();
+    workload.awaitCalls(NamespaceWorkload.CLIENTS * 2);
+    staleClients.sendReads();
     awaitOtherLeader(leader);
   }
 
-  /// The leader wakes up with questions in its sockets when the others have gone on without it.
-  private static void sleep(NameRun run, String leader, NameRun.Latecomers latecomers) {
+  /// Resumes the old leader with reads queued in its sockets after the new one has made progress.
+  private static void resumeAfterElection(
+      NamespaceWorkload workload, String leader, NamespaceWorkload.StaleClients staleClients) {
     awaitOtherLeader(leader);
-    run.awaitCalls(NameRun.CLIENTS * 10);
-    latecomers.ask();
+    workload.awaitCalls(NamespaceWorkload.CLIENTS * 10);
+    staleClients.sendReads();
     cluster.resume(leader);
   }
 

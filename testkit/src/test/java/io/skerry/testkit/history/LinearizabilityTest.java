@@ -20,8 +20,8 @@ class LinearizabilityTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"good-overlapping", "good-unknown-late", "good-unknown-never"})
-  void acceptsWhatOneOrderExplains(String name) {
-    assertEquals(Optional.empty(), Linearizability.violation(new DirectoryModel(), stored(name)));
+  void acceptsLinearizableHistories(String name) {
+    assertEquals(Optional.empty(), Linearizability.violation(new DirectoryModel(), load(name)));
   }
 
   @ParameterizedTest
@@ -34,44 +34,45 @@ class LinearizabilityTest {
         "bad-torn-rename",
         "bad-time-runs-back"
       })
-  void rejectsWhatNoOrderExplains(String name) {
-    assertTrue(Linearizability.violation(new DirectoryModel(), stored(name)).isPresent());
+  void rejectsNonLinearizableHistories(String name) {
+    assertTrue(Linearizability.violation(new DirectoryModel(), load(name)).isPresent());
   }
 
   @Test
-  void historiesSurviveTheirText() {
-    List<Event<NameOperation, NameResult>> events = stored("bad-torn-rename");
+  void textFormatRoundTrips() {
+    List<Event<NameOperation, NameResult>> events = load("bad-torn-rename");
     assertEquals(events, NameHistory.parse(NameHistory.format(events)));
   }
 
-  /// Register histories are made from a known order and then blurred; one read is then made to
-  /// answer what was overwritten before it began.
+  /// Builds valid register histories by widening the intervals of a sequential one, then
+  /// invalidates each by appending a read of an overwritten value.
   @Test
-  void tellsBlurredOrdersFromStaleReads() {
+  void distinguishesConcurrencyFromStaleReads() {
     for (int seed = 0; seed < HISTORIES; seed++) {
-      List<Event<ContentModel.Access, ContentModel.Content>> events = blurred(seed);
-      int at = seed;
+      List<Event<ContentModel.Access, ContentModel.Content>> events = concurrentHistory(seed);
+      int currentSeed = seed;
       assertEquals(
           Optional.empty(),
           Linearizability.violation(new ContentModel(), events),
-          () -> "seed " + at);
+          () -> "seed " + currentSeed);
       assertTrue(
           Linearizability.violation(new ContentModel(), withStaleRead(events)).isPresent(),
-          () -> "seed " + at);
+          () -> "seed " + currentSeed);
     }
   }
 
-  private static List<Event<ContentModel.Access, ContentModel.Content>> blurred(int seed) {
+  private static List<Event<ContentModel.Access, ContentModel.Content>> concurrentHistory(
+      int seed) {
     SplittableRandom random = new SplittableRandom(seed);
     List<Event<ContentModel.Access, ContentModel.Content>> events = new ArrayList<>();
     long content = 0;
     events.add(replace(content, -2_000, -1_000));
-    for (int moment = 1; moment <= 60; moment++) {
-      long from = 100L * moment - random.nextInt(250);
-      long to = 100L * moment + random.nextInt(250);
+    for (int step = 1; step <= 60; step++) {
+      long from = 100L * step - random.nextInt(250);
+      long to = 100L * step + random.nextInt(250);
       if (random.nextInt(3) == 0) {
-        content = moment;
-        events.add(replace(moment, from, to));
+        content = step;
+        events.add(replace(step, from, to));
       } else {
         events.add(read(content, from, to));
       }
@@ -81,11 +82,11 @@ class LinearizabilityTest {
 
   private static List<Event<ContentModel.Access, ContentModel.Content>> withStaleRead(
       List<Event<ContentModel.Access, ContentModel.Content>> events) {
-    List<Event<ContentModel.Access, ContentModel.Content>> more = new ArrayList<>(events);
-    more.add(replace(1_000, 20_000, 20_010));
-    more.add(replace(1_001, 20_020, 20_030));
-    more.add(read(1_000, 20_040, 20_050));
-    return more;
+    List<Event<ContentModel.Access, ContentModel.Content>> extended = new ArrayList<>(events);
+    extended.add(replace(1_000, 20_000, 20_010));
+    extended.add(replace(1_001, 20_020, 20_030));
+    extended.add(read(1_000, 20_040, 20_050));
+    return extended;
   }
 
   private static Event<ContentModel.Access, ContentModel.Content> replace(
@@ -104,11 +105,11 @@ class LinearizabilityTest {
         2, new ContentModel.Access.Read(), new ContentModel.Content(List.of(number)), from, to);
   }
 
-  private static List<Event<NameOperation, NameResult>> stored(String name) {
+  private static List<Event<NameOperation, NameResult>> load(String name) {
     String resource = "/histories/" + name + ".history";
     try (InputStream in = LinearizabilityTest.class.getResourceAsStream(resource)) {
       if (in == null) {
-        throw new IllegalArgumentException("no " + resource);
+        throw new IllegalArgumentException("missing resource " + resource);
       }
       return NameHistory.parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     } catch (IOException e) {

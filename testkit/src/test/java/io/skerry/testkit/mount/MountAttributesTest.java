@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
-/// What `stat` says of files that are sparse, very old, or gone, and what programs make of it.
-class MountAttributesTest extends MountScene {
+/// Tests `stat` results for sparse files, out-of-range timestamps and unlinked inodes.
+class MountAttributesTest extends MountFixture {
   @Test
-  void holesHaveNoBlocksSoCopiesKeepThem() throws Exception {
+  void blockCountExcludesHoles() throws Exception {
     String script =
         """
         truncate -s 1T image; stat -c %b image
@@ -21,7 +21,7 @@ class MountAttributesTest extends MountScene {
         tar cSf image.tar image; mkdir out; tar xf image.tar -C out
         stat -c %b image out/image
         """;
-    // Without the count `tar` would read a tebibyte.
+    // Without an accurate block count, `tar` would read a full tebibyte.
     assertEquals("0\n24\n24", shell(dir("one"), "set -e; " + script));
     assertEquals(3 * 4_096, files().stat(remote + "/out/image").storedBytes());
     files().punchHole(remote + "/image", 0, 1_024);
@@ -29,7 +29,7 @@ class MountAttributesTest extends MountScene {
   }
 
   @Test
-  void whatIsNotCommittedYetIsNoHole() throws Exception {
+  void blockCountIncludesUncommittedWrites() throws Exception {
     String script =
         """
         f = os.open('file', os.O_CREAT | os.O_WRONLY)
@@ -45,25 +45,25 @@ class MountAttributesTest extends MountScene {
   }
 
   @Test
-  void whatIsWrittenThroughAMappingIsNoHole() throws Exception {
+  void mappedWritesAreNotReportedAsHoles() throws Exception {
     shell(dir("one"), "truncate -s 1M image");
     String script =
         """
         import mmap
-        looks = os.open('image', os.O_RDONLY)
-        before = os.fstat(looks).st_blocks
+        reader = os.open('image', os.O_RDONLY)
+        before = os.fstat(reader).st_blocks
         f = os.open('image', os.O_RDWR)
         pages = mmap.mmap(f, 0)
         pages[8192:8196] = b'data'
-        print(before, os.fstat(looks).st_blocks, os.lseek(looks, 8192, os.SEEK_DATA))
+        print(before, os.fstat(reader).st_blocks, os.lseek(reader, 8192, os.SEEK_DATA))
         """;
     assertEquals("0 2048 8192", python(dir("one"), script));
-    await("the end of the mapping to count")
+    await("the block count to be updated after unmapping")
         .until(() -> shell(dir("one"), "stat -c %b image").equals("8"));
   }
 
   @Test
-  void aTimeThatCannotBeKeptBecomesTheNearestAndCostsNoContent() throws Exception {
+  void outOfRangeTimestampIsClampedWithoutDataLoss() throws Exception {
     String script =
         """
         for name, time in ('early', -11644473600), ('late', 1 << 40):
@@ -74,11 +74,11 @@ class MountAttributesTest extends MountScene {
           print(os.stat(name).st_mtime_ns // 10**9)
         """;
     assertEquals("-9223372036\n9223372036", python(dir("one"), script));
-    assertArrayEquals(new byte[] {'x'}, stored("early"));
+    assertArrayEquals(new byte[] {'x'}, readCommitted("early"));
   }
 
   @Test
-  void directoriesAndFifosThatAreOpenOutliveTheirNames() throws Exception {
+  void openDirectoriesAndFifosSurviveUnlink() throws Exception {
     String script =
         """
         os.mkdir('removed', 0o710); os.mkdir('replaced', 0o711); os.mkdir('new')
@@ -93,7 +93,7 @@ class MountAttributesTest extends MountScene {
   }
 
   @Test
-  void aListingGivesTheNumberOfItsParent() throws Exception {
+  void readdirReportsInodesOfDotEntries() throws Exception {
     Path dir = dir("one");
     Files.createDirectory(dir.resolve("inner"));
     String script =

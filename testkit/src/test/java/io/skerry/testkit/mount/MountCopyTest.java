@@ -17,24 +17,23 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Copies within a mount share content where they can (ADR 0015), and are right where they cannot.
-/// {@link MountUnderFaultsTest} has one that is made without storage nodes.
-class MountCopyTest extends MountScene {
+/// Copies within a mount share chunks where possible (ADR 0015) and copy the data otherwise.
+/// [MountUnderFaultsTest] covers copying while all storage nodes are paused.
+class MountCopyTest extends MountFixture {
   private static final int LARGE = 64 << 20;
 
-  /// Requests that carry content.
-  private static long carrying(Path dir) throws IOException {
+  private static long countDataRequests(Path dir) throws IOException {
     return MountRequests.count(dir, "READ") + MountRequests.count(dir, "WRITE");
   }
 
   private static void run(String... command) throws Exception {
     Process process = new ProcessBuilder(command).inheritIO().start();
-    assertTrue(process.waitFor(60, TimeUnit.SECONDS), "hangs: " + List.of(command));
+    assertTrue(process.waitFor(60, TimeUnit.SECONDS), "timed out: " + List.of(command));
     assertEquals(0, process.exitValue(), () -> "failed: " + List.of(command));
   }
 
   @Test
-  void aCopyMovesNoByteAndLivesOnItsOwn() throws Exception {
+  void copyTransfersNoDataAndIsIndependent() throws Exception {
     Path local = directory.resolve("local");
     Files.write(local, bytes(LARGE));
     try (FileWriter writer = files().create(remote + "/original", CreateOptions.defaults())) {
@@ -43,30 +42,30 @@ class MountCopyTest extends MountScene {
     files().setMode(remote + "/original", 0444);
     Path dir = mount("one").dir();
     Path original = dir.resolve("original");
-    long carrying = carrying(dir);
+    long requestsBefore = countDataRequests(dir);
 
     Files.copy(original, dir.resolve("copy"));
     run("cp", "-p", original.toString(), dir.resolve("of-cp").toString());
 
-    assertEquals(carrying, carrying(dir), "requests of the kernel with content");
+    assertEquals(requestsBefore, countDataRequests(dir), "FUSE READ and WRITE requests");
     assertEquals(-1, Files.mismatch(local, dir.resolve("of-cp")));
     Files.setPosixFilePermissions(
         dir.resolve("copy"), PosixFilePermissions.fromString("rw-------"));
-    int place = 17_000_000;
+    int offset = 17_000_000;
     try (FileChannel copy = FileChannel.open(dir.resolve("copy"), READ, WRITE)) {
-      byte other = (byte) ~read(copy, place, 1)[0];
-      copy.write(ByteBuffer.wrap(new byte[] {other}), place);
+      byte other = (byte) ~read(copy, offset, 1)[0];
+      copy.write(ByteBuffer.wrap(new byte[] {other}), offset);
     }
-    assertEquals(place, Files.mismatch(local, dir.resolve("copy")));
+    assertEquals(offset, Files.mismatch(local, dir.resolve("copy")));
     assertEquals(-1, Files.mismatch(local, original));
     Files.delete(original);
     assertEquals(-1, Files.mismatch(local, dir.resolve("of-cp")));
   }
 
-  /// Of places that fit nothing, with bytes that nobody has saved yet, too little to be shared, and
-  /// within one file.
+  /// Covers unaligned offsets, uncommitted writes, ranges too small to share, and copies within one
+  /// file.
   @Test
-  void anyStretchIsCopiedRight() throws Exception {
+  void copiesArbitraryRanges() throws Exception {
     Path dir = mount("one").dir();
     byte[] source = bytes(5_000_000);
     byte[] target = bytes(3_000_000);
@@ -79,29 +78,29 @@ class MountCopyTest extends MountScene {
             {1_234_567, 2_000_001, 777}, {4_999_000, 1_000, 2_999_500}, {11, 1_500_000, 4_000_003}
           }) {
         patch(from, source, copy[0] + 5);
-        target = copied(source, copy, target);
+        target = expectedAfterCopy(source, copy, target);
         copy(from, copy, to);
         patch(to, target, copy[2] + 9);
         assertEquals(target.length, to.size());
         assertArrayEquals(target, read(to, 0, target.length + 1));
       }
       int[] within = {100, 1_200_000, 3_000_000};
-      source = copied(source, within, source);
+      source = expectedAfterCopy(source, within, source);
       copy(from, within, from);
       assertArrayEquals(source, read(from, 0, source.length + 1));
     }
-    assertArrayEquals(source, stored("from"));
-    assertArrayEquals(target, stored("to"));
-    long shared =
+    assertArrayEquals(source, readCommitted("from"));
+    assertArrayEquals(target, readCommitted("to"));
+    long copyRequests =
         MountRequests.count(dir, "COPY_FILE_RANGE")
             + MountRequests.count(dir, "COPY_FILE_RANGE_64");
-    assertTrue(shared >= 3, "the kernel has asked for copies: " + shared);
+    assertTrue(copyRequests >= 3, "COPY_FILE_RANGE requests: " + copyRequests);
   }
 
-  /// The program may still read the version that it opened. Never a mixture is copied, and who has
-  /// the target open sees what is stored.
+  /// The copy may contain either version of the source, but never a mix. An open handle on the
+  /// target must see the stored data.
   @Test
-  void aSourceThatAnotherClientReplacesIsCopiedWhole() throws Exception {
+  void copyOfConcurrentlyReplacedSourceIsNotTorn() throws Exception {
     Path dir = mount("one").dir();
     byte[] old = bytes(2_000_000);
     byte[] fresh = bytes(2_000_001);
@@ -120,17 +119,19 @@ class MountCopyTest extends MountScene {
       assertTrue(
           Arrays.equals(copied, old) || Arrays.equals(copied, Arrays.copyOf(fresh, old.length)));
       to.force(true);
-      assertArrayEquals(copied, stored("to"));
+      assertArrayEquals(copied, readCommitted("to"));
     }
   }
 
-  private static void patch(FileChannel file, byte[] expected, int place) throws IOException {
-    expected[place]++;
-    file.write(ByteBuffer.wrap(expected, place, 1), place);
+  private static void patch(FileChannel file, byte[] expected, int offset) throws IOException {
+    expected[offset]++;
+    file.write(ByteBuffer.wrap(expected, offset, 1), offset);
   }
 
-  /// @param copy place in the source, length, place in the target
-  private static byte[] copied(byte[] source, int[] copy, byte[] target) {
+  /// Returns the expected data of the target after a copy.
+  ///
+  /// @param copy source offset, length and target offset
+  private static byte[] expectedAfterCopy(byte[] source, int[] copy, byte[] target) {
     byte[] result = Arrays.copyOf(target, Math.max(target.length, copy[2] + copy[1]));
     System.arraycopy(source, copy[0], result, copy[2], copy[1]);
     return result;

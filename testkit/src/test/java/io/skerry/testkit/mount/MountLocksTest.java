@@ -18,59 +18,58 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Locks of programs in two mounts of one directory, by flock(2) and by fcntl(2), which the JDK
-/// uses for its file locks.
-final class MountLocksTest extends MountScene {
+/// Tests flock(2) and fcntl(2) locks across two mounts of one directory. The JDK's `FileLock` uses
+/// fcntl(2).
+final class MountLocksTest extends MountFixture {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static Process flock(Path file, String... rest) throws IOException {
+  private static Process flock(Path file, String... arguments) throws IOException {
     List<String> command = new ArrayList<>(List.of("flock"));
-    boolean option = rest.length > 0 && rest[0].startsWith("-");
+    boolean option = arguments.length > 0 && arguments[0].startsWith("-");
     if (option) {
-      command.add(rest[0]);
+      command.add(arguments[0]);
     }
     command.add(file.toString());
-    command.addAll(List.of(rest).subList(option ? 1 : 0, rest.length));
+    command.addAll(List.of(arguments).subList(option ? 1 : 0, arguments.length));
     return new ProcessBuilder(command).redirectErrorStream(true).start();
   }
 
-  private static int ended(Process process) throws InterruptedException {
-    assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "flock does not end");
+  private static int awaitExit(Process process) throws InterruptedException {
+    assertTrue(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "flock did not exit");
     return process.exitValue();
   }
 
-  /// Whether flock(1) cannot have the file now.
-  private static boolean taken(Path file) throws Exception {
-    return ended(flock(file, "-n", "true")) == 1;
+  private static boolean isLocked(Path file) throws Exception {
+    return awaitExit(flock(file, "-n", "true")) == 1;
   }
 
   @Test
-  void flockOfOneMountKeepsTheOtherOut() throws Exception {
+  void flockIsExclusiveAcrossMounts() throws Exception {
     Path one = dir("one").resolve("f");
     Path other = dir("other").resolve("f");
     Files.createFile(one);
     Process holder = flock(one, "cat");
-    await().atMost(TIMEOUT).until(() -> taken(other));
+    await().atMost(TIMEOUT).until(() -> isLocked(other));
     List<Process> waiting = new ArrayList<>();
-    for (int i = 0; i < 24; i++) { // more than the mount has threads
+    for (int i = 0; i < 24; i++) { // more waiters than FUSE worker threads
       waiting.add(flock(other, "true"));
     }
     assertTrue(Files.exists(other));
-    Process impatient =
+    Process timedWaiter =
         new ProcessBuilder("timeout", "1", "flock", other.toString(), "true").start();
-    assertEquals(124, ended(impatient));
+    assertEquals(124, awaitExit(timedWaiter));
     assertTrue(waiting.stream().allMatch(Process::isAlive));
-    holder.getOutputStream().close(); // and so cat ends
-    assertEquals(0, ended(holder));
+    holder.getOutputStream().close(); // makes cat exit
+    assertEquals(0, awaitExit(holder));
     for (Process process : waiting) {
-      assertEquals(0, ended(process));
+      assertEquals(0, awaitExit(process));
     }
-    // The kernel tells a mount that a file is closed without waiting for the answer.
-    await().atMost(TIMEOUT).until(() -> !taken(one));
+    // The kernel sends RELEASE asynchronously.
+    await().atMost(TIMEOUT).until(() -> !isLocked(one));
   }
 
   @Test
-  void aLockShowsWhatOthersHaveWrittenThoughOwnBytesWait() throws Exception {
+  void lockRevealsRemoteWritesDespiteBufferedData() throws Exception {
     Path one = dir("one").resolve("f");
     Files.write(one, new byte[100]);
     try (FileChannel a = FileChannel.open(one, READ, WRITE);
@@ -87,10 +86,10 @@ final class MountLocksTest extends MountScene {
   }
 
   @Test
-  void theLockOfAnOpenFileDescriptionEndsWithIt() throws Exception {
+  void ofdLockIsReleasedOnClose() throws Exception {
     Path one = dir("one").resolve("f");
     Files.createFile(one);
-    // F_OFD_SETLK with F_WRLCK for all of the file; it holds that until its input ends.
+    // Locks the whole file (F_OFD_SETLK, F_WRLCK) until standard input is closed.
     String script =
         "open(F, '+<', $ARGV[0]) and fcntl(F, 37, my $l = pack('s x30', 1)) or die $!;"
             + " syswrite(STDOUT, '.'); <STDIN>";
@@ -99,21 +98,21 @@ final class MountLocksTest extends MountScene {
     try (FileChannel other = FileChannel.open(dir("other").resolve("f"), READ, WRITE)) {
       assertNull(other.tryLock());
       holder.getOutputStream().close();
-      assertEquals(0, ended(holder));
+      assertEquals(0, awaitExit(holder));
       await().atMost(TIMEOUT).until(() -> other.tryLock() != null);
     }
   }
 
   @Test
-  void aMountThatIsKilledGivesItsLocksBack() throws Exception {
+  void locksOfKilledMountExpire() throws Exception {
     MountProcess killed = mount("one");
     Path one = killed.dir().resolve("f");
     Path other = dir("other").resolve("f");
     Files.createFile(one);
     Process holder = flock(one, "cat");
-    await().atMost(TIMEOUT).until(() -> taken(other));
+    await().atMost(TIMEOUT).until(() -> isLocked(other));
     killed.kill();
-    assertEquals(0, ended(flock(other, "true"))); // when its session has ended
+    assertEquals(0, awaitExit(flock(other, "true"))); // blocks until the session expires
     holder.destroyForcibly().waitFor();
   }
 }

@@ -20,11 +20,11 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// What POSIX wants of open files that other clients change the names of, and of new ones; the
-/// calls of Linux that Java does not have.
-class MountPosixTest extends MountScene {
+/// Tests POSIX semantics of file creation and of open files that other clients rename or unlink,
+/// and Linux system calls that Java does not expose.
+class MountPosixTest extends MountFixture {
   @Test
-  void whatAnotherClientDeletesOrReplacesLivesForThoseWhoHaveItOpen() throws Exception {
+  void openFileSurvivesRemoteUnlinkAndReplace() throws Exception {
     Path dir = dir("one");
     Files.write(dir.resolve("read"), bytes(5_000));
     Files.write(dir.resolve("written"), bytes(5_000));
@@ -43,13 +43,13 @@ class MountPosixTest extends MountScene {
       assertArrayEquals(bytes(300), read(written, 5_000, 1_000));
       written.truncate(100);
       assertEquals(100, written.size());
-      assertEquals("0", statOfOpen(dir.resolve("written"), "%h"));
+      assertEquals("0", statDescriptor(dir.resolve("written"), "%h"));
       assertArrayEquals(bytes(7), Files.readAllBytes(dir.resolve("written")));
     }
   }
 
   @Test
-  void whatAnotherClientMovesStaysTheSameForThoseWhoHaveItOpen() throws Exception {
+  void openFileSurvivesRemoteRename() throws Exception {
     Path dir = dir("one");
     Files.write(dir.resolve("file"), bytes(5_000));
     files().createDirectory(remote + "/inner", 0755);
@@ -61,25 +61,25 @@ class MountPosixTest extends MountScene {
       open.truncate(5_100);
       assertArrayEquals(Arrays.copyOf(bytes(300), 100), read(open, 5_000, 1_000));
     }
-    assertEquals(5_100, stored("inner/moved").length);
+    assertEquals(5_100, readCommitted("inner/moved").length);
   }
 
-  /// What stat(1) says of a file that this process has open, by the descriptor alone.
-  private static String statOfOpen(Path file, String format) throws Exception {
+  /// Runs stat(1) on this process's open descriptor for the file, without using its name.
+  private static String statDescriptor(Path file, String format) throws Exception {
     try (Stream<Path> descriptors = Files.list(Path.of("/proc/self/fd"))) {
       Path descriptor =
-          descriptors.filter(each -> leadsTo(each, file)).findFirst().orElseThrow().getFileName();
+          descriptors.filter(each -> refersTo(each, file)).findFirst().orElseThrow().getFileName();
       String path = "/proc/" + ProcessHandle.current().pid() + "/fd/" + descriptor;
-      return said(Path.of("/"), "stat", "-L", "-c", format, path);
+      return outputOf(Path.of("/"), "stat", "-L", "-c", format, path);
     }
   }
 
-  private static boolean leadsTo(Path descriptor, Path file) {
+  private static boolean refersTo(Path descriptor, Path file) {
     try {
-      // The kernel adds that the name is gone.
+      // The kernel appends " (deleted)" for unlinked files.
       return Files.readSymbolicLink(descriptor).toString().startsWith(file.toString());
     } catch (IOException e) {
-      return false; // closed meanwhile
+      return false; // closed concurrently
     }
   }
 
@@ -90,10 +90,11 @@ class MountPosixTest extends MountScene {
   }
 
   @Test
-  void aDefaultAclComesBeforeTheUmask() throws Exception {
+  void defaultAclOverridesUmask() throws Exception {
     Path dir = dir("one");
-    String make = "umask 027; echo x > file; mkdir inner; mkfifo pipe; stat -c %a file inner pipe";
-    assertEquals("640\n750\n640", shell(dir, make + "; rm -r file inner pipe"));
+    String script =
+        "umask 027; echo x > file; mkdir inner; mkfifo pipe; stat -c %a file inner pipe";
+    assertEquals("640\n750\n640", shell(dir, script + "; rm -r file inner pipe"));
     files()
         .attributes()
         .setDefaultAcl(
@@ -104,38 +105,38 @@ class MountPosixTest extends MountScene {
                 new AclEntry(AclEntry.Tag.OWNING_GROUP, "", 5),
                 new AclEntry(AclEntry.Tag.MASK, "", 7),
                 new AclEntry(AclEntry.Tag.OTHER, "", 4)));
-    assertEquals("664\n774\n664", shell(dir, make));
+    assertEquals("664\n774\n664", shell(dir, script));
   }
 
   @Test
-  void holesAreFoundWithoutBeingRead() throws Exception {
+  void lseekFindsDataAndHoles() throws Exception {
     Path dir = dir("one");
     try (FileChannel open = FileChannel.open(dir.resolve("file"), CREATE, WRITE)) {
       open.write(ByteBuffer.wrap(bytes(1_000)), 0);
       open.write(ByteBuffer.wrap(bytes(10)), 100_000);
     }
-    String places = "import os; f=os.open('file',0); d=os.SEEK_DATA; h=os.SEEK_HOLE\n";
-    String ask = "print(*[os.lseek(f,*x) for x in [(0,d),(0,h),(1000,d),(100005,h)]])";
-    assertEquals("0 1000 100000 100010", said(dir, "python3", "-c", places + ask));
+    String setup = "import os; f=os.open('file',0); d=os.SEEK_DATA; h=os.SEEK_HOLE\n";
+    String seeks = "print(*[os.lseek(f,*x) for x in [(0,d),(0,h),(1000,d),(100005,h)]])";
+    assertEquals("0 1000 100000 100010", outputOf(dir, "python3", "-c", setup + seeks));
   }
 
   @Test
-  void aListingShowsWhatWasMadeSinceItsDirectoryWasOpened() throws Exception {
+  void rewinddirShowsNewEntries() throws Exception {
     String perl = "opendir D, '.'; mkdir 'x'; rewinddir D; print grep /x/, readdir D";
-    assertEquals("x", said(dir("one"), "perl", "-e", perl));
+    assertEquals("x", outputOf(dir("one"), "perl", "-e", perl));
   }
 
   @Test
-  void aKeptNameNeverLeadsToAnotherFile() throws Exception {
+  void cachedHardLinkNeverResolvesToWrongInode() throws Exception {
     Path home = Files.createDirectories(directory.resolve("home"));
     CliRun commands = CliRun.of(cluster.orElseThrow(), home, List.of("alice"));
     Path dir = directory.resolve("kept");
     mounts.add(MountProcess.start(commands, dir, "-o", "staleness=60", remote));
     shell(dir, "echo one > a; ln a b; echo other > new");
     files().rename(remote + "/new", remote + "/b", /* replace= */ true);
-    said(dir, "perl", "-e", "truncate 'a', 0 or die $!");
-    assertEquals(0, stored("a").length);
-    assertEquals("other\n".length(), stored("b").length);
+    outputOf(dir, "perl", "-e", "truncate 'a', 0 or die $!");
+    assertEquals(0, readCommitted("a").length);
+    assertEquals("other\n".length(), readCommitted("b").length);
 
     shell(dir, "echo two > c; ln c d");
     files().delete(remote + "/d");
@@ -143,39 +144,42 @@ class MountPosixTest extends MountScene {
   }
 
   @Test
-  void accessListsAreAmongTheNamesOfAttributes() throws Exception {
+  void listxattrIncludesAcls() throws Exception {
     Path dir = dir("one");
     files().attributes().setDefaultAcl(remote, files().attributes().acl(remote).access());
-    // By the number of listxattr: the tools that would show it need not be installed.
+    // Call listxattr by system call number, since getfattr may not be installed.
     int call = System.getProperty("os.arch").equals("aarch64") ? 11 : 194;
     String perl =
         "$p = '.'; $b = ' ' x 99; syscall($ARGV[0] + 0, $p, $b, 99); print $b =~ /([\\w.]+)/";
-    assertEquals("system.posix_acl_default", said(dir, "perl", "-e", perl, Integer.toString(call)));
+    assertEquals(
+        "system.posix_acl_default", outputOf(dir, "perl", "-e", perl, Integer.toString(call)));
   }
 
   @Test
-  void whoHasMadeAFileThatNobodyMayWriteAppendsToIt() throws Exception {
+  void creatorCanAppendToReadOnlyFile() throws Exception {
     String perl =
         "use Fcntl; sysopen F, 'log', O_CREAT|O_WRONLY|O_APPEND, 0444; print F 'x'; close F or die";
-    said(dir("one"), "perl", "-e", perl);
-    assertEquals(1, stored("log").length);
+    outputOf(dir("one"), "perl", "-e", perl);
+    assertEquals(1, readCommitted("log").length);
   }
 
   @Test
-  void p1WhatIsAppendedSynchronouslyIsStoredWhenTheWriteReturns() throws Exception {
+  void p1SynchronousAppendIsDurableOnReturn() throws Exception {
     Path dir = dir("one");
-    for (StandardOpenOption how : List.of(StandardOpenOption.DSYNC, StandardOpenOption.SYNC)) {
-      Path log = dir.resolve(how.name());
-      try (FileChannel open = FileChannel.open(log, CREATE, StandardOpenOption.APPEND, how)) {
+    for (StandardOpenOption syncOption :
+        List.of(StandardOpenOption.DSYNC, StandardOpenOption.SYNC)) {
+      Path log = dir.resolve(syncOption.name());
+      try (FileChannel open =
+          FileChannel.open(log, CREATE, StandardOpenOption.APPEND, syncOption)) {
         open.write(ByteBuffer.wrap(bytes(100)));
-        assertArrayEquals(bytes(100), stored(how.name()));
+        assertArrayEquals(bytes(100), readCommitted(syncOption.name()));
       }
     }
   }
 
-  /// By `io_submit`, as databases write: the kernel sends no FSYNC after it.
+  /// Uses `io_submit`, as databases do. The kernel sends no FSYNC after such a write.
   @Test
-  void p1ADirectSynchronousWriteIsStoredWhenItIsReportedDone() throws Exception {
+  void p1DirectSynchronousWriteIsDurableOnCompletion() throws Exception {
     Files.write(dir("one").resolve("file"), new byte[4_096]);
     String write =
         """
@@ -185,10 +189,10 @@ class MountPosixTest extends MountScene {
         page = mmap.mmap(-1, 4096)
         page.write(b'x' * 4096)
         at = ctypes.addressof(ctypes.c_char.from_buffer(page))
-        order = ctypes.c_char_p(struct.pack('16xHhIQQq16x', 1, 0, f, at, 4096, 0))
+        iocb = ctypes.c_char_p(struct.pack('16xHhIQQq16x', 1, 0, f, at, 4096, 0))
         ring, event = long(), ctypes.create_string_buffer(32)
         call('syscall', setup, 1, ctypes.byref(ring))
-        call('syscall', submit, ring, long(1), ctypes.byref(order))
+        call('syscall', submit, ring, long(1), ctypes.byref(iocb))
         call('syscall', events, ring, long(1), long(1), event, None)
         print(open(elsewhere, 'rb').read().count(b'x'))
         """;
@@ -196,9 +200,9 @@ class MountPosixTest extends MountScene {
     assertEquals("4096", python(dir("one"), elsewhere + write));
   }
 
-  /// The kernel cuts it into several requests, and sends an FSYNC after the last.
+  /// The kernel splits the write into several requests and sends FSYNC after the last.
   @Test
-  void aSynchronousWriteThroughTheKernelsCacheIsOneCommit() throws Exception {
+  void bufferedSynchronousWriteCommitsOnce() throws Exception {
     Path dir = dir("one");
     Files.createFile(dir.resolve("file"));
     long before = files().stat(remote + "/file").version();
@@ -208,7 +212,7 @@ class MountPosixTest extends MountScene {
   }
 
   @Test
-  void namesAreExchangedOrNotReplaced() throws Exception {
+  void renameSupportsExchangeAndNoreplace() throws Exception {
     String script =
         """
         here, no_replace, exchange = -100, 1, 2
@@ -220,11 +224,11 @@ class MountPosixTest extends MountScene {
     shell(dir("one"), "printf 1 > a; mkdir b; printf 2 > b/inner");
     assertEquals("EEXIST ENOENT ok ok 21", python(dir("one"), script));
     assertEquals(List.of("a", "c"), names(dir("other")));
-    assertEquals(1, stored("a/inner").length);
+    assertEquals(1, readCommitted("a/inner").length);
   }
 
   @Test
-  void aPunchedHoleReadsAsZerosAndTheSizeStays() throws Exception {
+  void punchHoleZeroesRangeAndKeepsSize() throws Exception {
     Path file = Files.write(dir("one").resolve("file"), bytes(20_000));
     String script =
         """
@@ -237,11 +241,11 @@ class MountPosixTest extends MountScene {
     Arrays.fill(expected, 1_000, 10_000, (byte) 0);
     Arrays.fill(expected, 19_000, 20_000, (byte) 0);
     assertArrayEquals(expected, Files.readAllBytes(file));
-    assertArrayEquals(expected, stored("file"));
+    assertArrayEquals(expected, readCommitted("file"));
   }
 
   @Test
-  void allocatingChecksTheRoomAndExtendsByAHole() throws Exception {
+  void fallocateChecksFreeSpaceAndExtendsSparsely() throws Exception {
     files().createDirectory(remote + "/limited", 0755);
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote + "/limited", 1_000, 10);
@@ -261,11 +265,11 @@ class MountPosixTest extends MountScene {
         """;
     assertEquals(
         "ok 5000, ok 5000, ok 5000, ENOSPC 5000, EDQUOT 0, 100", python(dir("one"), script));
-    assertArrayEquals(Arrays.copyOf(bytes(100), 5_000), stored("file"));
+    assertArrayEquals(Arrays.copyOf(bytes(100), 5_000), readCommitted("file"));
   }
 
   @Test
-  void aStretchIsZeroedAlsoBeyondTheEnd() throws Exception {
+  void zeroRangeWorksBeyondEof() throws Exception {
     Files.write(dir("one").resolve("file"), bytes(100));
     String script =
         """
@@ -274,11 +278,11 @@ class MountPosixTest extends MountScene {
         print(zero(16, 90, 110), zero(17, 80, 500))
         """;
     assertEquals("ok ok", python(dir("one"), script));
-    assertArrayEquals(Arrays.copyOf(Arrays.copyOf(bytes(100), 80), 200), stored("file"));
+    assertArrayEquals(Arrays.copyOf(Arrays.copyOf(bytes(100), 80), 200), readCommitted("file"));
   }
 
   @Test
-  void whatIsNotSupportedIsRefusedAndLoggedOnce() throws Exception {
+  void unsupportedOperationsFailAndAreLoggedOnce() throws Exception {
     MountProcess mount = mount("one");
     String script =
         """
@@ -296,26 +300,27 @@ class MountPosixTest extends MountScene {
   }
 
   @Test
-  void theRoomOfAMountIsThatOfItsQuota() throws Exception {
+  void statfsReportsQuota() throws Exception {
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote, 100 * 4_096, 0);
     }
     Path dir = mount("one").dir();
     Files.write(dir.resolve("file"), bytes(30 * 4_096));
-    assertEquals("4096 100 70 70 255", said(dir, "stat", "-f", "-c", "%S %b %f %a %l", "."));
+    assertEquals("4096 100 70 70 255", outputOf(dir, "stat", "-f", "-c", "%S %b %f %a %l", "."));
   }
 
   @Test
-  void timesAreKeptToTheNanosecond() throws Exception {
+  void timestampsHaveNanosecondPrecision() throws Exception {
     shell(dir("one"), "touch -d @1000000000.123456789 file; touch -a -d @7.000000001 file");
     FileStatus status = files().stat(remote + "/file");
     assertEquals(Instant.ofEpochSecond(1_000_000_000, 123_456_789), status.mtime());
     assertEquals(
-        "7.000000001 1000000000.123456789", said(dir("other"), "stat", "-c", "%.9X %.9Y", "file"));
+        "7.000000001 1000000000.123456789",
+        outputOf(dir("other"), "stat", "-c", "%.9X %.9Y", "file"));
   }
 
   @Test
-  void programsMeetAtASocket() throws Exception {
+  void supportsUnixDomainSockets() throws Exception {
     String script =
         """
         from socket import socket, AF_UNIX

@@ -12,61 +12,61 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// `skerry mount --foreground` as a process of its own: programs of this JVM could otherwise wait
-/// for themselves. Closing it takes the mount away, whatever state it is in.
+/// Runs `skerry mount --foreground` in a child process, because a JVM that accesses its own mount
+/// can deadlock. Closing unmounts regardless of the mount's state.
 public final class MountProcess implements AutoCloseable {
   private static final long START_SECONDS = 60;
   private static final long STOP_SECONDS = 40;
   private static final long POLL_MILLIS = 20;
-  private static final int LINES_SHOWN = 20;
+  private static final int MAX_LOG_LINES = 20;
 
-  private final CliRun commands;
+  private final CliRun cli;
   private final Path dir;
   private final Path log;
   private final Process process;
 
-  private MountProcess(CliRun commands, Path dir, Path log, Process process) {
-    this.commands = commands;
+  private MountProcess(CliRun cli, Path dir, Path log, Process process) {
+    this.cli = cli;
     this.dir = dir;
     this.log = log;
     this.process = process;
   }
 
-  /// Mounts a path for a user.
+  /// Mounts a cluster path as the given user.
   ///
-  /// @param dir is made if it is not there
-  /// @param home where configuration and log of the process are
+  /// @param dir the mount point, created if missing
+  /// @param home directory for the process's configuration and log
   public static MountProcess start(
       LocalCluster cluster, String user, String path, Path dir, Path home) throws IOException {
     Files.createDirectories(home);
     return start(CliRun.of(cluster, home, List.of(user)), dir, path);
   }
 
-  /// Mounts as these words of the command line say.
+  /// Mounts with explicit command-line arguments.
   ///
-  /// @param words options, then the path
-  public static MountProcess start(CliRun commands, Path dir, String... words) throws IOException {
-    if (!inTable(dir)) {
+  /// @param arguments options followed by the cluster path
+  public static MountProcess start(CliRun cli, Path dir, String... arguments) throws IOException {
+    if (!isMounted(dir)) {
       Files.createDirectories(dir);
     }
-    List<String> command = java(commands.home());
+    List<String> command = javaCommand(cli.home());
     command.addAll(List.of("mount", "--foreground"));
-    command.addAll(List.of(words));
+    command.addAll(List.of(arguments));
     command.add(dir.toString());
-    Path log = Files.createTempFile(commands.home(), "mount-", ".log");
+    Path log = Files.createTempFile(cli.home(), "mount-", ".log");
     Process process =
         new ProcessBuilder(command)
-            .directory(commands.home().toFile())
+            .directory(cli.home().toFile())
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(log.toFile())
             .redirectErrorStream(true)
             .start();
-    MountProcess mount = new MountProcess(commands, dir, log, process);
+    MountProcess mount = new MountProcess(cli, dir, log, process);
     mount.awaitMounted();
     return mount;
   }
 
-  private static List<String> java(Path home) {
+  private static List<String> javaCommand(Path home) {
     return TestJvm.client(
         Main.class,
         "-Xmx384m",
@@ -79,9 +79,9 @@ public final class MountProcess implements AutoCloseable {
     try {
       while (!log().contains(" mounted /")) {
         if (process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS) || System.nanoTime() > deadline) {
-          // Not more: the folder may be somebody else's mount.
+          // Do not unmount: another process may own the mount point.
           process.destroy();
-          throw new IllegalStateException("not mounted: " + log());
+          throw new IllegalStateException("mount failed: " + log());
         }
       }
     } catch (InterruptedException e) {
@@ -99,37 +99,37 @@ public final class MountProcess implements AutoCloseable {
     return process.pid();
   }
 
-  /// What it has said, or the end of it.
+  /// Returns the last lines of the process's output.
   public String log() {
     try {
       List<String> lines = Files.readString(log, StandardCharsets.UTF_8).lines().toList();
       return String.join(
-          "\n", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
+          "\n", lines.subList(Math.max(0, lines.size() - MAX_LOG_LINES), lines.size()));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /// SIGKILL: the mount stays without a process.
+  /// Sends SIGKILL and waits for the process to exit, leaving a stale mount.
   public void kill() {
     process.destroyForcibly();
     awaitExit();
   }
 
-  /// SIGTERM.
+  /// Sends SIGTERM and waits for the process to exit.
   public void stop() {
     process.destroy();
     awaitExit();
   }
 
-  /// Unmounts by `skerry unmount` and waits for the process.
+  /// Runs `skerry unmount` and waits for the mount process to exit.
   public void unmount() {
-    askToUnmount("--");
+    runUnmount("--");
     awaitExit();
   }
 
-  void askToUnmount(String option) {
-    CliRun.Result result = commands.run(List.of("unmount", option, dir.toString()));
+  void runUnmount(String option) {
+    CliRun.Result result = cli.run(List.of("unmount", option, dir.toString()));
     if (result.exitCode() != 0) {
       throw new IllegalStateException(result.err());
     }
@@ -138,7 +138,7 @@ public final class MountProcess implements AutoCloseable {
   private void awaitExit() {
     try {
       if (!process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-        throw new IllegalStateException("the mount process still runs: " + log());
+        throw new IllegalStateException("the mount process did not exit: " + log());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -146,14 +146,14 @@ public final class MountProcess implements AutoCloseable {
     }
   }
 
-  private static boolean inTable(Path dir) throws IOException {
+  private static boolean isMounted(Path dir) throws IOException {
     return Files.readString(Path.of("/proc/self/mountinfo")).contains(" " + dir + " ");
   }
 
   @Override
   public void close() {
     try {
-      if (inTable(dir)) {
+      if (isMounted(dir)) {
         detach(dir);
       }
       process.destroy();
@@ -168,15 +168,15 @@ public final class MountProcess implements AutoCloseable {
     }
   }
 
-  /// By a program of the system, so that a test that breaks the mount still gets rid of it.
+  /// Uses fusermount3 so that cleanup works even if the code under test is broken.
   private static void detach(Path dir) throws IOException, InterruptedException {
-    Process running =
+    Process fusermount =
         new ProcessBuilder("fusermount3", "-uz", dir.toString())
             .redirectErrorStream(true)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .start();
-    if (!running.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-      running.destroyForcibly();
+    if (!fusermount.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
+      fusermount.destroyForcibly();
     }
   }
 }

@@ -13,35 +13,35 @@ import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the kernel has asked a mount, as the mount counts it.
+/// Reads a mount's FUSE request counters.
 final class MountRequests {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
-  private static final int LOOKS = 20;
+  private static final int PROBES = 20;
 
   private MountRequests() {}
 
-  /// How many requests of a kind have been answered.
-  static long count(Path dir, String kind) throws IOException {
+  /// Returns the number of completed requests with the given opcode name.
+  static long count(Path dir, String opcode) throws IOException {
     UserDefinedFileAttributeView view =
         Files.getFileAttributeView(dir, UserDefinedFileAttributeView.class);
     ByteBuffer value = ByteBuffer.allocate(4096);
     view.read("skerry.requests", value);
-    String said = new String(value.array(), 0, value.position(), StandardCharsets.UTF_8);
-    Matcher found = Pattern.compile("\\b" + kind + "=(\\d+)").matcher(said);
-    return found.find() ? Long.parseLong(found.group(1)) : 0;
+    String counters = new String(value.array(), 0, value.position(), StandardCharsets.UTF_8);
+    Matcher matcher = Pattern.compile("\\b" + opcode + "=(\\d+)").matcher(counters);
+    return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
   }
 
-  /// Looks until the kernel has an answer that it gives without asking.
-  static void awaitKept(FileChannel open, Path dir) {
+  /// Waits until the kernel serves the file's attributes from its cache, without GETATTR requests.
+  static void awaitCached(FileChannel channel, Path dir) {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(10))
         .until(
             () -> {
-              open.size();
+              channel.size();
               long before = count(dir, "GETATTR");
-              for (int i = 0; i < LOOKS; i++) {
-                open.size();
+              for (int i = 0; i < PROBES; i++) {
+                channel.size();
               }
               return count(dir, "GETATTR") == before;
             });

@@ -28,10 +28,10 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 
-/// What a mount does beside the contract: several handles and mounts of one file, files without a
-/// name, mapped files, its beginning.
+/// Tests mount behavior outside the shared contract: multiple handles and mounts, unlinked files,
+/// memory mapping and startup.
 @Order(1)
-class MountTest extends MountScene {
+class MountTest extends MountFixture {
   private static final StandardOpenOption APPEND = StandardOpenOption.APPEND;
 
   @Test
@@ -49,12 +49,12 @@ class MountTest extends MountScene {
     }
     byte[] expected = Arrays.copyOf(bytes(10_000), 600);
     Arrays.fill(expected, 500, 600, (byte) 0);
-    assertArrayEquals(expected, stored("file"));
+    assertArrayEquals(expected, readCommitted("file"));
   }
 
-  /// The mount keeps what nobody has changed for a second.
+  /// The mount caches entries that have been unchanged for a second.
   @Test
-  void whatTheMountHasKeptIsNeverShownOnceAnotherClientHasChangedIt() throws Exception {
+  void remoteChangeInvalidatesCachedEntries() throws Exception {
     Path dir = dir("one");
     files().createSymbolicLink(remote + "/link", "0");
     for (int round = 0; round < 4; round++) {
@@ -62,27 +62,27 @@ class MountTest extends MountScene {
       await()
           .during(Duration.ofMillis(1_500))
           .atMost(Duration.ofSeconds(30))
-          .until(() -> looked(dir).equals(List.of("link -> " + target)));
+          .until(() -> listLinks(dir).equals(List.of("link -> " + target)));
       files().delete(remote + "/link");
-      assertEquals(List.of(), looked(dir));
+      assertEquals(List.of(), listLinks(dir));
       files().createSymbolicLink(remote + "/link", Integer.toString(round + 1));
-      assertEquals(List.of("link -> " + (round + 1)), looked(dir));
+      assertEquals(List.of("link -> " + (round + 1)), listLinks(dir));
     }
   }
 
-  /// Names by a listing, targets by a look at each name.
-  private static List<String> looked(Path dir) throws IOException {
-    List<String> seen = new ArrayList<>();
+  /// Lists a directory of symbolic links as `name -> target`.
+  private static List<String> listLinks(Path dir) throws IOException {
+    List<String> links = new ArrayList<>();
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir)) {
       for (Path entry : entries) {
-        seen.add(entry.getFileName() + " -> " + Files.readSymbolicLink(entry));
+        links.add(entry.getFileName() + " -> " + Files.readSymbolicLink(entry));
       }
     }
-    return seen;
+    return links;
   }
 
   @Test
-  void whatOneMountClosesTheOtherOpens() throws Exception {
+  void mountsAreCloseToOpenConsistent() throws Exception {
     Path one = dir("one");
     Path other = dir("other");
     for (int i = 1; i <= 10; i++) {
@@ -101,7 +101,7 @@ class MountTest extends MountScene {
   }
 
   @Test
-  void appendsOfTwoMountsLoseNothing() throws Exception {
+  void appendsFromTwoMountsAreNotLost() throws Exception {
     Path one = dir("one").resolve("log");
     Path other = dir("other").resolve("log");
     try (FileChannel first = FileChannel.open(one, CREATE, APPEND);
@@ -118,11 +118,11 @@ class MountTest extends MountScene {
       }
     }
     assertEquals(20 * 170, Files.size(one));
-    assertEquals(20 * 170, stored("log").length);
+    assertEquals(20 * 170, readCommitted("log").length);
   }
 
   @Test
-  void aFileWithoutANameLivesUntilItIsClosed() throws Exception {
+  void unlinkedFileIsUsableUntilClosed() throws Exception {
     Path dir = dir("one");
     Path file = Files.createDirectory(dir.resolve("inner")).resolve("file");
     Files.write(file, bytes(5_000));
@@ -141,7 +141,7 @@ class MountTest extends MountScene {
   }
 
   @Test
-  void aReplacedFileLivesForThoseWhoHaveItOpen() throws Exception {
+  void replacedFileIsReadableThroughOpenHandle() throws Exception {
     Path dir = dir("one");
     Files.write(dir.resolve("old"), bytes(400));
     Files.write(dir.resolve("new"), bytes(7));
@@ -160,9 +160,9 @@ class MountTest extends MountScene {
     }
   }
 
-  /// Past the kernel's pages, so that the mount sees every read. Its buffers are used again.
+  /// Uses O_DIRECT so that every read reaches the mount and exercises its buffer reuse.
   @Test
-  void runsOfReadsJumpsAndWritesInALargeFileShowItsBytes() throws Exception {
+  void sequentialReadsAreCorrectAcrossSeeksAndWrites() throws Exception {
     int page = 4096;
     byte[] expected = bytes(24 << 20);
     Path file = Files.write(dir("one").resolve("file"), expected);
@@ -171,28 +171,28 @@ class MountTest extends MountScene {
     try (FileChannel writer = FileChannel.open(file, WRITE);
         FileChannel reader = FileChannel.open(file, READ, direct())) {
       for (int run = 0; run < 12; run++) {
-        int at = run == 0 ? 0 : random.nextInt(expected.length / page) * page;
+        int offset = run == 0 ? 0 : random.nextInt(expected.length / page) * page;
         if (run % 3 == 2) {
-          int behind = expected.length + 100_000; // leaves a hole
-          expected = Arrays.copyOf(expected, behind + 9);
-          writer.write(ByteBuffer.wrap(expected, behind, 9), behind);
-          Arrays.fill(expected, at + 7, at + 99, (byte) run);
-          writer.write(ByteBuffer.wrap(expected, at + 7, 92), at + 7);
+          int pastEof = expected.length + 100_000; // leaves a hole
+          expected = Arrays.copyOf(expected, pastEof + 9);
+          writer.write(ByteBuffer.wrap(expected, pastEof, 9), pastEof);
+          Arrays.fill(expected, offset + 7, offset + 99, (byte) run);
+          writer.write(ByteBuffer.wrap(expected, offset + 7, 92), offset + 7);
         }
-        while (at < expected.length) {
+        while (offset < expected.length) {
           int length = (1 + random.nextInt(256)) * page;
-          int count = reader.read(buffer.clear().limit(length), at);
-          assertEquals(Math.min(length, expected.length - at), count);
+          int count = reader.read(buffer.clear().limit(length), offset);
+          assertEquals(Math.min(length, expected.length - offset), count);
           assertEquals(
-              -1, buffer.flip().mismatch(ByteBuffer.wrap(expected, at, count)), "at " + at);
-          at += count;
+              -1, buffer.flip().mismatch(ByteBuffer.wrap(expected, offset, count)), "at " + offset);
+          offset += count;
         }
       }
     }
   }
 
   @Test
-  void theKernelReadsFurtherAheadWhereTheMountMayTellItTo() throws Exception {
+  void raisesKernelReadAheadWhenPermitted() throws Exception {
     long device = (Long) Files.getAttribute(dir("one"), "unix:dev");
     long minor = (device & 0xff) | ((device >> 12) & 0xffff_ff00L);
     Path setting = Path.of("/sys/class/bdi/0:" + minor, "read_ahead_kb");
@@ -203,7 +203,7 @@ class MountTest extends MountScene {
   void filesCanBeMapped() throws Exception {
     Path file = dir("one").resolve("file");
     Files.write(file, bytes(100_000));
-    assertArrayEquals(bytes(100_000), mapped(file));
+    assertArrayEquals(bytes(100_000), readMapped(file));
     String write =
         """
         descriptor = os.open('file', os.O_RDWR)
@@ -213,14 +213,14 @@ class MountTest extends MountScene {
         os.fsync(descriptor)
         """;
     assertEquals("", python(dir("one"), write));
-    assertArrayEquals(new byte[10], Arrays.copyOfRange(stored("file"), 50_000, 50_010));
-    assertEquals(100_000, stored("file").length);
+    assertArrayEquals(new byte[10], Arrays.copyOfRange(readCommitted("file"), 50_000, 50_010));
+    assertEquals(100_000, readCommitted("file").length);
   }
 
   @Test
-  void aLargeDirectoryIsListedWholeWhileItIsEmptied() throws Exception {
+  void listingIsCompleteWhileEntriesAreDeleted() throws Exception {
     Path dir = dir("one");
-    int count = 200; // more than the kernel asks for at once
+    int count = 200; // needs several READDIR requests
     IntStream.range(0, count)
         .parallel()
         .forEach(
@@ -236,7 +236,7 @@ class MountTest extends MountScene {
   }
 
   @Test
-  void whatTheKernelMayKeepIsStillRight() throws Exception {
+  void honorsStalenessAndReadOnlyOptions() throws Exception {
     Path home = Files.createDirectories(directory.resolve("home"));
     CliRun commands = CliRun.of(cluster.orElseThrow(), home, List.of("alice"));
     MountProcess mount =
@@ -268,10 +268,10 @@ class MountTest extends MountScene {
   }
 
   @Test
-  void oneProcessOnlyMountsOverAFolderAndOnlyDirectories() throws Exception {
+  void rejectsDuplicateMountAndNonDirectory() throws Exception {
     Path dir = mount("one").dir();
-    IllegalStateException twice = assertThrows(IllegalStateException.class, () -> mount("one"));
-    assertTrue(twice.toString().contains("is mounted already"), twice.toString());
+    IllegalStateException duplicate = assertThrows(IllegalStateException.class, () -> mount("one"));
+    assertTrue(duplicate.toString().contains("already mounted"), duplicate.toString());
     Files.write(dir.resolve("file"), bytes(3));
     remote = remote + "/file";
     IllegalStateException file = assertThrows(IllegalStateException.class, () -> mount("other"));

@@ -42,18 +42,18 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Servers hang and die while programs work on a mount; nothing goes wrong.
+/// Tests I/O on a mount while servers are paused and killed.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @ExclusiveCluster
 @Requires(Feature.FUSE)
 class MountUnderFaultsTest {
   private static final List<String> NODES = List.of("s1", "s2", "s3", "s4");
-  private static final int PIECES = 60;
-  private static final int PIECE_BYTES = 512 * 1024;
+  private static final int SEGMENTS = 60;
+  private static final int SEGMENT_BYTES = 512 * 1024;
 
   /// 64 MiB.
-  private static final int LARGE_PIECES = 128;
+  private static final int LARGE_FILE_SEGMENTS = 128;
 
   private static final int PAGE_BYTES = 4096;
   private static final int CHANGES = 5;
@@ -63,8 +63,8 @@ class MountUnderFaultsTest {
   private Optional<MountProcess> mount = Optional.empty();
 
   @BeforeAll
-  void start(LocalCluster given, @TempDir Path directory) throws Exception {
-    cluster = Optional.of(given);
+  void start(LocalCluster testCluster, @TempDir Path directory) throws Exception {
+    cluster = Optional.of(testCluster);
     mount =
         Optional.of(
             MountProcess.start(
@@ -80,60 +80,61 @@ class MountUnderFaultsTest {
     mount.ifPresent(MountProcess::close);
   }
 
-  private static byte[] piece(int number) {
-    byte[] bytes = new byte[PIECE_BYTES];
+  private static byte[] segment(int number) {
+    byte[] bytes = new byte[SEGMENT_BYTES];
     new Random(number).nextBytes(bytes);
     return bytes;
   }
 
-  /// The kernel holds pages of a file while it waits for them. That must not keep the mount from
-  /// taking back what it lets the kernel say of the same file (ADR 0030).
+  /// The kernel locks a file's pages during a read. This must not block invalidation of the file's
+  /// cached attributes (ADR 0030).
   @Test
   @Order(1)
-  void p2WhatTheKernelKeepsIsTakenBackWhileAReadOfTheSameFileHangs() throws Exception {
+  void p2KernelCacheIsInvalidatedDuringBlockedRead() throws Exception {
     Path dir = mount.orElseThrow().dir();
     Path file = dir.resolve("hanging");
     try (Skerry alice = cluster.orElseThrow().connect("alice")) {
       try (FileWriter writer = alice.files().create("/demo/hanging", CreateOptions.defaults())) {
-        writer.write(piece(1), 0, PIECE_BYTES);
+        writer.write(segment(1), 0, SEGMENT_BYTES);
       }
       NODES.forEach(cluster.orElseThrow()::pause);
       Process reader = new ProcessBuilder("sha256sum", file.toString()).start();
       try (FileChannel open = FileChannel.open(file, StandardOpenOption.READ)) {
-        await().atMost(TIMEOUT).until(() -> waitsFor(reader, file));
-        long[] changing = new long[CHANGES];
+        await().atMost(TIMEOUT).until(() -> isBlockedOn(reader, file));
+        long[] latencies = new long[CHANGES];
         for (int i = 0; i < CHANGES; i++) {
-          MountRequests.awaitKept(open, dir);
+          MountRequests.awaitCached(open, dir);
           String mode = i % 2 == 0 ? "rw-r-----" : "rw-------";
-          long began = System.nanoTime();
+          long startNanos = System.nanoTime();
           alice.files().setMode("/demo/hanging", i % 2 == 0 ? 0640 : 0600);
-          changing[i] = System.nanoTime() - began;
+          latencies[i] = System.nanoTime() - startNanos;
           assertEquals(mode, PosixFilePermissions.toString(Files.getPosixFilePermissions(file)));
         }
-        assertTrue(waitsFor(reader, file), "the read hangs all the time");
-        Arrays.sort(changing);
+        assertTrue(isBlockedOn(reader, file), "the read must still be blocked");
+        Arrays.sort(latencies);
         assertTrue(
-            changing[CHANGES / 2] < Duration.ofMillis(500).toNanos(), "changes wait for leases");
+            latencies[CHANGES / 2] < Duration.ofMillis(500).toNanos(),
+            "mutations waited for lease expiry");
       } finally {
         NODES.forEach(cluster.orElseThrow()::resume);
       }
       String sum = new String(reader.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      byte[] digest = MessageDigest.getInstance("SHA-256").digest(piece(1));
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(segment(1));
       assertTrue(sum.startsWith(HexFormat.of().formatHex(digest)), sum);
     }
     cluster.orElseThrow().awaitStorageNodesUp(NODES.size());
   }
 
-  /// So it moves no byte.
+  /// Proves that the copy transfers no data.
   @Test
   @Order(1)
-  void aLargeFileIsCopiedWhileNoStorageNodeAnswers() throws Exception {
+  void copiesLargeFileWhileStorageNodesArePaused() throws Exception {
     Path dir = mount.orElseThrow().dir();
     Path original = dir.resolve("original");
     try (FileChannel file =
         FileChannel.open(original, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      for (int i = 0; i < LARGE_PIECES; i++) {
-        file.write(ByteBuffer.wrap(piece(i)));
+      for (int i = 0; i < LARGE_FILE_SEGMENTS; i++) {
+        file.write(ByteBuffer.wrap(segment(i)));
       }
     }
     NODES.forEach(cluster.orElseThrow()::pause);
@@ -145,26 +146,28 @@ class MountUnderFaultsTest {
     cluster.orElseThrow().awaitStorageNodesUp(NODES.size());
     Files.delete(original);
     try (InputStream copy = Files.newInputStream(dir.resolve("copy"))) {
-      for (int i = 0; i < LARGE_PIECES; i++) {
-        assertArrayEquals(piece(i), copy.readNBytes(PIECE_BYTES), "piece " + i);
+      for (int i = 0; i < LARGE_FILE_SEGMENTS; i++) {
+        assertArrayEquals(segment(i), copy.readNBytes(SEGMENT_BYTES), "segment " + i);
       }
       assertEquals(-1, copy.read());
     }
   }
 
-  /// Past the kernel's pages, so that nobody but the mount can have fetched ahead (ADR 0029).
+  /// Uses O_DIRECT so that any read-ahead comes from the mount, not the kernel (ADR 0029).
   @Test
   @Order(1)
-  void aFileIsFetchedAheadAndReadOnAfterItsStreamHasFailed(@TempDir Path home) throws Exception {
+  void readsAheadAndResumesAfterStreamFailure(@TempDir Path home) throws Exception {
     LocalCluster servers = cluster.orElseThrow();
-    byte[] content = MountScene.bytes(24 << 20);
+    byte[] content = MountFixture.bytes(24 << 20);
     Files.write(mount.orElseThrow().dir().resolve("streamed"), content);
     CliRun commands = CliRun.of(servers, home, List.of("alice"));
-    try (MountProcess hasty =
+    try (MountProcess shortTimeoutMount =
             MountProcess.start(commands, home.resolve("mount"), "--timeout", "5", "/demo");
         FileChannel file =
             FileChannel.open(
-                hasty.dir().resolve("streamed"), StandardOpenOption.READ, MountScene.direct())) {
+                shortTimeoutMount.dir().resolve("streamed"),
+                StandardOpenOption.READ,
+                MountFixture.direct())) {
       readUpTo(file, content, 4 * PAGE_BYTES);
       NODES.forEach(servers::kill);
       try {
@@ -187,34 +190,41 @@ class MountUnderFaultsTest {
 
   @Test
   @Order(1)
-  void aLogIsCommittedUnaskedAndOutlastsAnOutageOfAllStorageNodes(@TempDir Path home)
-      throws Exception {
+  void periodicWriteBackSurvivesStorageOutage(@TempDir Path home) throws Exception {
     LocalCluster servers = cluster.orElseThrow();
     CliRun commands = CliRun.of(servers, home, List.of("alice"));
-    try (MountProcess hasty =
+    try (MountProcess shortTimeoutMount =
             MountProcess.start(
                 commands, home.resolve("mount"), "--timeout", "5", "-o", "commit=0.2", "/demo");
         Skerry alice = servers.connect("alice")) {
-      // Not of this JVM: each process that it starts closes its files, and that commits them.
-      Process log = new ProcessBuilder("sh", "-c", "exec cat >> " + hasty.dir() + "/log").start();
+      // Write from a child process. Any process that this JVM starts closes the inherited
+      // descriptors, which would trigger a commit.
+      Process log =
+          new ProcessBuilder("sh", "-c", "exec cat >> " + shortTimeoutMount.dir() + "/log").start();
       try (OutputStream out = log.getOutputStream()) {
-        out.write(piece(0));
-        awaitSize(alice, PIECE_BYTES);
+        out.write(segment(0));
+        awaitSize(alice, SEGMENT_BYTES);
         NODES.forEach(servers::kill);
         try {
-          out.write(piece(1));
-          await().atMost(TIMEOUT).until(() -> hasty.log().contains("is not committed yet"));
+          out.write(segment(1));
+          await()
+              .atMost(TIMEOUT)
+              .until(() -> shortTimeoutMount.log().contains("write-back failed"));
         } finally {
           NODES.forEach(servers::restart);
         }
         servers.awaitStorageNodesUp(NODES.size());
-        out.write(piece(2));
-        awaitSize(alice, 3 * PIECE_BYTES);
+        out.write(segment(2));
+        awaitSize(alice, 3 * SEGMENT_BYTES);
       }
       assertEquals(0, log.waitFor());
       try (FileReader reader = alice.files().open("/demo/log")) {
         byte[] all =
-            ByteBuffer.allocate(3 * PIECE_BYTES).put(piece(0)).put(piece(1)).put(piece(2)).array();
+            ByteBuffer.allocate(3 * SEGMENT_BYTES)
+                .put(segment(0))
+                .put(segment(1))
+                .put(segment(2))
+                .array();
         assertArrayEquals(all, reader.stream().readAllBytes());
       }
     }
@@ -226,20 +236,21 @@ class MountUnderFaultsTest {
 
   private static void readUpTo(FileChannel file, byte[] content, int end) throws IOException {
     ByteBuffer page = ByteBuffer.allocateDirect(2 * PAGE_BYTES).alignedSlice(PAGE_BYTES);
-    for (int at = (int) file.position(); at < end; at += PAGE_BYTES) {
+    for (int offset = (int) file.position(); offset < end; offset += PAGE_BYTES) {
       file.read(page.clear().limit(PAGE_BYTES));
-      assertEquals(ByteBuffer.wrap(content, at, PAGE_BYTES), page.flip(), "at " + at);
+      assertEquals(ByteBuffer.wrap(content, offset, PAGE_BYTES), page.flip(), "at " + offset);
     }
   }
 
-  /// Whether a process has a file open and does not run: nothing but a read can hold it.
-  private static boolean waitsFor(Process process, Path file) throws IOException {
+  /// Returns whether the process has the file open and is not runnable, which implies a blocked
+  /// read.
+  private static boolean isBlockedOn(Process process, Path file) throws IOException {
     Path proc = Path.of("/proc", Long.toString(process.pid()));
     String stat = Files.readString(proc.resolve("stat"));
-    boolean runs = stat.charAt(stat.lastIndexOf(')') + 2) == 'R';
+    boolean runnable = stat.charAt(stat.lastIndexOf(')') + 2) == 'R';
     try (Stream<Path> descriptors = Files.list(proc.resolve("fd"))) {
       for (Path descriptor : (Iterable<Path>) descriptors::iterator) {
-        if (!runs && Files.readSymbolicLink(descriptor).equals(file)) {
+        if (!runnable && Files.readSymbolicLink(descriptor).equals(file)) {
           return true;
         }
       }
@@ -249,33 +260,33 @@ class MountUnderFaultsTest {
 
   @Test
   @Order(2)
-  void aLeaderAndAStorageNodeDieWhileFilesAreWritten() throws Exception {
+  void writesSurviveLeaderAndStorageNodeFailure() throws Exception {
     Path dir = mount.orElseThrow().dir();
     Path big = dir.resolve("big");
     try (FileChannel file =
         FileChannel.open(big, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
-      for (int i = 0; i < PIECES; i++) {
-        if (i == PIECES / 4) {
+      for (int i = 0; i < SEGMENTS; i++) {
+        if (i == SEGMENTS / 4) {
           cluster.orElseThrow().kill(cluster.orElseThrow().awaitLeader(1));
         }
-        if (i == PIECES / 2) {
+        if (i == SEGMENTS / 2) {
           cluster.orElseThrow().kill("s2");
         }
-        file.write(ByteBuffer.wrap(piece(i)));
-        Files.write(dir.resolve("small-" + i), piece(i));
+        file.write(ByteBuffer.wrap(segment(i)));
+        Files.write(dir.resolve("small-" + i), segment(i));
         if (i % 20 == 19) {
           file.force(true);
         }
       }
     }
-    assertEquals((long) PIECES * PIECE_BYTES, Files.size(big));
+    assertEquals((long) SEGMENTS * SEGMENT_BYTES, Files.size(big));
     try (Skerry alice = cluster.orElseThrow().connect("alice");
         FileReader reader = alice.files().open("/demo/big")) {
-      for (int i = 0; i < PIECES; i++) {
-        byte[] seen = new byte[PIECE_BYTES];
-        reader.read((long) i * PIECE_BYTES, seen, 0, PIECE_BYTES);
-        assertArrayEquals(piece(i), seen, "piece " + i);
-        assertArrayEquals(piece(i), Files.readAllBytes(dir.resolve("small-" + i)));
+      for (int i = 0; i < SEGMENTS; i++) {
+        byte[] actual = new byte[SEGMENT_BYTES];
+        reader.read((long) i * SEGMENT_BYTES, actual, 0, SEGMENT_BYTES);
+        assertArrayEquals(segment(i), actual, "segment " + i);
+        assertArrayEquals(segment(i), Files.readAllBytes(dir.resolve("small-" + i)));
       }
     }
   }

@@ -23,9 +23,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/// P2 and P5 while the kernel answers for entries of a listing (ADR 0030). It does so for a moment
-/// only, so a change that does not wait for its end is seen in some rounds, not in all.
-class P2KernelListingsTest extends MountScene {
+/// P2 and P5 for dentries that the kernel caches from a listing (ADR 0030). The leases are short,
+/// so a mutation that fails to wait for them is detected only in some rounds.
+class P2KernelListingsTest extends MountFixture {
   private static final int ROUNDS = 3;
   private static final int FILES = 300;
 
@@ -33,76 +33,78 @@ class P2KernelListingsTest extends MountScene {
   private Path dir = Path.of("");
 
   @BeforeEach
-  void makeFiles() throws IOException {
+  void createFiles() throws IOException {
     files().createDirectory(remote + "/d", 0755);
     for (int i = 0; i < FILES; i++) {
-      names.add((1_000 + i) + "x".repeat(i % 252)); // answers end at every kind of place
-      files().create(at(names.getLast()), CreateOptions.defaults()).close();
+      // Vary name lengths to cover different response boundaries.
+      names.add((1_000 + i) + "x".repeat(i % 252));
+      files().create(remotePath(names.getLast()), CreateOptions.defaults()).close();
     }
     dir = mount("one").dir();
   }
 
-  private String at(Object name) {
+  private String remotePath(Object name) {
     return remote + "/d/" + name;
   }
 
   @Test
-  void anEntryEndsWithAnyChangeOfItOrOfItsWay() throws Throwable {
+  void changingEntryOrAncestorInvalidatesDentry() throws Throwable {
     for (int round = 0; round < ROUNDS; round++) {
-      assertEnds(file -> files().delete(at(file.getFileName())));
-      assertEnds(file -> files().rename(at(file.getFileName()), remote + "/moved", true));
-      assertEnds(
+      assertInvalidates(file -> files().delete(remotePath(file.getFileName())));
+      assertInvalidates(
+          file -> files().rename(remotePath(file.getFileName()), remote + "/moved", true));
+      assertInvalidates(
           file -> Files.move(file, file.resolveSibling("0"), StandardCopyOption.ATOMIC_MOVE));
-      Path grown = awaitLent();
-      files().truncate(at(grown.getFileName()), round + 1);
+      Path grown = awaitLeasedEntry();
+      files().truncate(remotePath(grown.getFileName()), round + 1);
       assertEquals(round + 1, Files.size(grown));
-      assertEnds(_ -> files().setMode(remote + "/d", 0600));
+      assertInvalidates(_ -> files().setMode(remote + "/d", 0600));
       files().setMode(remote + "/d", 0755);
     }
   }
 
   @Test
-  void everyEntryIsListedOnceAndWhatIsBeingWrittenWithItsSize() throws Exception {
-    var _ = awaitLent();
+  void listsEachEntryOnceIncludingUncommittedSize() throws Exception {
+    var _ = awaitLeasedEntry();
     List<String> expected = new ArrayList<>(names.stream().map(name -> name + " 0").toList());
     String written = names.get(FILES / 2);
     expected.set(FILES / 2, written + " 3");
     try (FileChannel open = FileChannel.open(dir.resolve("d", written), WRITE)) {
       open.write(ByteBuffer.allocate(3));
       long before = MountRequests.count(dir, "FORGET");
-      patiently()
+      awaitWithLongTimeout()
           .until(
               () -> {
-                List<String> seen = new ArrayList<>();
+                List<String> actual = new ArrayList<>();
                 try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
                   for (Path entry : entries) {
-                    seen.add(entry.getFileName() + " " + Files.size(entry));
+                    actual.add(entry.getFileName() + " " + Files.size(entry));
                   }
                 }
-                assertEquals(expected, seen);
-                return MountRequests.count(dir, "FORGET") > before; // the kernel's receipts
+                assertEquals(expected, actual);
+                // FORGET acknowledges leased entries.
+                return MountRequests.count(dir, "FORGET") > before;
               });
     }
   }
 
   @Test
-  void aFileWithSeveralNamesIsNotLent() throws Exception {
+  void hardLinkedFilesAreNotLeased() throws Exception {
     for (int i = 0; i < FILES; i++) {
       if (i % 10 != 0) {
-        files().createLink(remote + "/link" + i, at(names.get(i)));
+        files().createLink(remote + "/link" + i, remotePath(names.get(i)));
       }
     }
     for (int round = 0; round < ROUNDS; round++) {
-      assertEquals(1, Files.getAttribute(awaitLent(), "unix:nlink"));
+      assertEquals(1, Files.getAttribute(awaitLeasedEntry(), "unix:nlink"));
     }
   }
 
-  /// The only page of this listing has been fetched when all that hangs on its directory is
-  /// recalled.
+  /// Recalls the directory's delegation after the only page of the listing has been fetched.
   @Test
-  void entriesThatTheMountHasLostAreFetchedAgainTogether() throws Exception {
+  void recalledEntriesAreRefetchedInBulk() throws Exception {
     try (FileChannel open = FileChannel.open(dir.resolve("d"), READ)) {
-      patiently()
+      awaitWithLongTimeout()
           .until(
               () -> {
                 try (DirectoryStream<Path> stream = Files.newDirectoryStream(dir.resolve("d"))) {
@@ -110,7 +112,7 @@ class P2KernelListingsTest extends MountScene {
                   assertTrue(entries.hasNext());
                   files().setMode(remote + "/d", 0700);
                   files().setMode(remote + "/d", 0755);
-                  MountRequests.awaitKept(open, dir);
+                  MountRequests.awaitCached(open, dir);
                   long before = MountRequests.count(dir, "FORGET");
                   entries.forEachRemaining(entry -> assertTrue(Files.isRegularFile(entry)));
                   return MountRequests.count(dir, "FORGET") > before;
@@ -119,22 +121,22 @@ class P2KernelListingsTest extends MountScene {
     }
   }
 
-  private static ConditionFactory patiently() {
+  private static ConditionFactory awaitWithLongTimeout() {
     return await().atMost(Duration.ofSeconds(90)).pollInSameThread();
   }
 
-  private void assertEnds(ThrowingConsumer<Path> change) throws Throwable {
-    Path file = awaitLent();
+  private void assertInvalidates(ThrowingConsumer<Path> change) throws Throwable {
+    Path file = awaitLeasedEntry();
     change.accept(file);
     assertFalse(Files.isRegularFile(file));
   }
 
-  private Path awaitLent() {
-    return patiently().until(this::lent, Optional::isPresent).orElseThrow();
+  private Path awaitLeasedEntry() {
+    return awaitWithLongTimeout().until(this::findLeasedEntry, Optional::isPresent).orElseThrow();
   }
 
-  /// An entry for which the kernel has just answered by itself.
-  private Optional<Path> lent() throws IOException {
+  /// Returns an entry that the kernel just resolved without a LOOKUP request, if any.
+  private Optional<Path> findLeasedEntry() throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(dir.resolve("d"))) {
       long before = MountRequests.count(dir, "LOOKUP");
       for (Path entry : entries) {

@@ -15,49 +15,50 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Mounts of the shared cluster's `/demo` by alice, started when the first test wants them and
-/// taken away after the last: a process that has been at work answers several times faster than a
-/// new one. Only for tests that leave the mounts alone and keep to a folder of their own.
+/// Provides mounts of the shared cluster's `/demo` as the user alice, started on first use and
+/// unmounted after the last test. A warm mount process is several times faster than a new one.
+///
+/// Tests must not stop these mounts and must stay within their own directory.
 final class SharedMounts implements ParameterResolver {
-  private static final ExtensionContext.Namespace OURS =
+  private static final ExtensionContext.Namespace STORE_NAMESPACE =
       ExtensionContext.Namespace.create(SharedMounts.class);
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
-    return parameter.getParameter().getType() == Running.class;
+    return parameter.getParameter().getType() == Registry.class;
   }
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return context
         .getRoot()
-        .getStore(OURS)
-        .computeIfAbsent(Running.class, key -> new Running(), Running.class);
+        .getStore(STORE_NAMESPACE)
+        .computeIfAbsent(Registry.class, key -> new Registry(), Registry.class);
   }
 
-  /// Those that run, by name.
-  static final class Running implements AutoCloseable {
+  /// Running mounts by name.
+  static final class Registry implements AutoCloseable {
     private final Map<String, MountProcess> mounts = new TreeMap<>();
     private final List<Path> directories = new ArrayList<>();
 
-    /// Where `/demo` is mounted under this name.
+    /// Returns the mount point of the named mount, starting it if necessary.
     synchronized Path dir(LocalCluster cluster, String name) throws IOException {
-      MountProcess known = mounts.get(name);
-      if (known == null) {
+      MountProcess mount = mounts.get(name);
+      if (mount == null) {
         Path directory = Files.createTempDirectory("skerry-mount-");
         directories.add(directory);
-        known =
+        mount =
             MountProcess.start(
                 cluster, "alice", "/demo", directory.resolve(name), directory.resolve("home"));
-        mounts.put(name, known);
+        mounts.put(name, mount);
       }
-      return known.dir();
+      return mount.dir();
     }
 
     @Override
     public synchronized void close() {
       mounts.values().forEach(MountProcess::close);
-      directories.forEach(Running::delete);
+      directories.forEach(Registry::delete);
     }
 
     private static void delete(Path directory) {

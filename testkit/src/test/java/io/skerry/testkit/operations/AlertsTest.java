@@ -18,18 +18,19 @@ class AlertsTest {
   private static final List<String> STATES = List.of("ok", "degraded", "failed");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /// Who had the cluster before may have left copies to be made.
+  /// Accepts any status, because a previous test may have left missing replicas.
   @Test
-  void theFigureOfHealthIsWhatHealthSays(LocalCluster cluster) {
+  void healthMetricMatchesHealthReport(LocalCluster cluster) {
     try (Skerry admin = cluster.connect("admin")) {
       await()
           .atMost(TIMEOUT)
           .untilAsserted(
               () -> {
                 int status = STATES.indexOf(admin.cluster().health().status());
-                String shown = StatusPages.text(cluster, cluster.awaitLeader(0));
+                String metrics = StatusPages.text(cluster, cluster.awaitLeader(0));
                 assertTrue(
-                    shown.contains("\nskerry_health_status " + status + ".0"), "not " + status);
+                    metrics.contains("\nskerry_health_status " + status + ".0"),
+                    "expected status " + status);
               });
     }
   }

@@ -33,38 +33,38 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P10: workers put files together again that random writes have left in pieces, while people read
-/// and write them, and nobody can tell (P3); the space comes back.
+/// P10: workers compact files fragmented by random writes, and the space is reclaimed. Compaction
+/// is invisible to concurrent readers and writers (P3).
 @Tag("e2e")
 class P10CompactionTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
-  private static final int HOLD_MILLIS = 15_000;
+  private static final int LEASE_MILLIS = 15_000;
   private static final int PAGE = 4_096;
   private static final int PAGES = 2_000;
   private static final int WRITERS = 4;
-  private static final int MAX_PIECES = PAGES * PAGE / (256 << 10) + 4;
+  private static final int MAX_EXTENTS = PAGES * PAGE / (256 << 10) + 4;
   private static final String FILE = "/demo/database";
   private static final String CHUNKS = "skerry_storage_chunks ";
 
   @TempDir Path directory;
 
-  /// Page by page, each filled with its number and how often it was written.
-  private final int[] written = new int[PAGES];
+  /// Write count of each page. A page is filled with its index and this count.
+  private final int[] writeCounts = new int[PAGES];
 
   private final ExecutorService threads = Executors.newCachedThreadPool();
   private final Random[] randoms = {new Random(1), new Random(2), new Random(3), new Random(4)};
 
   @AfterEach
-  void endThreads() {
+  void stopThreads() {
     threads.shutdownNow();
   }
 
   @Test
-  void aDatabaseComesTogetherAgainWhileItIsUsedAndAWorkerDies() throws Exception {
+  void compactsFileUnderLoadDespiteWorkerCrash() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(1, 3, 1, "256m")
             .withProcesses("w1")
-            .withSetting("openFileLease", HOLD_MILLIS + "ms");
+            .withSetting("openFileLease", LEASE_MILLIS + "ms");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry other = cluster.connect("alice")) {
@@ -72,7 +72,7 @@ class P10CompactionTest {
       Contents.write(alice.files(), FILE, content());
       AtomicBoolean done = new AtomicBoolean();
       CompletableFuture<Integer> reader =
-          CompletableFuture.supplyAsync(() -> readAgainAndAgain(other.files(), done), threads);
+          CompletableFuture.supplyAsync(() -> readUntilDone(other.files(), done), threads);
       try {
         write(alice.files(), 250);
         assertTrue(extents(alice.files()) > 500);
@@ -87,8 +87,8 @@ class P10CompactionTest {
       }
       assertTrue(reader.get() > 0);
       FileStatus before = alice.files().stat(FILE);
-      try (FileReader held = other.files().open(FILE)) {
-        await().atMost(TIMEOUT).untilAsserted(() -> assertInPieces(alice.files()));
+      try (FileReader openReader = other.files().open(FILE)) {
+        await().atMost(TIMEOUT).untilAsserted(() -> assertCompacted(alice.files()));
         assertEquals(before, alice.files().stat(FILE));
         assertArrayEquals(content(), Contents.read(alice.files(), FILE));
         await()
@@ -96,12 +96,13 @@ class P10CompactionTest {
             .until(
                 () -> {
                   double chunks = StatusPages.metric(cluster, "s1", CHUNKS);
-                  return chunks > 0 && chunks <= MAX_PIECES; // 0: it has not answered
+                  return chunks > 0 && chunks <= MAX_EXTENTS; // 0 means no response
                 });
 
-        // What it has loaded lies in chunks that are gone, its version goes now: it reads on.
+        // The reader's cached extents point to deleted chunks, and its version is now overwritten.
+        // It must still be able to read.
         Contents.overwrite(alice.files(), FILE, new byte[10]);
-        assertArrayEquals(content(), read(held));
+        assertArrayEquals(content(), read(openReader));
       }
     }
   }
@@ -117,12 +118,12 @@ class P10CompactionTest {
   private byte[] page(int number) {
     ByteBuffer page = ByteBuffer.allocate(PAGE);
     while (page.hasRemaining()) {
-      page.putInt(number).putInt(written[number]);
+      page.putInt(number).putInt(writeCounts[number]);
     }
     return page.array();
   }
 
-  /// Four writers, each with pages of its own, write anywhere and sync after every fifth page.
+  /// Runs four writers on disjoint sets of pages. Each writes at random and syncs every fifth page.
   private void write(FileSystem files, int pages) {
     CompletableFuture.allOf(
             IntStream.range(0, WRITERS)
@@ -138,7 +139,7 @@ class P10CompactionTest {
     try (FileEditor database = files.edit(FILE, CreateOptions.defaults().updating())) {
       for (int i = 1; i <= pages; i++) {
         int page = random.nextInt(PAGES / WRITERS) * WRITERS + writer;
-        written[page]++;
+        writeCounts[page]++;
         database.write((long) page * PAGE, page(page), 0, PAGE);
         if (i % 5 == 0) {
           database.sync();
@@ -149,56 +150,57 @@ class P10CompactionTest {
     }
   }
 
-  /// No page is torn, and none is older than before.
+  /// Reads the file repeatedly and verifies that no page is torn or reverts to an older version.
   ///
-  /// @return how often all was read
-  private static int readAgainAndAgain(FileSystem files, AtomicBoolean done) {
+  /// @return the number of complete reads
+  private static int readUntilDone(FileSystem files, AtomicBoolean done) {
     int[] seen = new int[PAGES];
-    int times = 0;
+    int passes = 0;
     while (!done.get()) {
       try (FileReader reader = files.open(FILE)) {
         ByteBuffer all = ByteBuffer.wrap(read(reader));
         for (int page = 0; page < PAGES; page++) {
           int version = all.getInt(page * PAGE + Integer.BYTES);
-          assertTrue(version >= seen[page], "page " + page + " is older than before");
+          assertTrue(version >= seen[page], "page " + page + " reverted to an older version");
           seen[page] = version;
-          for (int at = page * PAGE; at < (page + 1) * PAGE; at += Long.BYTES) {
-            assertEquals((long) page << Integer.SIZE | version, all.getLong(at), "page " + page);
+          for (int offset = page * PAGE; offset < (page + 1) * PAGE; offset += Long.BYTES) {
+            assertEquals(
+                (long) page << Integer.SIZE | version, all.getLong(offset), "page " + page);
           }
         }
-        times++;
+        passes++;
       } catch (SkerryException e) {
-        // It was in so many pieces that the reader had not loaded all when the writer went on.
+        // The file had so many extents that it changed before the reader had loaded all of them.
         assertEquals(ErrorCode.VERSION_CONFLICT, e.errorCode(), e::getMessage);
       } catch (IOException e) {
         throw new AssertionError(e);
       }
     }
-    return times;
+    return passes;
   }
 
   private static byte[] read(FileReader reader) throws IOException {
     byte[] all = new byte[PAGES * PAGE];
-    for (int at = 0; at < all.length; ) {
-      at += reader.read(at, all, at, all.length - at);
+    for (int offset = 0; offset < all.length; ) {
+      offset += reader.read(offset, all, offset, all.length - offset);
     }
     return all;
   }
 
-  /// Large enough that it is not worth writing them again.
-  private static void assertInPieces(FileSystem files) throws IOException {
+  /// Verifies that the extents are large enough to need no further compaction.
+  private static void assertCompacted(FileSystem files) throws IOException {
     int extents = extents(files);
-    assertTrue(extents <= MAX_PIECES, extents + " extents");
+    assertTrue(extents <= MAX_EXTENTS, extents + " extents");
   }
 
   private static int extents(FileSystem files) throws IOException {
     try (FileReader reader = files.open(FILE)) {
       return (int)
-          reader.locations(0, reader.size()).stream().filter(P10CompactionTest::stored).count();
+          reader.locations(0, reader.size()).stream().filter(P10CompactionTest::isData).count();
     }
   }
 
-  private static boolean stored(ContentLocation location) {
+  private static boolean isData(ContentLocation location) {
     return !location.hole();
   }
 }

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// P10: quotas hold to the byte, with many writers and when the leader dies.
+/// P10: quotas are enforced to the byte with concurrent writers and across leader failover.
 @ExtendWith(PrivateCluster.class)
 class P10QuotaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -38,8 +38,7 @@ class P10QuotaTest {
   private static final long QUOTA = 25L * FILE_BYTES + 5_000;
 
   @Test
-  void writersFillANamespaceToItsQuotaAndNoFurtherThoughTheLeaderDies(LocalCluster cluster)
-      throws Exception {
+  void namespaceQuotaIsExactAcrossFailover(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       admin.cluster().createNamespace(NamespaceSpec.of("full").withOwner("alice"));
@@ -62,11 +61,11 @@ class P10QuotaTest {
         }
         assertEquals(25, written);
       }
-      assertCounted(alice.files(), 25L * FILE_BYTES);
+      assertUsage(alice.files(), 25L * FILE_BYTES);
 
       Contents.write(alice.files(), "/full/rest", Contents.of(1, 5_000));
-      assertRefused(() -> Contents.write(alice.files(), "/full/more", Contents.of(1, 1)));
-      assertCounted(alice.files(), QUOTA);
+      assertQuotaExceeded(() -> Contents.write(alice.files(), "/full/more", Contents.of(1, 1)));
+      assertUsage(alice.files(), QUOTA);
 
       alice.files().delete("/full/first");
       await()
@@ -76,18 +75,18 @@ class P10QuotaTest {
       admin
           .cluster()
           .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(1).build());
-      assertRefused(() -> alice.files().createDirectory("/full/directory", 0755));
+      assertQuotaExceeded(() -> alice.files().createDirectory("/full/directory", 0755));
       admin
           .cluster()
           .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(0).build());
-      aDirectoryIsHeldToItsShare(alice.files(), admin.files());
+      assertDirectoryQuotaEnforced(alice.files(), admin.files());
     }
   }
 
   @Test
-  void aLargeDirectoryGetsItsFirstQuota(LocalCluster cluster) throws IOException {
+  void firstQuotaOnLargeDirectoryTriggersScan(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().pauseJob("recount", TIMEOUT.multipliedBy(5));
+      admin.cluster().pauseJob("quota-scan", TIMEOUT.multipliedBy(5));
       FileSystem files = admin.files();
       files.createDirectory("/demo/grown", 0755);
       files.createDirectory("/demo/grown/0", 0755);
@@ -100,43 +99,43 @@ class P10QuotaTest {
       }
 
       files.quotas().set("/demo/grown", 0, 100);
-      await().atMost(TIMEOUT).until(() -> healthTellsOfACount(admin));
-      admin.cluster().pauseJob("recount", Duration.ZERO);
+      await().atMost(TIMEOUT).until(() -> isScanReported(admin));
+      admin.cluster().pauseJob("quota-scan", Duration.ZERO);
 
-      DirectoryQuotaStatus counted =
+      DirectoryQuotaStatus scanned =
           await()
               .atMost(TIMEOUT)
               .until(
                   () -> files.quotas().lookup("/demo/grown").orElseThrow(), it -> !it.scanning());
-      assertEquals(1 + 9 * 512, counted.inodes());
-      assertRefused(() -> files.createDirectory("/demo/grown/8/8/more", 0755));
-      await().atMost(TIMEOUT).until(() -> !healthTellsOfACount(admin));
+      assertEquals(1 + 9 * 512, scanned.inodes());
+      assertQuotaExceeded(() -> files.createDirectory("/demo/grown/8/8/more", 0755));
+      await().atMost(TIMEOUT).until(() -> !isScanReported(admin));
     }
   }
 
-  private static boolean healthTellsOfACount(Skerry admin) throws SkerryException {
+  private static boolean isScanReported(Skerry admin) throws SkerryException {
     return admin.cluster().health().activities().stream()
-        .anyMatch(line -> line.startsWith("/demo counts a large directory"));
+        .anyMatch(line -> line.startsWith("/demo is running an initial quota scan"));
   }
 
-  private static void aDirectoryIsHeldToItsShare(FileSystem files, FileSystem admin)
+  private static void assertDirectoryQuotaEnforced(FileSystem files, FileSystem admin)
       throws IOException {
     files.createDirectory("/demo/d", 0755);
     assertThrows(SkerryException.class, () -> files.quotas().set("/demo/d", 1, 0));
     admin.quotas().set("/demo/d", 2 * FILE_BYTES, 0);
-    Contents.write(files, "/demo/d/one", Contents.shrinking(1, FILE_BYTES));
-    Contents.write(files, "/demo/d/two", Contents.shrinking(2, FILE_BYTES));
-    assertRefused(() -> Contents.write(files, "/demo/d/more", Contents.of(3, 1)));
+    Contents.write(files, "/demo/d/one", Contents.compressible(1, FILE_BYTES));
+    Contents.write(files, "/demo/d/two", Contents.compressible(2, FILE_BYTES));
+    assertQuotaExceeded(() -> Contents.write(files, "/demo/d/more", Contents.of(3, 1)));
     files.rename("/demo/d/one", "/demo/out", /* replace= */ false);
     Contents.write(files, "/demo/d/again", Contents.of(4, FILE_BYTES));
-    assertRefused(() -> files.rename("/demo/out", "/demo/d/back", false));
+    assertQuotaExceeded(() -> files.rename("/demo/out", "/demo/d/back", false));
     DirectoryQuotaStatus status = files.quotas().lookup("/demo/d/two").orElseThrow();
     assertEquals("d", status.name());
     assertEquals(2 * FILE_BYTES, status.contentBytes());
     assertEquals(0, files.space("/demo/d").contentFreeBytes());
   }
 
-  /// Writes files until one is refused, and answers how many were acknowledged.
+  /// Writes files until the quota is exceeded and returns the number acknowledged.
   private static int fill(FileSystem files, int writer) throws IOException {
     for (int i = 0; ; i++) {
       try {
@@ -148,7 +147,7 @@ class P10QuotaTest {
     }
   }
 
-  private static void assertCounted(FileSystem files, long expected) throws IOException {
+  private static void assertUsage(FileSystem files, long expected) throws IOException {
     long sizes = 0;
     for (FileStatus file : files.list("/full")) {
       sizes += file.size();
@@ -160,7 +159,7 @@ class P10QuotaTest {
     assertTrue(space.contentFreeBytes() <= QUOTA - expected);
   }
 
-  private static void assertRefused(Executable write) {
+  private static void assertQuotaExceeded(Executable write) {
     SkerryException refused = assertThrows(SkerryException.class, write);
     assertEquals(ErrorCode.QUOTA_EXCEEDED, refused.errorCode(), refused::getMessage);
   }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P10: servers keep what was removed, bring it back, and let go of it by themselves.
+/// P10: deleted files move to the trash, can be restored, and are purged automatically.
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class P10TrashTest {
@@ -35,13 +35,13 @@ class P10TrashTest {
 
   @TempDir Path home;
 
-  private String done(String line) {
+  private String succeed(String line) {
     CliRun.Result result = new CliRun(home).run(List.of(line.split(" ")));
     assertEquals(0, result.exitCode(), () -> line + ": " + result.err());
     return result.out();
   }
 
-  private String failed(String line) {
+  private String runExpectingError(String line) {
     CliRun.Result result = new CliRun(home).run(List.of(line.split(" ")));
     assertEquals(1, result.exitCode(), () -> line + ": " + result.out());
     assertEquals(1, result.errorLines().size(), result::err);
@@ -53,52 +53,53 @@ class P10TrashTest {
   }
 
   @Test
-  void whatWasRemovedComesBackWithItsContentAndOthersSeeNothing(LocalCluster cluster)
-      throws Exception {
+  void deletedFilesAreRestorableAndHiddenFromOtherUsers(LocalCluster cluster) throws Exception {
     CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       create(admin, "attic");
-      assertTrue(done("--as admin namespace set attic trash=2h").contains("trash=2h"));
+      assertTrue(succeed("--as admin namespace set attic trash=2h").contains("trash=2h"));
       files.createDirectories("/attic/photos/2024", 0755);
       Contents.write(files, "/attic/photos/2024/a", Contents.of(1, LENGTH));
 
-      done("rm -r /attic/photos");
+      succeed("rm -r /attic/photos");
       assertFalse(files.exists("/attic/photos"));
-      assertTrue(done("trash list /attic").contains("/attic/photos/"));
-      assertEquals("", done("--as bob trash list /attic"));
-      assertTrue(failed("--as bob trash restore /attic/photos").contains("not in the trash"));
-      done("trash restore /attic/photos");
+      assertTrue(succeed("trash list /attic").contains("/attic/photos/"));
+      assertEquals("", succeed("--as bob trash list /attic"));
+      assertTrue(
+          runExpectingError("--as bob trash restore /attic/photos").contains("not in the trash"));
+      succeed("trash restore /attic/photos");
       assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/2024/a"));
 
-      // As programs do it that know nothing of trees.
+      // Delete entry by entry, as POSIX programs do.
       try (FileReader open = files.openWithLease("/attic/photos/2024/a")) {
         files.delete("/attic/photos/2024/a");
         files.removeDirectory("/attic/photos/2024");
         files.removeDirectory("/attic/photos");
         assertEquals(1, open.read(LENGTH - 1, new byte[1], 0, 1));
       }
-      done("trash restore -r /attic/photos");
+      succeed("trash restore -r /attic/photos");
       assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/2024/a"));
 
-      done("rm /attic/photos/2024/a");
+      succeed("rm /attic/photos/2024/a");
       Contents.write(files, "/attic/photos/2024/a", Contents.of(2, LENGTH));
-      assertTrue(failed("trash restore /attic/photos/2024/a").contains("--to"));
-      assertTrue(failed("trash restore /attic/photos/2024/a --to /demo/a").contains("/demo/a"));
-      done("trash restore /attic/photos/2024/a --to /attic/photos/old");
+      assertTrue(runExpectingError("trash restore /attic/photos/2024/a").contains("--to"));
+      assertTrue(
+          runExpectingError("trash restore /attic/photos/2024/a --to /demo/a").contains("/demo/a"));
+      succeed("trash restore /attic/photos/2024/a --to /attic/photos/old");
       assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/old"));
 
-      done("rm /attic/photos/old");
-      assertTrue(done("trash empty /attic").contains("1 removed for good"));
-      done("rm -r --skip-trash /attic/photos");
-      assertEquals("", done("trash list /attic"));
+      succeed("rm /attic/photos/old");
+      assertTrue(succeed("trash empty /attic").contains("1 permanently deleted"));
+      succeed("rm -r --skip-trash /attic/photos");
+      assertEquals("", succeed("trash list /attic"));
       await().atMost(TIMEOUT).until(() -> files.space("attic").contentBytes() == 0);
     }
   }
 
   @Test
-  void serversLetGoOfWhatIsOldAndMakeRoomInAFullNamespace(LocalCluster cluster) throws Exception {
+  void trashExpiresAndIsEvictedWhenQuotaIsExceeded(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
@@ -133,7 +134,7 @@ class P10TrashTest {
   }
 
   @Test
-  void whileNothingIsPurgedNoMoreGoesToMakeRoom(LocalCluster cluster) throws Exception {
+  void evictionDoesNotEmptyTrashWhileGcIsPaused(LocalCluster cluster) throws Exception {
     CliRun.of(cluster, home, List.of("admin"));
     try (Skerry admin = cluster.connect("admin")) {
       FileSystem files = admin.files();
@@ -145,24 +146,24 @@ class P10TrashTest {
         files.createDirectory("/paused/d", 0755);
         files.removeDirectory("/paused/d");
       }
-      done("job pause reclaim 10m");
+      succeed("job pause gc 10m");
       try {
         admin
             .cluster()
             .updateNamespace(
                 "paused", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(102).build());
-        await().atMost(TIMEOUT).until(() -> trashed("/paused") < 100);
-        await().during(Duration.ofSeconds(3)).until(() -> trashed("/paused") > 0);
-        String explained = done("explain namespace paused");
+        await().atMost(TIMEOUT).until(() -> countTrashEntries("/paused") < 100);
+        await().during(Duration.ofSeconds(3)).until(() -> countTrashEntries("/paused") > 0);
+        String explained = succeed("explain namespace paused");
         assertTrue(explained.contains("trash: 1d"), explained);
-        assertTrue(explained.contains("/paused is short of quota"), explained);
+        assertTrue(explained.contains("/paused is low on quota"), explained);
       } finally {
-        done("job resume reclaim");
+        succeed("job resume gc");
       }
     }
   }
 
-  private long trashed(String path) {
-    return done("trash list " + path).lines().filter(line -> line.contains(path)).count();
+  private long countTrashEntries(String path) {
+    return succeed("trash list " + path).lines().filter(line -> line.contains(path)).count();
   }
 }

@@ -20,14 +20,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// An administrator stops what the cluster does by itself, and lets it go on.
+/// An administrator can pause and resume background jobs.
 @ExtendWith(PrivateCluster.class)
 class PausedJobsTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int FILES = 8;
-  private static final int BYTES = 100_000; // too large to be kept with the metadata
+  private static final int BYTES = 100_000; // too large to be stored inline
 
-  /// Alone at its site, and so in every placement group.
+  /// The only node at its site, and therefore a member of every placement group.
   private static final String NODE = "s2";
 
   @TempDir Path directory;
@@ -40,7 +40,7 @@ class PausedJobsTest {
   }
 
   @Test
-  void missingCopiesAreNotMadeWhileRepairIsPaused(LocalCluster cluster) throws Exception {
+  void missingReplicasAreNotRepairedWhileRepairIsPaused(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
@@ -54,7 +54,8 @@ class PausedJobsTest {
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       cluster.restart(NODE);
       alice.files().deleteTreePermanently("/demo/before");
-      // Both travel with the same answers: it does what it is told, and is told of no copies.
+      // Delete and fetch tasks arrive in the same heartbeat responses, so a deletion shows that the
+      // node would also have received any fetch task.
       await().atMost(TIMEOUT).until(() -> metric(cluster, "deleted") > 0);
       assertEquals(0, metric(cluster, "fetched"));
       HealthReport health = admin.cluster().health();
@@ -70,8 +71,8 @@ class PausedJobsTest {
     }
   }
 
-  private static double metric(LocalCluster cluster, String what) {
-    return StatusPages.metric(cluster, NODE, "skerry_storage_chunks_" + what);
+  private static double metric(LocalCluster cluster, String suffix) {
+    return StatusPages.metric(cluster, NODE, "skerry_storage_chunks_" + suffix);
   }
 
   private static void write(Skerry alice, String name) throws IOException {

@@ -39,37 +39,37 @@ class UpgradeTest {
   @TempDir Path directory;
 
   @Test
-  void theLevelRisesWithTheLastServerAndNeverFalls() throws Exception {
+  void finalizeRequiresAllServersAndPreventsDowngrade() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 0, 1, "256m").withProcesses();
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin")) {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      List<String> raise = List.of("upgrade", "--finalize");
+      List<String> finalizeCommand = List.of("upgrade", "--finalize");
 
       cluster.addStorageNode();
       cluster.awaitStorageNodesUp(1);
       upgrade(cluster, "m1");
       awaitLevels(admin, FormatLevel.NEWEST);
-      assertRefused(cli.run(raise), "remove storage/s1");
+      assertRefused(cli.run(finalizeCommand), "remove storage/s1");
 
       upgrade(cluster, "s1");
       awaitLevels(admin, FormatLevel.SYNTHETIC);
       assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
-      assertNoVoteWithoutALevel(cluster);
-      assertEquals(0, cli.run(raise).exitCode());
+      assertVoteRequiresFormatHeader(cluster);
+      assertEquals(0, cli.run(finalizeCommand).exitCode());
       assertEquals(FormatLevel.SYNTHETIC, admin.cluster().upgradeStatus().formatLevel());
 
       for (String name : List.of("s1", "m1")) {
         cluster.kill(name);
         cluster.server(name).setEnvironment(Map.of());
-        ClusterNode.ExitResult ended = cluster.server(name).startExpectingFailure();
-        assertTrue(ended.stderr().toString().contains("install a newer version"), ended::toString);
+        ClusterNode.ExitResult exit = cluster.server(name).startExpectingFailure();
+        assertTrue(exit.stderr().toString().contains("install a newer version"), exit::toString);
       }
     }
   }
 
   /// Pre-release builds do not send the format header.
-  private static void assertNoVoteWithoutALevel(LocalCluster cluster) throws SkerryException {
+  private static void assertVoteRequiresFormatHeader(LocalCluster cluster) throws SkerryException {
     List<String> servers = cluster.metadataServers();
     Path identity = cluster.server("m1").directory().resolve("conf/tls");
     var vote =
@@ -96,19 +96,19 @@ class UpgradeTest {
     cluster.restart(name);
   }
 
-  private static void awaitLevels(Skerry admin, int ofStorage) {
+  private static void awaitLevels(Skerry admin, int storageLevel) {
     UpgradeStatus expected =
         new UpgradeStatus(
             FormatLevel.NEWEST,
-            Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", ofStorage));
+            Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", storageLevel));
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(admin.cluster()::upgradeStatus, expected::equals);
   }
 
-  private static void assertRefused(CliRun.Result result, String words) {
+  private static void assertRefused(CliRun.Result result, String expected) {
     assertEquals(1, result.exitCode(), result::toString);
-    assertTrue(result.err().contains(words), result::err);
+    assertTrue(result.err().contains(expected), result::err);
   }
 }

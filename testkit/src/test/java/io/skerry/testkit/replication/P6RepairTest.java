@@ -30,9 +30,9 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P6, and operators who lose, add, drain and remove storage nodes while files are written: copies
-/// are made elsewhere before anything is given up, and the cluster is well without the nodes. A
-/// node that joins when everything is written gets its part of the old data.
+/// P6 while storage nodes fail or are added, drained and removed under write load. New replicas are
+/// created before old ones are dropped, the cluster returns to health, and existing data is
+/// rebalanced to a new node.
 @Order(1)
 class P6RepairTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -40,46 +40,46 @@ class P6RepairTest {
   private static final int FILES = 24;
   private static final int OUT_MILLIS = 8_000;
 
-  /// Of the silence of a node that would have been replaced by then.
-  private static final Duration LONG_OUT = Duration.ofMillis(OUT_MILLIS + 4_000);
+  /// Downtime after which a node would normally have been replaced.
+  private static final Duration LONG_OUTAGE = Duration.ofMillis(OUT_MILLIS + 4_000);
 
-  /// Of each storage node, and by how many percent of it they may differ. Nodes are evened out to
-  /// the size of a placement group, which must stay below that with both uploads in it.
+  /// Capacity of each storage node. Rebalancing moves whole placement groups, so a group that
+  /// contains both uploads must stay below `THRESHOLD_PERCENT` of it.
   private static final long CAPACITY = 2L << 30;
 
-  private static final int BAND = 3;
+  private static final int THRESHOLD_PERCENT = 3;
 
-  /// Enough to fill every node by more than twice that.
+  /// Enough to fill every node to more than twice the rebalance threshold.
   private static final int LARGE_FILES = 60;
 
-  /// The content of files that stay open: a whole chunk, and a part of the next.
+  /// Seed of the files that stay open, which are slightly larger than one chunk.
   private static final int UPLOAD = -1;
 
-  /// Between two files, so that the servers have the machine for themselves.
-  private static final Duration PACE = Duration.ofMillis(50);
+  /// Delay between writes, which leaves CPU time for the servers.
+  private static final Duration WRITE_INTERVAL = Duration.ofMillis(50);
 
-  /// Of a storage node, for small and large chunks together.
+  /// Fetch threads per storage node, for small and large chunks combined.
   private static final int FETCH_THREADS = 10;
 
   @TempDir Path directory;
 
   private final Map<String, Integer> written = new ConcurrentHashMap<>();
-  private final AtomicBoolean enough = new AtomicBoolean();
+  private final AtomicBoolean stopWriting = new AtomicBoolean();
   private final AtomicReference<Optional<IOException>> failure =
       new AtomicReference<>(Optional.empty());
 
   private CliRun cli = new CliRun(Path.of("."));
 
   @Test
-  void copiesMoveOffNodesThatAreLostOrDrainedWhileFilesAreWritten() throws Exception {
+  void replicasMoveOffLostAndDrainedNodesUnderLoad() throws Exception {
     ClusterSpec spec =
         ClusterSpec.standard()
             .withStorage(4)
             .withSetting("nodeLease", "3s")
             .withSetting("nodeOutTimeout", OUT_MILLIS + "ms")
-            .withSetting("sessionLease", "6s") // two tries to renew fit into OUT_MILLIS
+            .withSetting("sessionLease", "6s") // two renewal attempts fit in OUT_MILLIS
             .withSetting("openFileLease", "4s")
-            .withSetting("rebalance.threshold", String.valueOf(BAND))
+            .withSetting("rebalance.threshold", String.valueOf(THRESHOLD_PERCENT))
             .withCapacity(CAPACITY)
             .withSetting("placement.groupsPerNode", "4");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
@@ -89,83 +89,83 @@ class P6RepairTest {
       Thread writer = Thread.ofPlatform().start(() -> write(alice));
       await().atMost(TIMEOUT).pollInterval(POLL).until(() -> written.size() >= FILES);
 
-      aNodeInMaintenanceIsWaitedFor(cluster, admin);
-      aLostNodeIsReplaced(cluster, admin);
-      aDrainedNodeIsReplaced(cluster, alice, admin);
+      assertNodeInMaintenanceIsNotReplaced(cluster, admin);
+      assertLostNodeIsReplaced(cluster, admin);
+      assertDrainedNodeIsReplaced(cluster, alice, admin);
 
-      enough.set(true);
+      stopWriting.set(true);
       writer.join(TIMEOUT);
-      assertEquals(Optional.empty(), failure.get(), "writers notice nothing");
-      oldDataMovesToANewNode(cluster, alice, admin);
+      assertEquals(Optional.empty(), failure.get(), "no write may fail");
+      assertRebalancesToNewNode(cluster, alice, admin);
       for (Map.Entry<String, Integer> file : written.entrySet()) {
         byte[] expected = content(file.getValue());
         assertArrayEquals(expected, Contents.read(alice.files(), file.getKey()), file.getKey());
       }
-      slowRepairShowsItsProgress(cluster);
+      assertRepairReportsProgress(cluster);
     }
   }
 
-  private void aNodeInMaintenanceIsWaitedFor(LocalCluster cluster, Skerry admin)
+  private void assertNodeInMaintenanceIsNotReplaced(LocalCluster cluster, Skerry admin)
       throws SkerryException {
-    assertRefused(List.of("node", "maintenance", "s1", "30d"), "drain it");
-    assertDone(List.of("node", "maintenance", "s1", "1h"), "s1 may be away for 1h");
-    assertRefused(List.of("node", "maintenance", "s2", "1h"), "take one node after the other");
+    assertRefused(List.of("node", "maintenance", "s1", "30d"), "drain the node");
+    assertSucceeds(List.of("node", "maintenance", "s1", "1h"), "s1 is in maintenance for 1h");
+    assertRefused(List.of("node", "maintenance", "s2", "1h"), "service one node at a time");
     List<String> memberships = membershipsOf(admin, "s1");
     cluster.kill("s1");
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
-        .until(() -> node(admin, "s1").orElseThrow().lastSeenAgo().compareTo(LONG_OUT) > 0);
-    assertDone(List.of("explain", "s1"), "in maintenance for 35");
-    assertDone(List.of("node", "list"), "down, maintenance");
-    assertEquals(memberships, membershipsOf(admin, "s1"), "nobody takes its place");
-    assertDone(List.of("node", "resume", "s1"), "takes chunks again");
+        .until(() -> node(admin, "s1").orElseThrow().lastSeenAgo().compareTo(LONG_OUTAGE) > 0);
+    assertSucceeds(List.of("explain", "s1"), "in maintenance for another 35");
+    assertSucceeds(List.of("node", "list"), "down, maintenance");
+    assertEquals(memberships, membershipsOf(admin, "s1"), "s1 must not be replaced");
+    assertSucceeds(List.of("node", "resume", "s1"), "is back in service");
   }
 
-  private void aLostNodeIsReplaced(LocalCluster cluster, Skerry admin) throws Exception {
-    await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> filling(admin));
+  private void assertLostNodeIsReplaced(LocalCluster cluster, Skerry admin) throws Exception {
+    await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> isBackfilling(admin));
     String leader = cluster.awaitLeader(0);
     cluster.kill(leader);
     cluster.restart(leader);
     awaitHealthy(admin);
-    assertEquals(List.of(), membershipsOf(admin, "s1"), "nobody counts on it");
-    assertDone(List.of("node", "remove", "s1"), "removed s1");
+    assertEquals(List.of(), membershipsOf(admin, "s1"), "s1 must no longer be needed");
+    assertSucceeds(List.of("node", "remove", "s1"), "removed s1");
     assertTrue(node(admin, "s1").isEmpty());
   }
 
-  private void aDrainedNodeIsReplaced(LocalCluster cluster, Skerry alice, Skerry admin)
+  private void assertDrainedNodeIsReplaced(LocalCluster cluster, Skerry alice, Skerry admin)
       throws Exception {
-    assertRefused(List.of("node", "drain", "s2"), "3 copies need 3 other storage nodes");
+    assertRefused(List.of("node", "drain", "s2"), "3 replicas need 3 other storage nodes");
     admin.cluster().createNamespace(NamespaceSpec.of("all").withOwner("alice").withReplicas(3, 3));
     FileWriter needsAll = upload(alice, "/all/slow");
     FileWriter needsTwo = upload(alice, "/demo/slow");
     cluster.addStorageNode();
     cluster.awaitStorageNodesUp(4);
-    assertRefused(List.of("node", "drain", "nobody"), "no storage node \"nobody\"");
-    assertRefused(List.of("node", "drain", "m1"), "no storage node \"m1\"");
-    assertRefused(List.of("--as", "alice", "node", "drain", "s2"), "no administrator");
-    assertRefused(List.of("node", "remove", "s2"), "drain it first");
-    assertRefused(List.of("node", "remove", "s2", "--lost"), "drain it first");
+    assertRefused(List.of("node", "drain", "nobody"), "unknown storage node \"nobody\"");
+    assertRefused(List.of("node", "drain", "m1"), "unknown storage node \"m1\"");
+    assertRefused(List.of("--as", "alice", "node", "drain", "s2"), "not an administrator");
+    assertRefused(List.of("node", "remove", "s2"), "drain it and wait");
+    assertRefused(List.of("node", "remove", "s2", "--lost"), "drain it and wait");
 
-    assertDone(List.of("node", "drain", "s3"), "draining s3");
-    assertDone(List.of("node", "resume", "s3"), "takes chunks again");
-    assertDone(List.of("node", "drain", "s2"), "draining s2");
-    assertDone(List.of("node", "list"), "up, draining");
-    assertDone(List.of("explain", "s2"), "draining");
-    anUploadThatNeedsTheNodeIsWaitedFor(admin, needsAll);
+    assertSucceeds(List.of("node", "drain", "s3"), "draining s3");
+    assertSucceeds(List.of("node", "resume", "s3"), "is back in service");
+    assertSucceeds(List.of("node", "drain", "s2"), "draining s2");
+    assertSucceeds(List.of("node", "list"), "up, draining");
+    assertSucceeds(List.of("explain", "s2"), "draining");
+    assertDrainWaitsForUpload(admin, needsAll);
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .until(() -> cli.run(List.of("node", "remove", "s2")).exitCode() == 0);
     cluster.kill("s2");
-    needsTwo.close(); // it has kept nobody waiting
+    needsTwo.close(); // this upload did not block the drain
     awaitHealthy(admin);
     assertTrue(node(admin, "s2").isEmpty());
-    assertRefused(List.of("node", "resume", "s2"), "no storage node \"s2\"");
+    assertRefused(List.of("node", "resume", "s2"), "unknown storage node \"s2\"");
   }
 
-  /// Begins a file whose first chunk is on each of the three nodes.
+  /// Starts an upload whose first chunk is stored on all three nodes.
   private FileWriter upload(Skerry alice, String path) throws SkerryException {
     CreateOptions options = CreateOptions.defaults().creatingOnCommit().waitingForAllReplicas();
     FileWriter writer = alice.files().create(path, options);
@@ -174,18 +174,21 @@ class P6RepairTest {
     return writer;
   }
 
-  private void anUploadThatNeedsTheNodeIsWaitedFor(Skerry admin, FileWriter upload)
-      throws SkerryException {
-    await().atMost(TIMEOUT).pollInterval(POLL).during(LONG_OUT).until(() -> !filling(admin));
+  private void assertDrainWaitsForUpload(Skerry admin, FileWriter upload) throws SkerryException {
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(POLL)
+        .during(LONG_OUTAGE)
+        .until(() -> !isBackfilling(admin));
     String explained = cli.run(List.of("explain", "s2")).out();
     upload.close();
-    assertTrue(explained.contains("until open files of user/alice are committed"), explained);
+    assertTrue(explained.contains("for open files of user/alice to be committed"), explained);
   }
 
-  private void oldDataMovesToANewNode(LocalCluster cluster, Skerry alice, Skerry admin)
+  private void assertRebalancesToNewNode(LocalCluster cluster, Skerry alice, Skerry admin)
       throws Exception {
     for (int i = 0; i < LARGE_FILES; i++) {
-      int content = 8 * i; // which are the large ones
+      int content = 8 * i; // multiples of 8 produce large files
       Contents.write(alice.files(), "/demo/large" + i, content(content));
       written.put("/demo/large" + i, content);
     }
@@ -193,18 +196,20 @@ class P6RepairTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(() -> cli.run(List.of("health")).out().contains("data moves to emptier storage"));
-    assertDone(List.of("explain", added), "emptier than others");
+        .until(
+            () -> cli.run(List.of("health")).out().contains("rebalancing to even out utilization"));
+    assertSucceeds(List.of("explain", added), "are moving to this node");
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .untilAsserted(() -> assertEquals("", uneven(admin), "nodes are about equally full"));
+        .untilAsserted(
+            () -> assertEquals("", describeImbalance(admin), "utilization must even out"));
     awaitHealthy(admin);
   }
 
-  /// The newest node is needed in every group once s3 is lost. At a byte a second each of its
-  /// threads fetches one chunk, and repair goes no further.
-  private void slowRepairShowsItsProgress(LocalCluster cluster) throws IOException {
+  /// Once s3 is lost, every placement group needs the newest node. At one byte per second, each of
+  /// its threads fetches one chunk and repair then stalls.
+  private void assertRepairReportsProgress(LocalCluster cluster) throws IOException {
     String slow = "s6";
     cluster.kill("s3");
     cluster.kill(slow);
@@ -214,7 +219,7 @@ class P6RepairTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(() -> cli.run(List.of("health")).out().contains(" copies to go in all"));
+        .until(() -> cli.run(List.of("health")).out().contains(" replicas remaining"));
     double fetched = fetched(cluster, slow);
     assertTrue(fetched <= FETCH_THREADS, fetched + " chunks were fetched");
   }
@@ -223,23 +228,23 @@ class P6RepairTest {
     return StatusPages.metric(cluster, node, "skerry_storage_chunks_fetched");
   }
 
-  /// What still moves, or how full the nodes are if they differ; empty when all is even.
-  private static String uneven(Skerry admin) throws SkerryException {
-    ClusterDescription now = admin.cluster().describe();
+  /// Describes uneven utilization or moves in progress. Returns an empty string when balanced.
+  private static String describeImbalance(Skerry admin) throws SkerryException {
+    ClusterDescription description = admin.cluster().describe();
     List<Double> used =
-        now.nodes().stream()
+        description.nodes().stream()
             .filter(node -> node.role().equals("storage"))
             .map(node -> 100.0 - 100.0 * node.freeBytes() / node.capacityBytes())
             .sorted()
             .toList();
     boolean moving =
-        now.placementGroups().stream().anyMatch(group -> group.states().contains("moving"));
-    boolean even = used.getLast() - used.getFirst() < BAND + 1;
+        description.placementGroups().stream().anyMatch(group -> group.states().contains("moving"));
+    boolean even = used.getLast() - used.getFirst() < THRESHOLD_PERCENT + 1;
     return even && !moving ? "" : used + (moving ? ", moving" : "");
   }
 
   private void write(Skerry alice) {
-    for (int i = 0; !enough.get(); i++) {
+    for (int i = 0; !stopWriting.get(); i++) {
       String path = "/demo/f" + i;
       try {
         Contents.write(alice.files(), path, content(i));
@@ -248,16 +253,16 @@ class P6RepairTest {
         return;
       }
       written.put(path, i);
-      LockSupport.parkNanos(PACE.toNanos());
+      LockSupport.parkNanos(WRITE_INTERVAL.toNanos());
     }
   }
 
-  /// Every second one is stored compressed.
+  /// Every second file is compressible.
   private static byte[] content(int i) {
-    return i % 2 == 0 ? Contents.of(i, lengthOf(i)) : Contents.shrinking(i, lengthOf(i));
+    return i % 2 == 0 ? Contents.of(i, lengthOf(i)) : Contents.compressible(i, lengthOf(i));
   }
 
-  /// Too large to be kept with the metadata.
+  /// Returns a size above the inline threshold.
   private static int lengthOf(int i) {
     if (i == UPLOAD) {
       return (16 << 20) + 1_000;
@@ -273,12 +278,12 @@ class P6RepairTest {
         .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));
   }
 
-  private static boolean filling(Skerry admin) throws SkerryException {
+  private static boolean isBackfilling(Skerry admin) throws SkerryException {
     return admin.cluster().describe().placementGroups().stream()
         .anyMatch(group -> group.states().contains("backfilling"));
   }
 
-  /// What a node is in the placement groups that still need it.
+  /// Returns the node's member states in the placement groups that still need it.
   private static List<String> membershipsOf(Skerry admin, String name) throws SkerryException {
     int id = node(admin, name).orElseThrow().id();
     return admin.cluster().describe().placementGroups().stream()
@@ -294,7 +299,7 @@ class P6RepairTest {
         .findFirst();
   }
 
-  private void assertDone(List<String> command, String expected) {
+  private void assertSucceeds(List<String> command, String expected) {
     CliRun.Result result = cli.run(command);
     assertEquals(0, result.exitCode(), result.err());
     assertTrue(result.out().contains(expected), result.out());

@@ -35,17 +35,18 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P9: what is changed on a storage node behind its back is found within seconds, named by health,
-/// and put right: what is missing or other is fetched again, what nothing refers to is deleted, and
-/// what is of an older incarnation is kept. Bytes that rot are found by reading, and replaced.
+/// P9: out-of-band changes to a storage node are detected within seconds, reported by `health` and
+/// repaired. Missing or mismatched chunks are fetched again, unreferenced chunks are deleted, and
+/// chunks of an older incarnation are retained. Scrubs and reads detect corrupt replicas, which are
+/// then replaced.
 @Order(1)
 class P9ConvergenceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL = Duration.ofMillis(100);
   private static final int FILES = 24;
-  private static final int FOREIGN = 5;
+  private static final int UNREFERENCED_CHUNKS = 5;
 
-  private static final int ROTTING = 8;
+  private static final int CORRUPT_FILES = 8;
 
   @TempDir static Path directory;
   private static LocalCluster cluster;
@@ -62,16 +63,16 @@ class P9ConvergenceTest {
   }
 
   @Test
-  void whatIsChangedBehindANodesBackIsFoundAndPutRight() throws Exception {
+  void outOfBandChangesAreDetectedAndRepaired() throws Exception {
     try (Skerry admin = cluster.connect("admin")) {
       try (Skerry alice = cluster.connect("alice")) {
         write(alice, 0, FILES / 2);
       }
-      abandonAWriter(cluster);
+      abandonUpload(cluster);
       try (Skerry alice = cluster.connect("alice")) {
         write(alice, FILES / 2, FILES);
       }
-      awaitWell(admin);
+      awaitHealthy(admin);
       cluster.stop("s1");
       Tampered tampered;
       try (StoppedNode node = StoppedNode.open(cluster, "s1")) {
@@ -80,49 +81,53 @@ class P9ConvergenceTest {
       cluster.restart("s1");
       await().atMost(TIMEOUT).pollInterval(POLL).until(() -> inconsistent(admin) == 1);
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
-      await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> repaired(admin));
-      assertEquals(List.of("storage node s1"), subjects(admin), "the old chunk is kept and shown");
-      assertTrue(cli.run(List.of("explain", "s1")).out().contains("they are kept"));
+      await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> isRepaired(admin));
+      assertEquals(
+          List.of("storage node s1"),
+          subjects(admin),
+          "the old chunk must be retained and reported");
+      assertTrue(cli.run(List.of("explain", "s1")).out().contains("the chunks are retained"));
       awaitDeleted(cluster, tampered);
-      everythingIsOn(cluster, "s1");
+      assertNodeHasAllFiles(cluster, "s1");
     }
   }
 
   @Test
-  void whatRotsIsFoundByTheNodeOrByWhoReadsItAndReplaced() throws Exception {
+  void corruptionIsDetectedByScrubOrReadAndRepaired() throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      for (int i = 0; i < ROTTING; i++) {
-        Contents.write(alice.files(), "/demo/r" + i, Contents.of(i, rottingBytes(i)));
+      for (int i = 0; i < CORRUPT_FILES; i++) {
+        Contents.write(alice.files(), "/demo/r" + i, Contents.of(i, corruptFileLength(i)));
       }
-      awaitPaid(admin);
+      awaitFullyReplicated(admin);
       cluster.stop("s1");
-      int found = rot("s1", Integer.MAX_VALUE);
-      assertTrue(found > 2, "large and small chunks: " + found);
+      int found = corrupt("s1", Integer.MAX_VALUE);
+      assertTrue(found > 2, "too few corrupt chunks: " + found);
       cluster.server("s1").configure("scrub.interval", "6s");
       cluster.restart("s1");
       awaitReplaced("s1", found);
 
       cluster.stop("s2");
-      assertEquals(1, rot("s2", 1));
+      assertEquals(1, corrupt("s2", 1));
       cluster.restart("s2");
       cluster.awaitStorageNodesUp(3);
-      await().atMost(TIMEOUT).pollInterval(POLL).until(() -> foundByReading("s2"));
+      await().atMost(TIMEOUT).pollInterval(POLL).until(() -> readDetectsCorruption("s2"));
       awaitReplaced("s2", 1);
     }
-    assertNothingDamaged(List.of("s1", "s2"));
+    assertNoCorruption(List.of("s1", "s2"));
   }
 
-  /// Reads the largest file, whichever nodes it comes from: a client that is new prefers none.
-  private static boolean foundByReading(String node) throws Exception {
+  /// Reads the largest file with a new client, which has no preferred replica, and returns whether
+  /// `node` has detected the corruption.
+  private static boolean readDetectsCorruption(String node) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
-      byte[] expected = Contents.of(0, rottingBytes(0));
+      byte[] expected = Contents.of(0, corruptFileLength(0));
       assertArrayEquals(expected, Contents.read(alice.files(), "/demo/r0"));
     }
     return StatusPages.metric(cluster, node, "skerry_storage_scrub_corrupt_replicas_total") == 1;
   }
 
-  private static void awaitPaid(Skerry admin) {
+  private static void awaitFullyReplicated(Skerry admin) {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
@@ -130,29 +135,30 @@ class P9ConvergenceTest {
         .until(() -> admin.cluster().health().missingReplicas() == 0);
   }
 
-  private static void assertNothingDamaged(List<String> nodes) throws Exception {
+  private static void assertNoCorruption(List<String> nodes) throws Exception {
     for (String node : nodes) {
       cluster.stop(node);
       try (StoppedNode stopped = StoppedNode.open(cluster, node)) {
-        assertEquals(List.of(), stopped.damaged(), node);
+        assertEquals(List.of(), stopped.corruptChunks(), node);
       }
       cluster.restart(node);
     }
     cluster.awaitStorageNodesUp(3);
   }
 
-  /// P6 and P7: a bad copy is better than none, and a good one that comes back heals all others.
+  /// P6 and P7: corrupt replicas are retained while no good one exists, and are repaired when one
+  /// returns.
   @Test
-  void whatNobodyHasAGoodCopyOfIsKeptUntilSomebodyHasOne() throws Exception {
+  void corruptReplicasAreRetainedUntilGoodOneReturns() throws Exception {
     byte[] content = Contents.of(1, 6_000_000); // the largest file on each disk
     List<String> nodes = List.of("s1", "s2", "s3");
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/rotten", content);
-      awaitPaid(admin);
+      awaitFullyReplicated(admin);
       nodes.forEach(cluster::stop);
       for (String node : nodes) {
-        assertEquals(1, rot(node, 1));
+        assertEquals(1, corrupt(node, 1));
       }
       nodes.forEach(cluster::restart);
       cluster.awaitStorageNodesUp(3);
@@ -163,34 +169,36 @@ class P9ConvergenceTest {
               () -> {
                 assertThrows(IOException.class, () -> Contents.read(alice.files(), "/demo/rotten"));
                 return admin.cluster().health().problems().stream()
-                    .anyMatch(it -> it.description().contains("of 1 chunks no good copy is known"));
+                    .anyMatch(
+                        it -> it.description().contains("1 chunk(s) have no known good replica"));
               });
       cluster.stop("s3");
-      assertEquals(0, rot("s3", 1), "what has flipped twice is good");
+      assertEquals(0, corrupt("s3", 1), "flipping the bit again must restore the replica");
       cluster.restart("s3");
-      awaitPaid(admin);
+      awaitFullyReplicated(admin);
       assertArrayEquals(content, Contents.read(alice.files(), "/demo/rotten"));
     }
-    assertNothingDamaged(List.of("s1", "s2"));
+    assertNoCorruption(List.of("s1", "s2"));
   }
 
-  /// The first is the largest of all.
-  private static int rottingBytes(int i) {
+  /// File 0 is the largest.
+  private static int corruptFileLength(int i) {
     return i == 0 ? 4_000_000 : i % 4 == 0 ? 1_000_000 : 80_000 + i;
   }
 
-  /// Flips bytes on a node that does not run.
+  /// Flips bytes on a stopped node.
   ///
-  /// @return chunks that are damaged
-  private static int rot(String node, int files) throws Exception {
+  /// @return the number of corrupt chunks
+  private static int corrupt(String node, int files) throws Exception {
     StoppedNode.flipBytes(cluster, node, files);
     try (StoppedNode stopped = StoppedNode.open(cluster, node)) {
-      return stopped.damaged().size();
+      return stopped.corruptChunks().size();
     }
   }
 
-  /// Until none is left. What nothing refers to any more is not fetched but deleted, a minute
-  /// later; and what a leader has missed is told again after a minute.
+  /// Waits until no corrupt replica remains. This can take minutes: an unreferenced chunk is
+  /// deleted after one minute instead of being fetched, and a report that the leader missed is
+  /// resent after one minute.
   private static void awaitReplaced(String node, int replicas) {
     await()
         .atMost(TIMEOUT.multipliedBy(3))
@@ -211,21 +219,21 @@ class P9ConvergenceTest {
     }
   }
 
-  /// Leaves ids behind that were given out and never committed.
-  private static void abandonAWriter(LocalCluster cluster) throws Exception {
+  /// Leaves chunk IDs that were allocated but never committed.
+  private static void abandonUpload(LocalCluster cluster) throws Exception {
     Skerry alice = cluster.connect("alice");
     alice.files().create("/demo/abandoned", CreateOptions.defaults()).write(new byte[40 << 20]);
     alice.close();
   }
 
-  /// What was done to a node.
-  private record Tampered(Set<ChunkKey> foreign, ChunkKey old) {}
+  /// The chunks injected into a node: unreferenced ones, and one from an older incarnation.
+  private record Tampered(Set<ChunkKey> unreferenced, ChunkKey old) {}
 
-  /// In one placement group: takes one chunk away, makes another one of a third, adds some that
-  /// nobody knows, and one of an older incarnation.
+  /// Within one placement group, deletes one chunk, replaces the data of another, and adds several
+  /// unreferenced chunks and one from an older incarnation.
   private static Tampered tamper(StoppedNode node) {
-    List<ChunkRecord> chunks = node.fullest();
-    assertTrue(chunks.size() >= 2, "chunks of one placement group: " + chunks);
+    List<ChunkRecord> chunks = node.chunksOfLargestPlacementGroup();
+    assertTrue(chunks.size() >= 2, "too few chunks in the placement group: " + chunks);
     ChunkKey first = chunks.get(0).key();
     node.delete(first);
     ChunkKey second = chunks.get(1).key();
@@ -233,44 +241,48 @@ class P9ConvergenceTest {
     node.write(second, 3);
     Set<Long> used = node.counters(first.chunk().group());
     used.add(first.chunk().low());
-    Set<ChunkKey> foreign =
+    Set<ChunkKey> unreferenced =
         LongStream.range(Collections.min(used), Collections.max(used))
             .filter(counter -> !used.contains(counter))
-            .limit(FOREIGN)
+            .limit(UNREFERENCED_CHUNKS)
             .mapToObj(counter -> id(first, 0, counter))
             .collect(Collectors.toSet());
-    assertFalse(foreign.isEmpty(), "ids that nobody needs: " + used);
-    foreign.forEach(key -> node.write(key, 1));
+    assertFalse(unreferenced.isEmpty(), "no unused chunk ID between: " + used);
+    unreferenced.forEach(key -> node.write(key, 1));
     ChunkKey old = id(first, 1, 3);
     node.write(old, 1);
-    return new Tampered(foreign, old);
+    return new Tampered(unreferenced, old);
   }
 
-  private static ChunkKey id(ChunkKey like, int incarnationsBefore, long counter) {
-    ChunkId chunk = like.chunk();
+  private static ChunkKey id(ChunkKey template, int incarnationsBefore, long counter) {
+    ChunkId chunk = template.chunk();
     return new ChunkKey(
-        like.pg(), ChunkId.of(chunk.incarnation() - incarnationsBefore, chunk.group(), counter));
+        template.pg(),
+        ChunkId.of(chunk.incarnation() - incarnationsBefore, chunk.group(), counter));
   }
 
   private static void awaitDeleted(LocalCluster cluster, Tampered tampered) throws Exception {
-    int deleted = tampered.foreign().size();
+    int deleted = tampered.unreferenced().size();
     await()
-        .atMost(TIMEOUT.multipliedBy(2)) // a new leader first hears what clients read
+        // A new leader first waits for clients to report the chunks that they are reading.
+        .atMost(TIMEOUT.multipliedBy(2))
         .pollInterval(POLL)
         .until(() -> StatusPages.metric(cluster, "s1", "skerry_storage_chunks_deleted") >= deleted);
     cluster.stop("s1");
     try (StoppedNode node = StoppedNode.open(cluster, "s1")) {
-      for (ChunkKey key : tampered.foreign()) {
-        assertEquals(Optional.empty(), node.find(key), "nobody knows it");
+      for (ChunkKey key : tampered.unreferenced()) {
+        assertEquals(Optional.empty(), node.find(key), "an unreferenced chunk must be deleted");
       }
-      assertTrue(node.find(tampered.old()).isPresent(), "it is not ours to delete");
+      assertTrue(
+          node.find(tampered.old()).isPresent(),
+          "a chunk of an older incarnation must be retained");
     }
     cluster.restart("s1");
     cluster.awaitStorageNodesUp(3);
   }
 
-  /// Reads every file with one storage node alone.
-  private static void everythingIsOn(LocalCluster cluster, String node) throws Exception {
+  /// Reads every file with all other storage nodes stopped.
+  private static void assertNodeHasAllFiles(LocalCluster cluster, String node) throws Exception {
     List<String> others = Stream.of("s1", "s2", "s3").filter(other -> !other.equals(node)).toList();
     others.forEach(cluster::stop);
     try (Skerry alice = cluster.connect("alice")) {
@@ -283,12 +295,12 @@ class P9ConvergenceTest {
     cluster.awaitStorageNodesUp(3);
   }
 
-  /// Too large to be kept with the metadata.
+  /// Returns a size above the inline threshold.
   private static int lengthOf(int i) {
     return i % 8 == 0 ? 1_500_000 : 70_000 + 37 * (i % 1000);
   }
 
-  private static void awaitWell(Skerry admin) {
+  private static void awaitHealthy(Skerry admin) {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
@@ -300,12 +312,13 @@ class P9ConvergenceTest {
     return admin.cluster().health().inconsistent();
   }
 
-  private static boolean repaired(Skerry admin) throws Exception {
+  private static boolean isRepaired(Skerry admin) throws Exception {
     HealthReport report = admin.cluster().health();
     assertFalse(report.status().equals("failed"), report.toString());
     return report.inconsistent() == 0
         && report.missingReplicas() == 0
-        && report.problems().stream().anyMatch(it -> it.automaticAction().equals("they are kept"));
+        && report.problems().stream()
+            .anyMatch(it -> it.automaticAction().equals("the chunks are retained"));
   }
 
   private static List<String> subjects(Skerry admin) throws Exception {

@@ -15,7 +15,7 @@ import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
-import io.skerry.testkit.support.HandMadeRead;
+import io.skerry.testkit.support.RawBlockRead;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P4: file bytes, file keys and capabilities reach no server's disk or log in clear, while the
-/// same search does find a file's name.
+/// P4: file data, file keys and capabilities never appear in plaintext on a server's disk or in its
+/// log. As a control, the same search must find a file name.
 @Tag("e2e")
 class P4CiphertextTest {
   private static final String NAME = "a-name-that-is-looked-for-9c1f";
@@ -44,7 +44,7 @@ class P4CiphertextTest {
   @TempDir Path directory;
 
   @Test
-  void plaintextOccursInNoServersFolder() throws Exception {
+  void serverDirectoriesContainNoPlaintext() throws Exception {
     List<String> name = List.of(NAME);
     try (LocalCluster cluster =
         LocalCluster.start(new ClusterSpec(1, 3, 1, "256m").withProcesses(), directory)) {
@@ -55,7 +55,7 @@ class P4CiphertextTest {
         }
       }
       List<String> secrets = new ArrayList<>(List.of(text(MARKER)));
-      keyAndCapability(cluster).forEach(secret -> secrets.addAll(spellings(secret)));
+      keyAndCapability(cluster).forEach(secret -> secrets.addAll(encodings(secret)));
       assertEquals(List.of(), filesWith(cluster, secrets), "while running");
       assertMetadataOnly(filesWith(cluster, name), "while running");
       cluster.servers().forEach(server -> cluster.stop(server.name()));
@@ -65,7 +65,7 @@ class P4CiphertextTest {
   }
 
   @Test
-  void theSearchFindsWhatLiesAcrossItsPieces() throws IOException {
+  void searchFindsMatchAcrossWindowBoundary() throws IOException {
     byte[] content = Contents.of(7, 3 * PIECE);
     System.arraycopy(MARKER, 0, content, PIECE - 20, MARKER.length);
     Path file = Files.write(directory.resolve("file"), content);
@@ -73,15 +73,16 @@ class P4CiphertextTest {
     assertTrue(contains(file, List.of("other", text(MARKER))));
   }
 
-  /// Opens a file and reads a block as the library does; answers the secrets that this takes.
+  /// Opens a file, reads one block, and returns the file key and the capability MAC.
   private static List<ByteString> keyAndCapability(LocalCluster cluster) throws IOException {
-    HandMadeRead read = HandMadeRead.open(cluster.config("alice", "a"), cluster, NAME + PIECE);
+    RawBlockRead read = RawBlockRead.open(cluster.config("alice", "a"), cluster, NAME + PIECE);
     read.awaitServed();
     return List.of(read.opened().getKeys(0).getKey(), read.member().getMac());
   }
 
-  /// As it is, and as a log might print it: alone, or in a message inside JSON.
-  private static List<String> spellings(ByteString secret) {
+  /// Returns the raw secret and the encodings that a log might use: hex, Base64 and JSON-escaped
+  /// protobuf text.
+  private static List<String> encodings(ByteString secret) {
     byte[] bytes = secret.toByteArray();
     assertEquals(32, bytes.length);
     return List.of(
@@ -95,7 +96,7 @@ class P4CiphertextTest {
     return new String(bytes, StandardCharsets.ISO_8859_1);
   }
 
-  /// Every piece of the file holds the marker.
+  /// Returns the repeating unit of a test file, which contains the marker.
   private static byte[] piece(int length) {
     byte[] piece = Contents.of(length, Math.min(length, PIECE));
     System.arraycopy(MARKER, 0, piece, piece.length / 2, MARKER.length);
@@ -105,7 +106,7 @@ class P4CiphertextTest {
   private static void write(FileSystem files, String path, int length) throws IOException {
     byte[] piece = piece(length);
     try (FileWriter writer = files.create(path, CreateOptions.defaults())) {
-      for (int at = 0; at < length; at += piece.length) {
+      for (int offset = 0; offset < length; offset += piece.length) {
         writer.write(piece);
       }
     }
@@ -115,7 +116,7 @@ class P4CiphertextTest {
     byte[] piece = piece(length);
     try (FileReader reader = files.open(path);
         InputStream in = reader.stream()) {
-      for (int at = 0; at < length; at += piece.length) {
+      for (int offset = 0; offset < length; offset += piece.length) {
         assertArrayEquals(piece, in.readNBytes(piece.length), path);
       }
       assertEquals(-1, in.read(), path);
@@ -125,21 +126,21 @@ class P4CiphertextTest {
   private static void assertMetadataOnly(List<Path> files, String when) {
     assertTrue(
         files.stream().anyMatch(file -> file.toString().contains("/nodes/m")),
-        "the search finds no name in the metadata " + when);
+        "file name not found in the metadata " + when);
     assertEquals(
         List.of(),
         files.stream().filter(file -> file.toString().contains("/nodes/s")).toList(),
-        "a storage node knows a file's name " + when);
+        "file name found on a storage node " + when);
   }
 
-  private static List<Path> filesWith(LocalCluster cluster, List<String> wanted)
+  private static List<Path> filesWith(LocalCluster cluster, List<String> patterns)
       throws IOException {
     List<Path> found = new ArrayList<>();
     for (ClusterNode server : cluster.servers()) {
       assertTrue(server.log().startsWith(server.directory()) && Files.size(server.log()) > 0);
       try (Stream<Path> files = Files.walk(server.directory())) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
-          if (contains(file, wanted)) {
+          if (contains(file, patterns)) {
             found.add(file);
           }
         }
@@ -148,26 +149,27 @@ class P4CiphertextTest {
     return found;
   }
 
-  /// Whether it has any of them. Reads in pieces that overlap by what is looked for.
-  private static boolean contains(Path file, List<String> wanted) throws IOException {
-    int longest = wanted.stream().mapToInt(String::length).max().orElseThrow();
+  /// Returns whether the file contains any of the patterns. Reads overlapping windows so that no
+  /// match is split.
+  private static boolean contains(Path file, List<String> patterns) throws IOException {
+    int longest = patterns.stream().mapToInt(String::length).max().orElseThrow();
     byte[] window = new byte[PIECE + longest];
-    int kept = 0;
+    int overlap = 0;
     try (InputStream in = Files.newInputStream(file)) {
-      for (int n = in.readNBytes(window, kept, PIECE);
+      for (int n = in.readNBytes(window, overlap, PIECE);
           n > 0;
-          n = in.readNBytes(window, kept, PIECE)) {
-        int length = kept + n;
+          n = in.readNBytes(window, overlap, PIECE)) {
+        int length = overlap + n;
         String piece = new String(window, 0, length, StandardCharsets.ISO_8859_1);
-        if (wanted.stream().anyMatch(piece::contains)) {
+        if (patterns.stream().anyMatch(piece::contains)) {
           return true;
         }
-        kept = Math.min(length, longest);
-        byte[] end = Arrays.copyOfRange(window, length - kept, length);
-        System.arraycopy(end, 0, window, 0, kept);
+        overlap = Math.min(length, longest);
+        byte[] end = Arrays.copyOfRange(window, length - overlap, length);
+        System.arraycopy(end, 0, window, 0, overlap);
       }
     } catch (NoSuchFileException e) {
-      return false; // a running server has removed it meanwhile
+      return false; // deleted concurrently by a running server
     }
     return false;
   }

@@ -29,10 +29,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The keys of a namespace and of the cluster are changed while a client writes and reads, and
-/// leaders die in the midst of it. Then the former master key is gone, every server starts again
-/// without it, and every file is read. Once the namespace's key is destroyed nobody reads any of
-/// them; only a backup from before brings them back.
+/// P4: the namespace key and the master key are rotated under client load while leaders crash. All
+/// servers then restart without the retired master key, and every file stays readable. After the
+/// namespace key is erased, only an earlier backup can recover the files.
 @Tag("e2e")
 class P4KeyRotationTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -42,7 +41,7 @@ class P4KeyRotationTest {
   @TempDir Path directory;
 
   @Test
-  void keysChangeUnderClientsAndAreDestroyedForGood() throws Exception {
+  void keysRotateOnlineAndErasureMakesFilesUnreadable() throws Exception {
     ClusterSpec spec =
         new ClusterSpec(3, 3, 1, "256m").withProcesses("m.").withSetting("nodeLease", "3s");
     Path backup = directory.resolve("backup");
@@ -57,7 +56,7 @@ class P4KeyRotationTest {
         AtomicBoolean stop = new AtomicBoolean();
         AtomicInteger written = new AtomicInteger();
         CompletableFuture<Void> client =
-            CompletableFuture.runAsync(() -> work(cluster, stop, written));
+            CompletableFuture.runAsync(() -> runWorkload(cluster, stop, written));
 
         rotateNamespace(cluster, cli, admin);
         rotateMaster(cluster, cli, admin, keyFile);
@@ -71,7 +70,7 @@ class P4KeyRotationTest {
         cluster.awaitStorageNodesUp(3);
         readAll(alice);
         assertEquals(0, cli.run(List.of("backup", "create", backup.toString())).exitCode());
-        assertTrue(cli.run(List.of("fsck")).out().endsWith(" 0 findings\n"));
+        assertTrue(cli.run(List.of("fsck")).out().endsWith(" 0 problems found\n"));
       }
       try (Skerry alice =
           Skerry.connect(cluster.config("alice", "a").withMetadataCacheBytes(8 << 20))) {
@@ -89,7 +88,7 @@ class P4KeyRotationTest {
     return "/demo/f" + i;
   }
 
-  /// Some are kept with the metadata, others on storage nodes.
+  /// Returns a mix of inline and chunk-sized data.
   private static byte[] content(int i) {
     return Contents.of(i, i % 2 == 0 ? 1 + 50 * i : 100_000 + i);
   }
@@ -100,8 +99,8 @@ class P4KeyRotationTest {
     }
   }
 
-  /// What fails here fails the test.
-  private static void work(LocalCluster cluster, AtomicBoolean stop, AtomicInteger written) {
+  /// Reads and writes until stopped. Any error fails the test.
+  private static void runWorkload(LocalCluster cluster, AtomicBoolean stop, AtomicInteger written) {
     try (Skerry alice = cluster.connect("alice")) {
       while (!stop.get()) {
         int i = written.get();
@@ -111,24 +110,25 @@ class P4KeyRotationTest {
         written.incrementAndGet();
       }
     } catch (IOException e) {
-      throw new IllegalStateException("a client has noticed: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "client request failed during key rotation: " + e.getMessage(), e);
     }
   }
 
   private static void rotateNamespace(LocalCluster cluster, CliRun cli, Skerry admin) {
     CliRun.Result rotated = cli.run(List.of("key", "rotate", "/demo"));
-    assertTrue(rotated.out().startsWith("/demo: key version 2, in use"), rotated::toString);
+    assertTrue(rotated.out().startsWith("/demo: key version 2, active"), rotated::toString);
     String leader = cluster.awaitLeader(1);
     cluster.kill(leader);
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
-        .until(() -> demo(admin).equals(new KeyStatus("demo", 2, 0, 100, false)));
+        .until(() -> demoKeyStatus(admin).equals(new KeyStatus("demo", 2, 0, 100, false)));
     cluster.restart(leader);
   }
 
-  private static KeyStatus demo(Skerry admin) throws SkerryException {
+  private static KeyStatus demoKeyStatus(Skerry admin) throws SkerryException {
     return admin.cluster().keys().list().stream()
         .filter(key -> key.namespace().equals("demo"))
         .findFirst()
@@ -138,41 +138,44 @@ class P4KeyRotationTest {
   private static void rotateMaster(LocalCluster cluster, CliRun cli, Skerry admin, Path keyFile)
       throws IOException {
     List<String> rotate = List.of("key", "rotate", "--master");
-    assertTrue(cli.run(rotate).err().contains("the newest; add one: skerry key add"));
+    assertTrue(
+        cli.run(rotate).err().contains("is already active; add a new one with: skerry key add"));
     assertEquals(0, cli.run(List.of("key", "add", keyFile.toString())).exitCode());
     KeyStoreText both = KeyStoreText.parse(Files.readString(keyFile));
-    String former = both.entries().get(0).name();
-    String fresh = both.entries().get(1).name();
-    await().atMost(TIMEOUT).pollInterval(POLL).until(() -> changed(cli.run(rotate)));
+    String retiredKey = both.entries().get(0).name();
+    String newKey = both.entries().get(1).name();
+    await().atMost(TIMEOUT).pollInterval(POLL).until(() -> rotationSucceeded(cli.run(rotate)));
     String leader = cluster.awaitLeader(0);
     cluster.kill(leader);
     List<String> drop = List.of("key", "drop", keyFile.toString());
-    await().atMost(TIMEOUT).until(() -> master(admin).filter(fresh::equals).isPresent());
+    await().atMost(TIMEOUT).until(() -> masterKeyName(admin).filter(newKey::equals).isPresent());
     String refused = cli.run(drop).err();
-    assertTrue(refused.contains("may need a former master key"), refused);
+    assertTrue(refused.contains("may still need a retired master key"), refused);
     cluster.restart(leader);
     await().atMost(TIMEOUT).pollInterval(POLL).until(() -> cli.run(drop).exitCode() == 0);
-    String left = Files.readString(keyFile);
-    assertEquals(List.of(both.entries().get(1)), KeyStoreText.parse(left).entries(), former);
+    String remaining = Files.readString(keyFile);
+    assertEquals(
+        List.of(both.entries().get(1)), KeyStoreText.parse(remaining).entries(), retiredKey);
   }
 
-  /// Until every server has read its file again, one of them is named.
-  private static boolean changed(CliRun.Result rotated) {
+  /// Returns whether the rotation succeeded. It is rejected until every server has reloaded the key
+  /// file.
+  private static boolean rotationSucceeded(CliRun.Result rotated) {
     String reason = rotated.err();
     assertTrue(
         rotated.exitCode() == 0
-            || reason.contains("the newest; add one")
-            || reason.contains(" is down, and must get the new key")
-            || reason.contains(" lacks the new master key "),
+            || reason.contains("is already active; add a new one")
+            || reason.contains(" is down and needs the new key")
+            || reason.contains(" does not have the new master key "),
         reason);
     return rotated.exitCode() == 0;
   }
 
-  private static Optional<String> master(Skerry admin) {
+  private static Optional<String> masterKeyName(Skerry admin) {
     try {
       return Optional.of(admin.cluster().keys().master()).map(MasterKeyStatus::name);
     } catch (SkerryException e) {
-      return Optional.empty(); // nobody leads yet
+      return Optional.empty(); // no leader yet
     }
   }
 
@@ -189,7 +192,7 @@ class P4KeyRotationTest {
             });
     CliRun.Result erased = cli.run(List.of("key", "erase", "/demo", "--confirm", "demo"));
     assertEquals(0, erased.exitCode(), erased::toString);
-    assertTrue(erased.out().contains("backup 1 of ") && erased.out().contains("m1, m2, m3"));
+    assertTrue(erased.out().contains("backup 1 created ") && erased.out().contains("m1, m2, m3"));
     for (int i = 0; i < FILES; i++) {
       String path = path(i);
       SkerryException lost =

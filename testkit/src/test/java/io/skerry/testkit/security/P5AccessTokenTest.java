@@ -33,22 +33,24 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P5: an access token opens what its user may have, until it ends or is revoked, and nothing else.
+/// P5: an access token grants at most its user's permissions, and only until it expires or is
+/// revoked.
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class P5AccessTokenTest {
-  /// The bound for removed rights.
-  private static final Duration BOUND = Duration.ofSeconds(60);
+  /// Maximum time for a revocation to take effect (P5).
+  private static final Duration REVOCATION_BOUND = Duration.ofSeconds(60);
 
-  private static final Duration LIFE = Duration.ofMinutes(5);
+  private static final Duration TTL = Duration.ofMinutes(5);
 
-  /// Its certificates live for a quarter of it, and are renewed at half of theirs.
-  private static final Duration SHORT_LIFE = Duration.ofSeconds(80);
+  /// Certificates issued for a token are valid for a quarter of its TTL and are renewed halfway
+  /// through.
+  private static final Duration SHORT_TTL = Duration.ofSeconds(80);
 
   private static final int LENGTH = 4_000_000;
 
   private static Skerry connect(String token) throws SkerryException {
-    return Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token, BOUND)));
+    return Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token, REVOCATION_BOUND)));
   }
 
   private static boolean open(String token) throws SkerryException {
@@ -56,67 +58,66 @@ class P5AccessTokenTest {
     return true;
   }
 
-  private static NewAccessToken token(Skerry owner, Duration life) throws SkerryException {
-    return owner.cluster().createAccessToken("", "test", life);
+  private static NewAccessToken token(Skerry owner, Duration ttl) throws SkerryException {
+    return owner.cluster().createAccessToken("", "test", ttl);
   }
 
   @Test
-  void aProgramActsByTheTokenAloneOverManyCertificatesUntilItEnds(LocalCluster cluster)
-      throws Exception {
+  void tokenClientRenewsCertificatesUntilTokenExpires(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
-      NewAccessToken made = token(alice, SHORT_LIFE);
-      try (Skerry program = connect(made.text())) {
-        assertEquals("alice", program.cluster().whoAmI().name());
-        assertEquals("user", program.cluster().whoAmI().role());
-        Contents.write(program.files(), "/demo/by-token", Contents.of(2, LENGTH));
-        try (FileReader reader = program.files().open("/demo/by-token")) {
-          Instant safe = made.status().expires().minusSeconds(2);
-          AtomicInteger at = new AtomicInteger();
+      NewAccessToken created = token(alice, SHORT_TTL);
+      try (Skerry client = connect(created.text())) {
+        assertEquals("alice", client.cluster().whoAmI().name());
+        assertEquals("user", client.cluster().whoAmI().role());
+        Contents.write(client.files(), "/demo/by-token", Contents.of(2, LENGTH));
+        try (FileReader reader = client.files().open("/demo/by-token")) {
+          Instant beforeExpiry = created.status().expires().minusSeconds(2);
+          AtomicInteger offset = new AtomicInteger();
           await()
-              .atMost(SHORT_LIFE)
+              .atMost(SHORT_TTL)
               .pollInterval(Duration.ofMillis(100))
               .until(
                   () -> {
-                    assertEquals("alice", program.files().stat("/demo/by-token").owner());
-                    int next = at.addAndGet(70_001) % LENGTH;
+                    assertEquals("alice", client.files().stat("/demo/by-token").owner());
+                    int next = offset.addAndGet(70_001) % LENGTH;
                     assertEquals(1, reader.read(next, new byte[1], 0, 1));
-                    return Instant.now().isAfter(safe);
+                    return Instant.now().isAfter(beforeExpiry);
                   });
-          awaitRefused(() -> program.files().stat("/demo/by-token"));
-          // Storage nodes that were not asked before refuse the connection, others the call.
+          awaitRefused(() -> client.files().stat("/demo/by-token"));
+          // Storage nodes reject the handshake on new connections and the request on existing ones.
           assertThrows(SkerryException.class, () -> reader.read(LENGTH - 10, new byte[1], 0, 1));
         }
       }
-      // Certificates end with a full second, the token a moment later.
+      // Certificate expiry is rounded down to a second, so the token expires slightly later.
       await()
-          .atMost(BOUND)
-          .untilAsserted(() -> assertRefused(ErrorCode.TOKEN_REFUSED, () -> open(made.text())));
+          .atMost(REVOCATION_BOUND)
+          .untilAsserted(() -> assertRefused(ErrorCode.TOKEN_REFUSED, () -> open(created.text())));
       assertArrayEquals(Contents.of(2, LENGTH), Contents.read(alice.files(), "/demo/by-token"));
     }
   }
 
   @Test
-  void aRevokedTokenIsShutOutEverywhereAndNobodyElseIs(LocalCluster cluster) throws Exception {
+  void revocationAffectsOnlyTheRevokedToken(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/for-tokens", Contents.of(3, LENGTH));
-      NewAccessToken lost = token(alice, LIFE);
-      NewAccessToken kept = token(alice, LIFE);
-      try (Skerry thief = connect(lost.text());
-          Skerry program = connect(kept.text());
+      NewAccessToken stolen = token(alice, TTL);
+      NewAccessToken valid = token(alice, TTL);
+      try (Skerry thief = connect(stolen.text());
+          Skerry client = connect(valid.text());
           FileReader reader = thief.files().open("/demo/for-tokens")) {
         assertEquals(1, reader.read(0, new byte[1], 0, 1));
-        assertTrue(ids(alice).containsAll(List.of(lost.status().id(), kept.status().id())));
+        assertTrue(ids(alice).containsAll(List.of(stolen.status().id(), valid.status().id())));
 
-        alice.cluster().revokeAccessToken("", lost.status().id());
+        alice.cluster().revokeAccessToken("", stolen.status().id());
         awaitRefused(() -> thief.files().stat("/demo/for-tokens"));
         awaitRefused(() -> reader.read(LENGTH - 10, new byte[1], 0, 1));
-        assertRefused(ErrorCode.TOKEN_REFUSED, () -> connect(lost.text()));
+        assertRefused(ErrorCode.TOKEN_REFUSED, () -> connect(stolen.text()));
 
-        assertEquals(LENGTH, program.files().stat("/demo/for-tokens").size());
-        assertTrue(ids(alice).contains(kept.status().id()));
-        assertTrue(!ids(alice).contains(lost.status().id()));
-        program.cluster().revokeAccessToken("", kept.status().id());
-        awaitRefused(() -> program.files().stat("/demo/for-tokens"));
+        assertEquals(LENGTH, client.files().stat("/demo/for-tokens").size());
+        assertTrue(ids(alice).contains(valid.status().id()));
+        assertTrue(!ids(alice).contains(stolen.status().id()));
+        client.cluster().revokeAccessToken("", valid.status().id());
+        awaitRefused(() -> client.files().stat("/demo/for-tokens"));
       }
     }
   }
@@ -126,71 +127,79 @@ class P5AccessTokenTest {
   }
 
   @Test
-  void alteredAndForeignTokensOpenNothing(LocalCluster cluster) throws Exception {
+  void tamperedAndForeignTokensAreRejected(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
-      AccessToken good = AccessToken.parse(token(alice, LIFE).text());
-      JoinToken place = good.joinToken();
+      AccessToken good = AccessToken.parse(token(alice, TTL).text());
+      JoinToken joinToken = good.joinToken();
       String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(new byte[32]);
-      String authority = "0".repeat(64);
-      assertRefused(ErrorCode.TOKEN_REFUSED, () -> connect(new AccessToken("bob", place).text()));
+      String fingerprint = "0".repeat(64);
+      assertRefused(
+          ErrorCode.TOKEN_REFUSED, () -> connect(new AccessToken("bob", joinToken).text()));
       assertRefused(
           ErrorCode.TOKEN_REFUSED,
-          () -> connect(at(place.cluster(), place.caFingerprint(), place, secret)));
+          () ->
+              connect(
+                  forgeToken(joinToken.cluster(), joinToken.caFingerprint(), joinToken, secret)));
       assertRefused(
           ErrorCode.WRONG_CLUSTER,
-          () -> connect(at("other", place.caFingerprint(), place, place.secret())));
+          () ->
+              connect(
+                  forgeToken("other", joinToken.caFingerprint(), joinToken, joinToken.secret())));
       assertRefused(
           ErrorCode.UNAUTHENTICATED,
-          () -> connect(at(place.cluster(), authority, place, place.secret())));
+          () ->
+              connect(forgeToken(joinToken.cluster(), fingerprint, joinToken, joinToken.secret())));
       assertRefused(ErrorCode.INVALID_ARGUMENT, () -> connect(good.text().substring(9)));
       connect(good.text()).close();
     }
   }
 
-  private static String at(String cluster, String authority, JoinToken place, String secret) {
-    JoinToken altered = new JoinToken(cluster, authority, place.servers(), secret);
+  private static String forgeToken(
+      String cluster, String fingerprint, JoinToken joinToken, String secret) {
+    JoinToken altered = new JoinToken(cluster, fingerprint, joinToken.servers(), secret);
     return new AccessToken("alice", altered).text();
   }
 
   @Test
-  void tokensAreMadeByTheUserHimselfOrAnAdministrator(LocalCluster cluster) throws Exception {
+  void onlyOwnerOrAdministratorManagesTokens(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      NewAccessToken made = admin.cluster().createAccessToken("alice", "by admin", LIFE);
-      assertEquals("alice", made.status().user());
+      NewAccessToken created = admin.cluster().createAccessToken("alice", "by admin", TTL);
+      assertEquals("alice", created.status().user());
       assertRefused(
-          ErrorCode.ROLE_REFUSED, () -> bob.cluster().createAccessToken("alice", "", LIFE));
+          ErrorCode.ROLE_REFUSED, () -> bob.cluster().createAccessToken("alice", "", TTL));
       assertRefused(ErrorCode.ROLE_REFUSED, () -> bob.cluster().accessTokens("alice"));
-      NewAccessToken other = token(alice, LIFE);
-      try (Skerry program = connect(made.text())) {
-        assertRefused(ErrorCode.ROLE_REFUSED, () -> token(program, LIFE));
+      NewAccessToken other = token(alice, TTL);
+      try (Skerry client = connect(created.text())) {
+        assertRefused(ErrorCode.ROLE_REFUSED, () -> token(client, TTL));
         assertRefused(
             ErrorCode.ROLE_REFUSED,
             () -> {
-              program.cluster().revokeAccessToken("", other.status().id());
+              client.cluster().revokeAccessToken("", other.status().id());
               return "revoked";
             });
-        assertEquals(List.of(made.status().id()), ids(program));
+        assertEquals(List.of(created.status().id()), ids(client));
       }
-      try (Skerry program = connect(token(admin, LIFE).text())) {
-        assertEquals("user", program.cluster().whoAmI().role(), "no token has an office");
+      try (Skerry client = connect(token(admin, TTL).text())) {
+        assertEquals(
+            "user", client.cluster().whoAmI().role(), "a token must not grant the admin role");
       }
     }
   }
 
   @Test
-  void aTokenPermitsNoMoreThanItsScope(LocalCluster cluster) throws Exception {
+  void tokenIsLimitedToItsScope(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       admin.cluster().createNamespace(NamespaceSpec.of("scoped").withOwner("alice"));
       alice.files().createDirectory("/scoped/d", 0755);
       Contents.write(alice.files(), "/demo/for-readers", Contents.of(4, LENGTH));
       TokenScope scope = new TokenScope(/* readOnly= */ true, "demo");
-      NewAccessToken made = alice.cluster().createAccessToken("", "reader", LIFE, scope);
-      assertEquals(scope, made.status().scope());
-      try (Skerry program = connect(made.text())) {
-        FileSystem files = program.files();
+      NewAccessToken created = alice.cluster().createAccessToken("", "reader", TTL, scope);
+      assertEquals(scope, created.status().scope());
+      try (Skerry client = connect(created.text())) {
+        FileSystem files = client.files();
         assertArrayEquals(Contents.of(4, LENGTH), Contents.read(files, "/demo/for-readers"));
         assertDenied(() -> files.createDirectory("/demo/new", 0755));
         assertDenied(() -> files.create("/demo/new", CreateOptions.defaults()));
@@ -200,14 +209,14 @@ class P5AccessTokenTest {
         assertDenied(() -> files.list("/scoped"));
       }
       TokenScope writer = new TokenScope(/* readOnly= */ false, "scoped");
-      try (Skerry program =
-          connect(alice.cluster().createAccessToken("", "writer", LIFE, writer).text())) {
-        program.files().createDirectory("/scoped/new", 0755);
-        assertDenied(() -> program.files().stat("/demo/for-readers"));
+      try (Skerry client =
+          connect(alice.cluster().createAccessToken("", "writer", TTL, writer).text())) {
+        client.files().createDirectory("/scoped/new", 0755);
+        assertDenied(() -> client.files().stat("/demo/for-readers"));
       }
       assertRefused(
           ErrorCode.NOT_FOUND,
-          () -> alice.cluster().createAccessToken("", "", LIFE, new TokenScope(false, "nowhere")));
+          () -> alice.cluster().createAccessToken("", "", TTL, new TokenScope(false, "nowhere")));
     }
   }
 
@@ -221,6 +230,8 @@ class P5AccessTokenTest {
   }
 
   private static void awaitRefused(Callable<?> call) {
-    await().atMost(BOUND).untilAsserted(() -> assertRefused(ErrorCode.UNAUTHENTICATED, call));
+    await()
+        .atMost(REVOCATION_BOUND)
+        .untilAsserted(() -> assertRefused(ErrorCode.UNAUTHENTICATED, call));
   }
 }

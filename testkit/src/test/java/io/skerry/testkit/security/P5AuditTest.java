@@ -20,32 +20,32 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: the audit log says who did what to which file, as far as the operator wants it.
+/// P5: the audit log records the principal, action and path of requests at the configured level.
 @Tag("e2e")
 class P5AuditTest {
   @TempDir static Path directory;
 
-  private static List<String> audited(LocalCluster cluster) throws IOException {
+  private static List<String> auditLines(LocalCluster cluster) throws IOException {
     return Files.readAllLines(cluster.server("m1").log()).stream()
         .filter(line -> line.contains("\"audit\""))
         .toList();
   }
 
-  private static void assertOnce(LocalCluster cluster, String... words) {
+  private static void assertAuditedOnce(LocalCluster cluster, String... parts) {
     await()
         .untilAsserted(
             () -> {
-              List<String> lines = audited(cluster);
+              List<String> lines = auditLines(cluster);
               long count =
                   lines.stream()
-                      .filter(line -> List.of(words).stream().allMatch(line::contains))
+                      .filter(line -> List.of(parts).stream().allMatch(line::contains))
                       .count();
-              assertEquals(1, count, () -> List.of(words) + " in " + lines);
+              assertEquals(1, count, () -> List.of(parts) + " in " + lines);
             });
   }
 
   @Test
-  void permittedCallsAreWrittenWithTheirFiles() throws Exception {
+  void requestsAreAuditedWithPathsAndResults() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("audit", "all");
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
@@ -59,13 +59,14 @@ class P5AuditTest {
       assertThrows(SkerryException.class, () -> files.delete("/demo/none"));
       assertThrows(SkerryException.class, () -> bob.files().list("/demo/c").toList());
 
-      assertOnce(cluster, "alice", "directory=/demo/a%20b mode=0700", "done, inode " + inode);
-      assertOnce(cluster, "alice", "Rename source=/demo/a%20b target=/demo/c", "done");
-      assertOnce(cluster, "alice", "List directory=/demo/c", "done");
-      assertOnce(cluster, "alice", "file=/demo/none", "failed: ");
-      assertOnce(cluster, "bob", "List directory=/demo/c", "denied: ");
-      assertOnce(cluster, "alice", "name=user.note");
-      assertFalse(audited(cluster).toString().contains("hidden"));
+      assertAuditedOnce(
+          cluster, "alice", "directory=/demo/a%20b mode=0700", "done, inode " + inode);
+      assertAuditedOnce(cluster, "alice", "Rename source=/demo/a%20b target=/demo/c", "done");
+      assertAuditedOnce(cluster, "alice", "List directory=/demo/c", "done");
+      assertAuditedOnce(cluster, "alice", "file=/demo/none", "failed: ");
+      assertAuditedOnce(cluster, "bob", "List directory=/demo/c", "denied: ");
+      assertAuditedOnce(cluster, "alice", "name=user.note");
+      assertFalse(auditLines(cluster).toString().contains("hidden"));
     }
   }
 }

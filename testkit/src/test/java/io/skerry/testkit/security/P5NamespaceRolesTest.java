@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: a role bounds what somebody may do in a namespace, though its modes allow everything.
+/// P5: a namespace role limits a user's access even if the file modes allow everything.
 @ExtendWith(SharedCluster.class)
 class P5NamespaceRolesTest {
   private static final Duration REVOCATION_BOUND = Duration.ofSeconds(60);
@@ -60,8 +60,8 @@ class P5NamespaceRolesTest {
     List.of(admin, alice, bob).forEach(Skerry::close);
   }
 
-  /// Makes a namespace of alice's; answers the path of a file of bob's in it.
-  private String fileIn(String namespace) throws IOException {
+  /// Creates a namespace owned by alice and returns the path of a file in it owned by bob.
+  private String createNamespaceWithFile(String namespace) throws IOException {
     admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice").withMode(0777));
     String file = "/" + namespace + "/file";
     Contents.write(bob.files(), file, CONTENT);
@@ -77,8 +77,8 @@ class P5NamespaceRolesTest {
   }
 
   @Test
-  void aReaderChangesNothingNotEvenWhatHeHasOpen() throws IOException {
-    String file = fileIn("roles-read");
+  void readerRoleDeniesWritesEvenToOpenFiles() throws IOException {
+    String file = createNamespaceWithFile("roles-read");
     FileSystem files = bob.files();
     FileWriter open = files.create(file, CreateOptions.defaults().appending());
     open.write(CONTENT);
@@ -89,8 +89,8 @@ class P5NamespaceRolesTest {
     assertDenied(() -> files.access(file, WRITE));
     assertEquals(
         file
-            + ": Permission denied: this takes the role writer in /roles-read, which its owners"
-            + " can grant",
+            + ": Permission denied: the writer role in /roles-read is required; ask a namespace"
+            + " owner to grant it",
         assertThrows(SkerryException.class, () -> files.delete(file)).getMessage());
     assertDenied(() -> files.setMode(file, 0600));
     assertDenied(() -> files.truncate(file, 0));
@@ -103,15 +103,15 @@ class P5NamespaceRolesTest {
   }
 
   @Test
-  void withoutARoleNothingIsSeenNotFromMemoryEither() throws IOException {
-    String file = fileIn("roles-none");
-    try (Skerry keeping =
+  void userWithoutRoleCannotReadEvenFromCache() throws IOException {
+    String file = createNamespaceWithFile("roles-none");
+    try (Skerry caching =
         Skerry.connect(cluster.config("bob", "a").withMetadataCacheBytes(1 << 20))) {
       await()
           .atMost(REVOCATION_BOUND)
           .until(
               () ->
-                  CachedFiles.of(keeping.files()).statWithLease(file).untilNanos()
+                  CachedFiles.of(caching.files()).statWithLease(file).untilNanos()
                           - System.nanoTime()
                       > 0);
 
@@ -123,7 +123,7 @@ class P5NamespaceRolesTest {
       assertDenied(() -> Contents.read(bob.files(), file));
       await()
           .atMost(REVOCATION_BOUND)
-          .untilAsserted(() -> assertDenied(() -> keeping.files().stat(file)));
+          .untilAsserted(() -> assertDenied(() -> caching.files().stat(file)));
     }
     UserAccount account = bob.cluster().whoAmI();
     PosixUser asBob = new PosixUser(account.uid(), account.uid(), List.of());
@@ -139,19 +139,20 @@ class P5NamespaceRolesTest {
   }
 
   @Test
-  void whatAGroupMayComesAndGoesWithBeingInIt(@TempDir Path home) throws IOException {
-    String file = fileIn("roles-crew");
+  void groupRoleFollowsMembership(@TempDir Path home) throws IOException {
+    String file = createNamespaceWithFile("roles-crew");
     int gid = admin.cluster().createGroup("crew", 0).gid();
-    UserAccount hand = admin.cluster().createUser("hand", 0, List.of());
+    UserAccount member = admin.cluster().createUser("hand", 0, List.of());
     alice.cluster().grantRole("roles-crew", "group:crew", NamespaceRole.READER);
     alice.cluster().grantRole("roles-crew", "everybody", NamespaceRole.NONE);
     CliRun cli = CliRun.of(cluster, home, List.of("admin"));
     String token = admin.cluster().createAccessToken("hand", "", Duration.ofHours(1)).text();
     ClientConfig config = ClientConfig.ofToken(TokenLogin.login(token, REVOCATION_BOUND));
-    // As a mount does for a process that still has the group.
-    FileSystem forHim = admin.files().impersonate(new PosixUser(hand.uid(), gid, List.of(gid)));
-    try (Skerry keeping = Skerry.connect(config.withMetadataCacheBytes(1 << 20))) {
-      assertDenied(() -> keeping.files().stat(file));
+    // Simulates a mount that serves a process which still has the gid.
+    FileSystem impersonated =
+        admin.files().impersonate(new PosixUser(member.uid(), gid, List.of(gid)));
+    try (Skerry caching = Skerry.connect(config.withMetadataCacheBytes(1 << 20))) {
+      assertDenied(() -> caching.files().stat(file));
 
       assertEquals("hand is in crew", cli.succeed("user", "groups", "hand", "crew").strip());
 
@@ -160,39 +161,39 @@ class P5NamespaceRolesTest {
           .ignoreException(SkerryException.class)
           .until(
               () ->
-                  CachedFiles.of(keeping.files()).statWithLease(file).untilNanos()
+                  CachedFiles.of(caching.files()).statWithLease(file).untilNanos()
                           - System.nanoTime()
                       > 0);
-      assertArrayEquals(CONTENT, Contents.read(forHim, file));
+      assertArrayEquals(CONTENT, Contents.read(impersonated, file));
 
       cli.succeed("user", "groups", "hand", "none");
 
       await()
           .atMost(REVOCATION_BOUND)
-          .untilAsserted(() -> assertDenied(() -> keeping.files().stat(file)));
-      assertDenied(() -> forHim.stat(file));
+          .untilAsserted(() -> assertDenied(() -> caching.files().stat(file)));
+      assertDenied(() -> impersonated.stat(file));
       assertRefused(
           ErrorCode.ROLE_REFUSED, () -> alice.cluster().setUserGroups("hand", List.of("crew")));
     }
   }
 
   @Test
-  void onlyOwnersGrantAndNoRoleOverridesModes() throws IOException {
+  void onlyOwnersGrantRolesAndModesStillApply() throws IOException {
     String name = "roles-own";
-    String file = fileIn(name);
-    ClusterAdmin his = bob.cluster();
-    assertDenied(() -> his.grantRole(name, "user:bob", NamespaceRole.OWNER));
+    String file = createNamespaceWithFile(name);
+    ClusterAdmin bobAdmin = bob.cluster();
+    assertDenied(() -> bobAdmin.grantRole(name, "user:bob", NamespaceRole.OWNER));
     alice.cluster().grantRole(name, "user:bob", NamespaceRole.OWNER);
 
     assertRefused(
-        ErrorCode.NOT_FOUND, () -> his.grantRole(name, "user:nobody", NamespaceRole.READER));
-    for (String wrong : List.of("user:alice", "bob", "user:", "everybody")) {
+        ErrorCode.NOT_FOUND, () -> bobAdmin.grantRole(name, "user:nobody", NamespaceRole.READER));
+    for (String grantee : List.of("user:alice", "bob", "user:", "everybody")) {
       assertRefused(
-          ErrorCode.INVALID_ARGUMENT, () -> his.grantRole(name, wrong, NamespaceRole.OWNER));
+          ErrorCode.INVALID_ARGUMENT, () -> bobAdmin.grantRole(name, grantee, NamespaceRole.OWNER));
     }
     assertEquals(
         Map.of("user:alice", NamespaceRole.OWNER, "everybody", NamespaceRole.WRITER),
-        his.grantRole(name, "user:bob", NamespaceRole.NONE).roles());
+        bobAdmin.grantRole(name, "user:bob", NamespaceRole.NONE).roles());
     bob.files().setMode(file, 0600);
     assertDenied(() -> Contents.read(alice.files(), file));
   }

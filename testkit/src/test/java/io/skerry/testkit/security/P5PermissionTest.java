@@ -47,19 +47,19 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P5: nobody gets in without a certificate of the cluster, the right role, and the file's
-/// permission.
+/// P5: access requires a certificate issued by the cluster, the right role, and permission on the
+/// file.
 @ExtendWith(SharedCluster.class)
 class P5PermissionTest {
   private static LocalCluster cluster;
 
   @BeforeAll
-  static void take(LocalCluster shared) {
+  static void setUp(LocalCluster shared) {
     cluster = shared;
   }
 
   @Test
-  void everyPortButTheJoinPortRefusesACallerWithoutCertificate() throws Exception {
+  void rpcPortsRejectClientsWithoutCertificate() throws Exception {
     SslContext anonymous =
         GrpcSslContexts.forClient().trustManager(cluster.config("alice", "a").tls().ca()).build();
     for (String address : cluster.metadataServers()) {
@@ -71,7 +71,7 @@ class P5PermissionTest {
   }
 
   @Test
-  void theJoinPortAnswersNothingButJoining() throws Exception {
+  void joinPortServesOnlyJoinRequests() throws Exception {
     ClientConfig alice = cluster.config("alice", "a");
     String join = cluster.joinAddress("m1");
     ManagedChannel channel =
@@ -86,7 +86,7 @@ class P5PermissionTest {
   }
 
   @Test
-  void aUsersCertificateIsRefusedForRaftAndForTheCallsOfStorageNodes() throws Exception {
+  void userCertificateCannotCallRaftOrSendHeartbeats() throws Exception {
     ClientConfig alice = cluster.config("alice", "a");
     ManagedChannel channel =
         channel(
@@ -94,12 +94,12 @@ class P5PermissionTest {
             alice.tls().clientContext(),
             ServerNames.ofRole(Role.METADATA));
     try {
-      assertEquals(ErrorCode.ROLE_REFUSED, refusal(() -> callRaft(channel)));
+      assertEquals(ErrorCode.ROLE_REFUSED, rpcError(() -> callRaft(channel)));
       HeartbeatRequest forged =
           HeartbeatRequest.newBuilder().setFormatLevel(FormatLevel.NEWEST).setName("s1").build();
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          refusal(
+          rpcError(
               () ->
                   StorageMembershipServiceGrpc.newBlockingStub(channel)
                       .withDeadlineAfter(10, TimeUnit.SECONDS)
@@ -110,7 +110,7 @@ class P5PermissionTest {
   }
 
   @Test
-  void aForgedCapabilityIsRefusedByAStorageNode() throws Exception {
+  void storageNodeRejectsForgedCapability() throws Exception {
     ClientConfig alice = cluster.config("alice", "a");
     ClusterDescription.Node node = storageNodes().get(0);
     ManagedChannel channel =
@@ -134,7 +134,7 @@ class P5PermissionTest {
     try {
       assertEquals(
           ErrorCode.CAPABILITY_REFUSED,
-          refusal(
+          rpcError(
               () ->
                   ChunkServiceGrpc.newBlockingStub(channel)
                       .withDeadlineAfter(10, TimeUnit.SECONDS)
@@ -146,67 +146,73 @@ class P5PermissionTest {
   }
 
   @Test
-  void permissionBitsDecideOnTheServer() throws Exception {
+  void serverEnforcesPermissionBits() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
       Contents.write(alice.files(), "/demo/readable", new byte[] {1, 2, 3});
       assertEquals(3, Contents.read(bob.files(), "/demo/readable").length);
-      assertEquals(ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().delete("/demo/readable")));
       assertEquals(
-          ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().createDirectory("/demo/d", 0755)));
+          ErrorCode.PERMISSION_DENIED, clientError(() -> bob.files().delete("/demo/readable")));
       assertEquals(
           ErrorCode.PERMISSION_DENIED,
-          denied(() -> Contents.overwrite(bob.files(), "/demo/readable", new byte[1])));
+          clientError(() -> bob.files().createDirectory("/demo/d", 0755)));
       assertEquals(
-          ErrorCode.NOT_PERMITTED, denied(() -> bob.files().setMode("/demo/readable", 0777)));
+          ErrorCode.PERMISSION_DENIED,
+          clientError(() -> Contents.overwrite(bob.files(), "/demo/readable", new byte[1])));
+      assertEquals(
+          ErrorCode.NOT_PERMITTED, clientError(() -> bob.files().setMode("/demo/readable", 0777)));
       alice.files().setMode("/demo/readable", 0600);
-      assertEquals(ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().open("/demo/readable")));
       assertEquals(
-          ErrorCode.ROLE_REFUSED, denied(() -> bob.cluster().createUser("mallory", 0, List.of())));
+          ErrorCode.PERMISSION_DENIED, clientError(() -> bob.files().open("/demo/readable")));
+      assertEquals(
+          ErrorCode.ROLE_REFUSED,
+          clientError(() -> bob.cluster().createUser("mallory", 0, List.of())));
       assertTrue(alice.files().exists("/demo/readable"));
       assertFalse(alice.files().exists("/demo/d"));
     }
   }
 
   @Test
-  void behindAClosedDoorNoHandleFollowsFromAnother() throws Exception {
+  void handlesCannotBeChainedInInaccessibleDirectory() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
       alice.files().createDirectory("/demo/door", 0755);
       Contents.write(alice.files(), "/demo/door/file", new byte[] {1, 2, 3});
       alice.files().setMode("/demo/door/file", 0666);
-      FileSystem bobs = bob.files();
-      try (FileReader first = bobs.openWithLease("/demo/door/file")) {
+      FileSystem bobFiles = bob.files();
+      try (FileReader first = bobFiles.openWithLease("/demo/door/file")) {
         alice.files().setMode("/demo/door", 0700);
-        try (FileReader reader = bobs.open(first.inodePath());
+        try (FileReader reader = bobFiles.open(first.inodePath());
             FileEditor editor =
-                bobs.edit(
+                bobFiles.edit(
                     first.inodePath(), CreateOptions.defaults().updating().withoutCreating())) {
-          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(reader.inodePath())));
-          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(editor.inodePath())));
+          assertEquals(
+              ErrorCode.CAPABILITY_REFUSED, clientError(() -> bobFiles.open(reader.inodePath())));
+          assertEquals(
+              ErrorCode.CAPABILITY_REFUSED, clientError(() -> bobFiles.open(editor.inodePath())));
           assertEquals(
               ErrorCode.CAPABILITY_REFUSED,
-              denied(() -> bobs.createLink("/demo/round-the-door", reader.inodePath())));
+              clientError(() -> bobFiles.createLink("/demo/round-the-door", reader.inodePath())));
           editor.write(3, new byte[] {4}, 0, 1);
           editor.sync();
 
           alice.files().rename("/demo/door/file", "/demo/before-the-door", false);
-          assertEquals(4, Contents.read(bobs, reader.inodePath()).length);
+          assertEquals(4, Contents.read(bobFiles, reader.inodePath()).length);
         }
       }
     }
   }
 
-  /// Something that is expected to fail.
+  /// An operation that is expected to fail.
   private interface Attempt {
     void run() throws Exception;
   }
 
-  private static ErrorCode denied(Attempt attempt) {
+  private static ErrorCode clientError(Attempt attempt) {
     return assertThrows(SkerryException.class, attempt::run).errorCode();
   }
 
-  private static ErrorCode refusal(Attempt attempt) {
+  private static ErrorCode rpcError(Attempt attempt) {
     StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, attempt::run);
     return ErrorTrailer.detail(refused)
         .map(detail -> ErrorCode.ofNumber(detail.getCode()))

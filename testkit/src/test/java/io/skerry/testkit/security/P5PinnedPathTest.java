@@ -21,7 +21,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// P5: who may write into a directory cannot turn what others do there against another file.
+/// P5: a user with write access to a directory cannot redirect another user's operation to a
+/// different file.
 @ExtendWith(SharedCluster.class)
 class P5PinnedPathTest {
   private static final String NAME = "/demo/pinned/name";
@@ -29,9 +30,9 @@ class P5PinnedPathTest {
   private static final String MOVED = "/demo/pinned/moved";
 
   @Test
-  void nothingIsDoneToWhatHasTakenAName(LocalCluster cluster) throws Exception {
-    var remembering = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
-    try (Skerry alice = Skerry.connect(remembering)) {
+  void operationsFailIfPinnedFileWasReplaced(LocalCluster cluster) throws Exception {
+    var cachingConfig = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
+    try (Skerry alice = Skerry.connect(cachingConfig)) {
       FileSystem files = alice.files();
       files.createDirectory("/demo/pinned", 0755);
       Contents.write(files, NAME, Contents.of(1, 100));
@@ -40,12 +41,12 @@ class P5PinnedPathTest {
       assertEquals(NAME, files.setMode(pinned, 0600).path());
 
       files.rename(pinned, MOVED, false);
-      assertNothingIsDone(files, pinned);
+      assertAllOperationsStale(files, pinned);
       files.createSymbolicLink(NAME, "victim");
-      assertNothingIsDone(files, pinned);
+      assertAllOperationsStale(files, pinned);
       files.delete(NAME);
       files.createLink(NAME, VICTIM);
-      assertNothingIsDone(files, pinned);
+      assertAllOperationsStale(files, pinned);
 
       files.rename(MOVED, NAME, true);
       assertEquals(7, files.truncate(pinned, 7).size());
@@ -54,21 +55,21 @@ class P5PinnedPathTest {
   }
 
   @Test
-  void nothingIsMadeInWhatHasTakenThePlaceOfADirectory(LocalCluster cluster) throws Exception {
-    var remembering = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
-    try (Skerry alice = Skerry.connect(remembering)) {
+  void operationsFailIfPinnedDirectoryWasReplaced(LocalCluster cluster) throws Exception {
+    var cachingConfig = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
+    try (Skerry alice = Skerry.connect(cachingConfig)) {
       FileSystem files = alice.files();
-      String meant = "/demo/pinned-directory";
-      String other = meant + "-other";
-      long directory = files.createDirectory(meant, 0755).inode();
-      String fresh = PinnedPath.inDirectory(meant + "/fresh", directory);
-      String taken = PinnedPath.inDirectory(meant + "/taken", directory);
+      String intended = "/demo/pinned-directory";
+      String other = intended + "-other";
+      long directory = files.createDirectory(intended, 0755).inode();
+      String fresh = PinnedPath.inDirectory(intended + "/fresh", directory);
+      String taken = PinnedPath.inDirectory(intended + "/taken", directory);
       Contents.write(files, taken, Contents.of(1, 100));
       files.createDirectory(other, 0755);
       Contents.write(files, other + "/taken", Contents.of(2, 100));
-      files.rename(meant, meant + "-moved", false);
-      files.createSymbolicLink(meant, other);
-      FileStatus before = files.stat(meant + "/taken");
+      files.rename(intended, intended + "-moved", false);
+      files.createSymbolicLink(intended, other);
+      FileStatus before = files.stat(intended + "/taken");
 
       assertStale(
           List.of(
@@ -81,15 +82,15 @@ class P5PinnedPathTest {
               () -> files.createSymbolicLink(fresh, "x"),
               () -> files.createSpecial(fresh, FileType.FIFO, 0644, 0),
               () -> files.cloneFile(other + "/taken", fresh, 0644),
-              () -> files.cloneTree(meant + "-moved", fresh, false),
-              () -> files.rename(meant + "/taken", fresh, false)));
-      List<FileStatus> there = new ArrayList<>();
-      files.list(meant).forEach(there::add);
-      assertEquals(List.of(before), there);
+              () -> files.cloneTree(intended + "-moved", fresh, false),
+              () -> files.rename(intended + "/taken", fresh, false)));
+      List<FileStatus> entries = new ArrayList<>();
+      files.list(intended).forEach(entries::add);
+      assertEquals(List.of(before), entries);
     }
   }
 
-  private static void assertNothingIsDone(FileSystem files, String pinned) throws Exception {
+  private static void assertAllOperationsStale(FileSystem files, String pinned) throws Exception {
     List<FileStatus> before = listed(files);
     assertStale(
         List.of(
@@ -110,9 +111,9 @@ class P5PinnedPathTest {
 
   private static void assertStale(List<Executable> calls) {
     for (Executable call : calls) {
-      String which = "call " + calls.indexOf(call);
+      String label = "call " + calls.indexOf(call);
       assertEquals(
-          ErrorCode.STALE, assertThrows(SkerryException.class, call, which).errorCode(), which);
+          ErrorCode.STALE, assertThrows(SkerryException.class, call, label).errorCode(), label);
     }
   }
 

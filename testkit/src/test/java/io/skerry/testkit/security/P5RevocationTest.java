@@ -19,7 +19,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
-import io.skerry.testkit.support.HandMadeRead;
+import io.skerry.testkit.support.RawBlockRead;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
 import java.nio.file.Files;
@@ -33,21 +33,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: a certificate that is revoked opens nothing any more, at metadata servers and storage nodes.
+/// P5: metadata servers and storage nodes reject a revoked certificate.
 @ExtendWith(SharedCluster.class)
 class P5RevocationTest {
-  /// The bound for removed rights.
-  private static final Duration BOUND = Duration.ofSeconds(60);
+  /// Maximum time for a revocation to take effect (P5).
+  private static final Duration REVOCATION_BOUND = Duration.ofSeconds(60);
 
-  private static final Duration TOKEN_LIFE = Duration.ofMinutes(5);
+  private static final Duration TOKEN_TTL = Duration.ofMinutes(5);
   private static final int LENGTH = 4_000_000;
 
-  /// After so many the client has a stream for its calls, which must not outlive the right to it.
+  /// Enough calls for the client to open a multiplexed stream, which revocation must also close.
   private static final int CALLS_ON_ONE_STREAM = 40;
 
   @Test
-  void whoIsRevokedIsShutOutEverywhereAndComesBackWithANewToken(LocalCluster cluster)
-      throws Exception {
+  void revokedUserIsRejectedEverywhereAndCanRejoin(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/for-carol", Contents.of(1, LENGTH));
@@ -61,20 +60,20 @@ class P5RevocationTest {
           carol.files().stat("/demo/for-carol");
         }
 
-        HandMadeRead byHand = HandMadeRead.open(first, cluster, "for-carol");
-        byHand.awaitServed();
+        RawBlockRead rawRead = RawBlockRead.open(first, cluster, "for-carol");
+        rawRead.awaitServed();
 
         admin.cluster().revokeUser("carol");
         awaitRefused(() -> carol.files().stat("/demo/for-carol"));
-        awaitShutOut(byHand);
+        awaitRejectedByStorageNode(rawRead);
         awaitRefused(() -> reader.read(LENGTH - 10, new byte[1], 0, 1));
         SkerryException refused = assertThrows(SkerryException.class, () -> join(cluster, unused));
         assertEquals(ErrorCode.TOKEN_REFUSED, refused.errorCode());
 
         ClientConfig second = join(cluster, token(admin));
-        try (Skerry again = Skerry.connect(second)) {
+        try (Skerry rejoined = Skerry.connect(second)) {
           assertArrayEquals(
-              Contents.of(1, LENGTH), Contents.read(again.files(), "/demo/for-carol"));
+              Contents.of(1, LENGTH), Contents.read(rejoined.files(), "/demo/for-carol"));
         }
         awaitRefused(() -> carol.files().list("/demo"));
       }
@@ -82,8 +81,8 @@ class P5RevocationTest {
   }
 
   @Test
-  void aProgramGoesOnWithTheNextCertificateOfItsUserAndWithNobodyElses(
-      LocalCluster cluster, @TempDir Path dir) throws Exception {
+  void clientReloadsCertificateOnlyForSameUser(LocalCluster cluster, @TempDir Path dir)
+      throws Exception {
     try (Skerry admin = cluster.connect("admin")) {
       admin.cluster().createUser("dora", 0, List.of());
       admin.cluster().createUser("emil", 0, List.of());
@@ -95,12 +94,12 @@ class P5RevocationTest {
         NodeFiles.writeIdentity(dir, joined(admin, "emil"));
         await()
             .during(Duration.ofSeconds(3))
-            .atMost(BOUND)
+            .atMost(REVOCATION_BOUND)
             .untilAsserted(() -> assertThrows(SkerryException.class, dora.cluster()::whoAmI));
 
         NodeFiles.writeIdentity(dir, joined(admin, "dora"));
         await()
-            .atMost(BOUND)
+            .atMost(REVOCATION_BOUND)
             .ignoreExceptions()
             .until(() -> dora.cluster().whoAmI().name().equals("dora"));
         X509Certificate next =
@@ -111,12 +110,12 @@ class P5RevocationTest {
   }
 
   private static JoinedIdentity joined(Skerry admin, String user) throws SkerryException {
-    String token = admin.cluster().createJoinToken("user", user, "a", "r1", TOKEN_LIFE);
-    return JoinClient.join(token, List.of(), BOUND);
+    String token = admin.cluster().createJoinToken("user", user, "a", "r1", TOKEN_TTL);
+    return JoinClient.join(token, List.of(), REVOCATION_BOUND);
   }
 
   @Test
-  void nobodyShutsHimselfOut(LocalCluster cluster) {
+  void administratorCannotRevokeSelf(LocalCluster cluster) {
     try (Skerry admin = cluster.connect("admin")) {
       SkerryException refused =
           assertThrows(SkerryException.class, () -> admin.cluster().revokeUser("admin"));
@@ -126,12 +125,12 @@ class P5RevocationTest {
   }
 
   private static String token(Skerry admin) throws SkerryException {
-    return admin.cluster().createJoinToken("user", "carol", "a", "r1", TOKEN_LIFE);
+    return admin.cluster().createJoinToken("user", "carol", "a", "r1", TOKEN_TTL);
   }
 
   private static ClientConfig join(LocalCluster cluster, String token)
       throws SkerryException, GeneralSecurityException {
-    JoinedIdentity joined = JoinClient.join(token, List.of(), BOUND);
+    JoinedIdentity joined = JoinClient.join(token, List.of(), REVOCATION_BOUND);
     MutualTls tls =
         new MutualTls(
             Pem.privateKey(joined.privateKey()),
@@ -142,7 +141,7 @@ class P5RevocationTest {
 
   private static void awaitRefused(Callable<?> call) {
     await()
-        .atMost(BOUND)
+        .atMost(REVOCATION_BOUND)
         .untilAsserted(
             () -> {
               SkerryException refused = assertThrows(SkerryException.class, call::call);
@@ -150,16 +149,15 @@ class P5RevocationTest {
             });
   }
 
-  /// By the storage node, and for the certificate: the end of the grant has another answer.
-  private static void awaitShutOut(HandMadeRead read) {
+  /// Waits until the storage node rejects the certificate. An expired capability would yield a
+  /// different status.
+  private static void awaitRejectedByStorageNode(RawBlockRead read) {
     await()
-        .atMost(BOUND)
+        .atMost(REVOCATION_BOUND)
         .untilAsserted(
             () ->
                 assertEquals(
                     Status.Code.UNAUTHENTICATED,
-                    assertThrows(StatusRuntimeException.class, read::served)
-                        .getStatus()
-                        .getCode()));
+                    assertThrows(StatusRuntimeException.class, read::read).getStatus().getCode()));
   }
 }

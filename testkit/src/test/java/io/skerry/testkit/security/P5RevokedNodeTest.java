@@ -23,41 +23,43 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P5: the certificate of a server that is revoked opens nothing any more; a new one brings it back
-/// with all it has.
+/// P5: a revoked server's certificate is rejected. With a new certificate, the server rejoins with
+/// its data.
 @ExtendWith(PrivateCluster.class)
 @Tag("e2e")
 class P5RevokedNodeTest {
-  /// The bound for removed rights.
-  private static final Duration BOUND = Duration.ofSeconds(60);
+  /// Maximum time for a revocation to take effect (P5).
+  private static final Duration REVOCATION_BOUND = Duration.ofSeconds(60);
 
   private static final byte[] CONTENT = Contents.of(1, 3_000_000);
 
   @Test
-  void aStorageNodeComesBackWithANewCertificateOnly(LocalCluster cluster) throws Exception {
+  void revokedStorageNodeRejoinsOnlyWithNewCertificate(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/f", CONTENT);
       ClusterDescription.Node node = node(admin, "s1");
-      var _ = admin.cluster().createJoinToken("storage", "unused", "a", "r1", BOUND);
+      var _ = admin.cluster().createJoinToken("storage", "unused", "a", "r1", REVOCATION_BOUND);
       assertEquals(NodeRevocation.TOKENS_ONLY, admin.cluster().revokeNode("unused"));
       assertEquals(NodeRevocation.CERTIFICATES, admin.cluster().revokeNode("s1"));
-      await().atMost(BOUND).until(() -> node(admin, "s1").state().equals("down"));
+      await().atMost(REVOCATION_BOUND).until(() -> node(admin, "s1").state().equals("down"));
       assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
       ClusterNode server = cluster.server("s1");
       cluster.stop("s1");
-      ClusterNode.ExitResult ended = server.startExpectingFailure();
-      assertTrue(String.join(" ", ended.stderr()).contains("was revoked"), ended.toString());
+      ClusterNode.ExitResult exit = server.startExpectingFailure();
+      assertTrue(String.join(" ", exit.stderr()).contains("was revoked"), exit.toString());
 
       String token =
-          admin.cluster().createJoinToken("storage", "s1", node.site(), node.rack(), BOUND);
-      JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), BOUND);
+          admin
+              .cluster()
+              .createJoinToken("storage", "s1", node.site(), node.rack(), REVOCATION_BOUND);
+      JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), REVOCATION_BOUND);
       Path conf = server.directory().resolve("conf/tls");
       Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());
       Files.writeString(conf.resolve("key.pem"), joined.privateKey());
       cluster.restart("s1");
       cluster.awaitStorageNodesUp(ExclusiveCluster.STORAGE_NODES);
-      await().atMost(BOUND).until(() -> admin.cluster().health().problems().isEmpty());
+      await().atMost(REVOCATION_BOUND).until(() -> admin.cluster().health().problems().isEmpty());
     }
   }
 

@@ -54,12 +54,13 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: whoever has a copy of one storage node's folder can pretend to be that node, and no more: he
-/// opens no file, signs no certificate, and speaks for no other node.
+/// P5: an attacker with a copy of a storage node's directory can impersonate only that node, and
+/// cannot open files or issue certificates.
 class P5StolenNodeTest {
   private static final byte[] CONTENT = Contents.of(99, 300_000);
 
-  /// Soon: nodes take no capability that lives longer than those of the service.
+  /// In the near future, because nodes reject capabilities that outlast those the metadata service
+  /// issues.
   private static final long EXPIRES_AT_MILLIS =
       System.currentTimeMillis() + Duration.ofMinutes(4).toMillis();
 
@@ -69,13 +70,13 @@ class P5StolenNodeTest {
   private static LocalCluster cluster;
   private static Path copy;
 
-  /// After so many a client opens a stream for its calls.
+  /// Enough calls for the client to open a multiplexed stream.
   private static final int CALLS_ON_ONE_STREAM = 40;
 
   private static MutualTls stolen;
 
   @BeforeAll
-  static void stealTheDir() throws Exception {
+  static void copyNodeDirectory() throws Exception {
     cluster = LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"));
     try (Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/secret", CONTENT);
@@ -103,34 +104,35 @@ class P5StolenNodeTest {
   }
 
   @Test
-  void theFolderHoldsNoKeyButTheNodesOwn() throws Exception {
+  void directoryContainsOnlyTheNodesOwnKey() throws Exception {
     try (Stream<Path> files = Files.walk(copy)) {
       List<String> withKeys =
           files
               .filter(Files::isRegularFile)
-              .filter(P5StolenNodeTest::holdsPrivateKey)
+              .filter(P5StolenNodeTest::containsPrivateKey)
               .map(file -> copy.relativize(file).toString())
               .toList();
       assertEquals(List.of("conf/tls/key.pem"), withKeys);
     }
-    assertFalse(stolen.chain().get(0).getBasicConstraints() >= 0, "it may sign certificates");
+    assertFalse(
+        stolen.chain().get(0).getBasicConstraints() >= 0, "the node certificate must not be a CA");
   }
 
   @Test
-  void itsCertificateOpensNoFileAndAdministersNothing() throws Exception {
+  void nodeCertificateGrantsNoFileOrAdminAccess() throws Exception {
     ClientConfig alice = cluster.config("alice", "a");
     ClientConfig thief =
         ClientConfig.of(alice.cluster(), cluster.metadataServers(), stolen)
             .withCallTimeout(Duration.ofSeconds(20));
     try (Skerry skerry = Skerry.connect(thief)) {
-      assertEquals(ErrorCode.ROLE_REFUSED, denied(() -> skerry.files().open("/demo/secret")));
-      assertEquals(ErrorCode.ROLE_REFUSED, denied(() -> skerry.files().list("/demo")));
+      assertEquals(ErrorCode.ROLE_REFUSED, clientError(() -> skerry.files().open("/demo/secret")));
+      assertEquals(ErrorCode.ROLE_REFUSED, clientError(() -> skerry.files().list("/demo")));
       for (int i = 0; i < CALLS_ON_ONE_STREAM; i++) {
-        assertEquals(ErrorCode.ROLE_REFUSED, denied(() -> skerry.files().stat("/demo")));
+        assertEquals(ErrorCode.ROLE_REFUSED, clientError(() -> skerry.files().stat("/demo")));
       }
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          denied(
+          clientError(
               () ->
                   skerry
                       .cluster()
@@ -139,7 +141,7 @@ class P5StolenNodeTest {
   }
 
   @Test
-  void certificatesThatItsKeySignsAreRefusedByEveryServer() throws Exception {
+  void certificatesSignedWithNodeKeyAreRejected() throws Exception {
     CertificateAuthority forger = new CertificateAuthority(stolen.key(), stolen.chain().get(0));
     KeyPair pair = CertificateAuthority.newKeyPair();
     PeerIdentity admin =
@@ -150,8 +152,8 @@ class P5StolenNodeTest {
     ManagedChannel metadata = toMetadata(tls);
     ManagedChannel peer = toNode(tls, node("s2"));
     try {
-      assertEquals(Status.Code.UNAVAILABLE, refused(() -> heartbeat(metadata, "s1")));
-      assertEquals(Status.Code.UNAVAILABLE, refused(() -> read(peer, proof(new byte[32], 0))));
+      assertEquals(Status.Code.UNAVAILABLE, rpcStatus(() -> heartbeat(metadata, "s1")));
+      assertEquals(Status.Code.UNAVAILABLE, rpcStatus(() -> read(peer, proof(new byte[32], 0))));
     } finally {
       metadata.shutdownNow();
       peer.shutdownNow();
@@ -159,22 +161,22 @@ class P5StolenNodeTest {
   }
 
   @Test
-  void itGetsNoKeysOfItsPeersAndSpeaksForNone() throws Exception {
+  void nodeCannotImpersonatePeersOrObtainTheirKeys() throws Exception {
     int peer = node("s2").id();
     ManagedChannel channel = toMetadata(stolen);
     try {
-      HeartbeatReply own = heartbeat(channel, "s1");
-      assertEquals(node("s1").id(), own.getNode());
-      assertEquals(ErrorCode.ROLE_REFUSED, refusal(() -> heartbeat(channel, "s2")));
+      HeartbeatReply reply = heartbeat(channel, "s1");
+      assertEquals(node("s1").id(), reply.getNode());
+      assertEquals(ErrorCode.ROLE_REFUSED, rpcError(() -> heartbeat(channel, "s2")));
       GroupHeartbeatRequest asPeer =
           GroupHeartbeatRequest.newBuilder()
               .setGroup(1)
               .setNode(peer)
-              .setIncarnation(own.getIncarnation())
+              .setIncarnation(reply.getIncarnation())
               .build();
       assertEquals(
           ErrorCode.ROLE_REFUSED,
-          refusal(
+          rpcError(
               () ->
                   StorageMembershipServiceGrpc.newBlockingStub(channel)
                       .withDeadlineAfter(20, TimeUnit.SECONDS)
@@ -185,7 +187,7 @@ class P5StolenNodeTest {
   }
 
   @Test
-  void capabilitiesThatItSignsOpenItselfButNoPeer() throws Exception {
+  void forgedCapabilitiesWorkOnlyOnTheStolenNode() throws Exception {
     ManagedChannel metadata = toMetadata(stolen);
     ManagedChannel itself = toNode(stolen, node("s1"));
     ManagedChannel peer = toNode(stolen, node("s2"));
@@ -195,8 +197,8 @@ class P5StolenNodeTest {
       CapabilityProof forItself = signed(secret, key.getVersion(), node("s1").id());
       CapabilityProof forPeer = signed(secret, key.getVersion(), node("s2").id());
 
-      assertNotEquals(ErrorCode.CAPABILITY_REFUSED, refusal(() -> read(itself, forItself)));
-      assertEquals(ErrorCode.CAPABILITY_REFUSED, refusal(() -> read(peer, forPeer)));
+      assertNotEquals(ErrorCode.CAPABILITY_REFUSED, rpcError(() -> read(itself, forItself)));
+      assertEquals(ErrorCode.CAPABILITY_REFUSED, rpcError(() -> read(peer, forPeer)));
     } finally {
       metadata.shutdownNow();
       itself.shutdownNow();
@@ -204,27 +206,27 @@ class P5StolenNodeTest {
     }
   }
 
-  /// Something that is expected to fail.
+  /// An operation that is expected to fail.
   private interface Attempt {
     void run() throws Exception;
   }
 
-  private static ErrorCode denied(Attempt attempt) {
+  private static ErrorCode clientError(Attempt attempt) {
     return assertThrows(SkerryException.class, attempt::run).errorCode();
   }
 
-  private static Status.Code refused(Attempt attempt) {
+  private static Status.Code rpcStatus(Attempt attempt) {
     return assertThrows(StatusRuntimeException.class, attempt::run).getStatus().getCode();
   }
 
-  private static ErrorCode refusal(Attempt attempt) {
+  private static ErrorCode rpcError(Attempt attempt) {
     StatusRuntimeException refused = assertThrows(StatusRuntimeException.class, attempt::run);
     return ErrorTrailer.detail(refused)
         .map(detail -> ErrorCode.ofNumber(detail.getCode()))
         .orElseThrow(() -> new AssertionError("no detail in " + refused));
   }
 
-  private static boolean holdsPrivateKey(Path file) {
+  private static boolean containsPrivateKey(Path file) {
     try {
       String text = Files.readString(file, StandardCharsets.ISO_8859_1);
       return text.contains("PRIVATE KEY");

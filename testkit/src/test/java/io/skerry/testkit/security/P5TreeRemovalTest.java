@@ -14,14 +14,16 @@ import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// P5: removing a tree in one step takes the rights that removing it name by name would.
+/// P5: deleting a tree in one operation requires the same permissions as deleting it entry by
+/// entry.
 @ExtendWith(SharedCluster.class)
 class P5TreeRemovalTest {
-  /// Doubled so often, it has more directories than one command looks at.
+  /// Produces more directories than a single command checks.
   private static final int DOUBLINGS = 11;
 
   @Test
-  void aLargeTreeStaysUntilWhatIsPrivateInItHasGone(LocalCluster cluster) throws IOException {
+  void largeTreeDeleteIsDeniedUntilPrivateDirectoryIsEmpty(LocalCluster cluster)
+      throws IOException {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
@@ -40,7 +42,7 @@ class P5TreeRemovalTest {
           assertThrows(SkerryException.class, () -> files.deleteTree("/trees/t"));
 
       assertEquals(
-          "/trees/t: Permission denied: its directory 0/private may not be emptied; nothing was"
+          "/trees/t: Permission denied: subdirectory 0/private cannot be emptied; nothing was"
               + " removed",
           refused.getMessage());
       alice.files().removeDirectory("/trees/t/0/private/d");

@@ -19,21 +19,20 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// `skerry bench` measures the cluster and not the client's caches, and leaves nothing behind.
+/// Tests that `skerry bench` bypasses client caches and removes its files.
 @ExtendWith(SharedCluster.class)
 class BenchTest {
   @TempDir Path home;
 
   @Test
-  void filesOfSeveralWritesAreReadBackPastTheCacheOfTheProfile(LocalCluster cluster)
-      throws Exception {
+  void benchmarkBypassesConfiguredContentCache(LocalCluster cluster) throws Exception {
     CliRun cli = CliRun.of(cluster, home, List.of("alice"));
     cli.succeed("mkdir", "/demo/measured");
     Path config = home.resolve(".config/skerry/config.yaml");
     Path cache = home.resolve("kept");
-    String keeping = "    contentCacheSize: 64MiB\n    contentCacheDir: " + cache + "\n";
+    String cacheSettings = "    contentCacheSize: 64MiB\n    contentCacheDir: " + cache + "\n";
     Files.writeString(
-        config, Files.readString(config).replace("identities:\n", keeping + "identities:\n"));
+        config, Files.readString(config).replace("identities:\n", cacheSettings + "identities:\n"));
     String command =
         "bench small --bytes 1048577 --threads 1 --seconds 1 --warm-up 0 --json"
             + " --path /demo/measured";
@@ -44,11 +43,11 @@ class BenchTest {
     assertTrue(json.startsWith("{\"command\":\"skerry " + command + '"'), json);
     assertTrue(json.contains("\"op\":\"small_read1048577b\""), json);
     assertEquals("", cli.succeed("ls", "-a", "/demo/measured"));
-    assertTrue(Files.exists(cache), "other commands use it");
+    assertTrue(Files.exists(cache), "other commands must use the cache");
   }
 
   @Test
-  void whoIsInterruptedRemovesHisFolder(LocalCluster cluster) throws Exception {
+  void interruptedBenchmarkRemovesItsDirectory(LocalCluster cluster) throws Exception {
     CliRun cli = CliRun.of(cluster, home, List.of("alice"));
     cli.succeed("mkdir", "/demo/broken-off");
     String dir = "/demo/broken-off/.bench-" + ProcessHandle.current().pid();

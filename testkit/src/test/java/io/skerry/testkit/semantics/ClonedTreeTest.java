@@ -19,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Whole trees that share their content, by the library and by `skerry cp -r --reflink`.
+/// Tests tree cloning through the library and `skerry cp -r --reflink`.
 @ExtendWith(SharedCluster.class)
 class ClonedTreeTest {
   private static final int FILES = 50;
 
-  /// With these the whole is more than one command copies.
+  /// Makes the tree too large to clone in a single metadata command.
   private static final int DIRECTORIES = 45;
 
   @TempDir Path home;
@@ -41,9 +41,9 @@ class ClonedTreeTest {
       }
       for (int i = 1; i < DIRECTORIES; i++) {
         String copy = "/demo/cloned/original/" + i;
-        TreeClone made = files.cloneTree("/demo/cloned/original/0", copy, /* keepTimes= */ false);
-        assertEquals(FILES, made.files());
-        assertEquals(2, made.directories());
+        TreeClone result = files.cloneTree("/demo/cloned/original/0", copy, /* keepTimes= */ false);
+        assertEquals(FILES, result.files());
+        assertEquals(2, result.directories());
       }
       CliRun cli = CliRun.of(cluster, home, List.of("alice"));
       CliRun.Result copied =

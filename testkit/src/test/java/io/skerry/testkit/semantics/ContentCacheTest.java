@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What one client of a machine has read the next one has there, if it may read it at all.
+/// Clients on one machine share the disk cache, subject to file permissions.
 @ExtendWith(SharedCluster.class)
 class ContentCacheTest {
   private static final String PATH = "/demo/kept-contents";
@@ -30,12 +30,12 @@ class ContentCacheTest {
     return cluster.config(user, "a").withContentCache(new ContentCache(directory, 64 << 20));
   }
 
-  private static long fromNodes(Skerry skerry) {
+  private static long bytesReadFromNodes(Skerry skerry) {
     return skerry.statistics().nodes().stream().mapToLong(NodeTransfer::bytesRead).sum();
   }
 
   @Test
-  void storageNodesAreAskedOnceAndRightsCountEvenSo(LocalCluster cluster) throws Exception {
+  void cacheAvoidsStorageReadsAndEnforcesPermissions(LocalCluster cluster) throws Exception {
     byte[] content = Contents.of(7, 20_000_000);
     try (Skerry alice = Skerry.connect(config(cluster, "alice"))) {
       Contents.write(alice.files(), PATH, content);
@@ -43,18 +43,18 @@ class ContentCacheTest {
       await()
           .until(
               () -> {
-                long before = fromNodes(alice);
+                long before = bytesReadFromNodes(alice);
                 assertArrayEquals(content, Contents.read(alice.files(), PATH));
-                return fromNodes(alice) == before;
+                return bytesReadFromNodes(alice) == before;
               });
     }
-    try (Skerry again = Skerry.connect(config(cluster, "alice"));
+    try (Skerry secondClient = Skerry.connect(config(cluster, "alice"));
         Skerry bob = Skerry.connect(config(cluster, "bob"))) {
-      assertArrayEquals(content, Contents.read(again.files(), PATH));
-      assertEquals(0, fromNodes(again));
-      SkerryException refused =
+      assertArrayEquals(content, Contents.read(secondClient.files(), PATH));
+      assertEquals(0, bytesReadFromNodes(secondClient));
+      SkerryException failure =
           assertThrows(SkerryException.class, () -> Contents.read(bob.files(), PATH));
-      assertEquals(ErrorCode.PERMISSION_DENIED, refused.errorCode());
+      assertEquals(ErrorCode.PERMISSION_DENIED, failure.errorCode());
     }
   }
 }

@@ -19,26 +19,26 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Files that are made in one call have each their own outcome.
+/// Each file in a `createAll` batch succeeds or fails independently.
 @ExtendWith(SharedCluster.class)
 class CreateAllTest {
   private static final String DIR = "/demo/create-all";
 
-  private static List<String> words(List<CreateOutcome> outcomes) {
+  private static List<String> describe(List<CreateOutcome> outcomes) {
     return outcomes.stream()
         .map(
             outcome ->
                 switch (outcome) {
-                  case CreateOutcome.Created made -> made.status().size() + " bytes";
+                  case CreateOutcome.Created created -> created.status().size() + " bytes";
                   case CreateOutcome.Failed failed -> failed.failure().errorCode().name();
                 })
         .toList();
   }
 
   @Test
-  void filesThatFailHinderNoOthers(LocalCluster cluster) throws Exception {
+  void failuresDoNotAffectOtherFiles(LocalCluster cluster) throws Exception {
     byte[] content = Contents.of(1, 600_000);
-    CreateOptions secret = CreateOptions.defaults().withMode(0600);
+    CreateOptions ownerOnly = CreateOptions.defaults().withMode(0600);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withMemoryBytes(4 << 20))) {
       FileSystem files = alice.files();
       files.createDirectory(DIR, 0755);
@@ -51,7 +51,7 @@ class CreateAllTest {
               SmallFile.of(DIR + "/large", content),
               SmallFile.of(DIR + "/missing/file", new byte[5]),
               SmallFile.of("/demo", new byte[5]),
-              new SmallFile(DIR + "/part", ByteBuffer.wrap(content, 7, 9_000), secret));
+              new SmallFile(DIR + "/part", ByteBuffer.wrap(content, 7, 9_000), ownerOnly));
 
       assertEquals(
           List.of(
@@ -62,7 +62,7 @@ class CreateAllTest {
               "NOT_FOUND",
               "INVALID_ARGUMENT",
               "9000 bytes"),
-          words(files.createAll(batch)));
+          describe(files.createAll(batch)));
       assertArrayEquals(new byte[3], Contents.read(files, DIR + "/taken"));
       assertArrayEquals(content, Contents.read(files, DIR + "/large"));
       assertArrayEquals(Arrays.copyOfRange(content, 7, 9_007), Contents.read(files, DIR + "/part"));
@@ -71,14 +71,14 @@ class CreateAllTest {
   }
 
   @Test
-  void whoIsInterruptedBeginsNoFile(LocalCluster cluster) throws Exception {
+  void interruptedCallerCreatesNoFiles(LocalCluster cluster) throws Exception {
     String path = DIR + "-interrupted";
     try (Skerry alice = cluster.connect("alice")) {
       Thread.currentThread().interrupt();
       List<CreateOutcome> outcomes =
           alice.files().createAll(List.of(SmallFile.of(path, new byte[1])));
       assertTrue(Thread.interrupted());
-      assertEquals(List.of("UNAVAILABLE"), words(outcomes));
+      assertEquals(List.of("UNAVAILABLE"), describe(outcomes));
       assertFalse(alice.files().exists(path));
     }
   }

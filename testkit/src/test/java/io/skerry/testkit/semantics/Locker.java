@@ -10,20 +10,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/// A client as a process of its own that can be put to sleep: locks a file, writes to it, says
-/// `locked`, and at the next byte of its input commits and says `written`, or with what error it
-/// was refused. `Locker IDENTITY PATH SERVER...`.
+/// A lock holder that runs as a separate process so that a test can suspend it. Locks a file,
+/// writes to it and prints `locked`. After reading one byte from standard input, it commits and
+/// prints `written` or the error code.
 public final class Locker {
   private Locker() {}
 
-  /// Takes the lock at once.
+  /// Usage: `Locker IDENTITY PATH SERVER...`. Fails if the file is already locked.
   public static void main(String[] arguments) throws IOException {
     List<String> servers = List.of(arguments).subList(2, arguments.length);
     ClientConfig config = ClientConfig.ofIdentity(Path.of(arguments[0]), servers);
     try (Skerry client = Skerry.connect(config)) {
       FileEditor editor = client.files().edit(arguments[1], CreateOptions.defaults().updating());
       if (editor.tryLock(LockSpec.exclusive(0, Long.MAX_VALUE)).isEmpty()) {
-        throw new IOException("somebody else has the lock");
+        throw new IOException("the file is already locked");
       }
       editor.write(0, new byte[] {1}, 0, 1);
       System.out.println("locked");

@@ -36,12 +36,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Advisory locks of several clients of one cluster, while leaders die and clients sleep.
+/// Tests advisory locks across clients, including leader failover and suspended clients.
 final class LocksTest {
   private static final int DATA_GROUP = 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
   private static final int LEASE_MILLIS = 4_000;
-  private static final LockSpec ALL = LockSpec.exclusive(0, Long.MAX_VALUE);
+  private static final LockSpec FULL_RANGE = LockSpec.exclusive(0, Long.MAX_VALUE);
 
   @TempDir static Path directory;
   private static LocalCluster cluster;
@@ -61,36 +61,36 @@ final class LocksTest {
     return client.files().edit(path, CreateOptions.defaults().updating());
   }
 
-  /// Waits for a lock on a thread of its own.
-  private static CompletableFuture<Optional<FileLock>> waiting(FileEditor editor, LockSpec spec) {
-    CompletableFuture<Optional<FileLock>> response = new CompletableFuture<>();
+  /// Acquires a lock on a new thread.
+  private static CompletableFuture<Optional<FileLock>> lockAsync(FileEditor editor, LockSpec spec) {
+    CompletableFuture<Optional<FileLock>> future = new CompletableFuture<>();
     Thread.ofPlatform()
         .daemon()
         .start(
             () -> {
               try {
-                response.complete(editor.lock(spec, TIMEOUT));
+                future.complete(editor.lock(spec, TIMEOUT));
               } catch (SkerryException | InterruptedException | RuntimeException e) {
-                response.completeExceptionally(e);
+                future.completeExceptionally(e);
               }
             });
-    return response;
+    return future;
   }
 
-  private static FileLock got(CompletableFuture<Optional<FileLock>> response) throws Exception {
-    return response.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).orElseThrow();
+  private static FileLock awaitLock(CompletableFuture<Optional<FileLock>> future) throws Exception {
+    return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS).orElseThrow();
   }
 
   @Test
-  void aLockHasAKindANumberAndAHolder() throws Exception {
+  void lockHasKindFencingTokenAndHolder() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/exclude");
         FileEditor b = edit(other, "/demo/exclude")) {
       FileLock first = a.tryLock(LockSpec.exclusive(10, 10)).orElseThrow();
       assertTrue(b.tryLock(LockSpec.wholeFile(/* exclusive= */ true)).isPresent());
-      FileLock beside = b.tryLock(LockSpec.exclusive(20, Long.MAX_VALUE)).orElseThrow();
-      assertTrue(beside.fencingToken() > first.fencingToken());
+      FileLock adjacent = b.tryLock(LockSpec.exclusive(20, Long.MAX_VALUE)).orElseThrow();
+      assertTrue(adjacent.fencingToken() > first.fencingToken());
       LockHolder holder =
           other.files().locks().findConflict(b.inodePath(), LockSpec.shared(0, 15)).orElseThrow();
       assertEquals(10, holder.lock().start());
@@ -101,19 +101,19 @@ final class LocksTest {
   }
 
   @Test
-  void whoHasLostHisRoleLosesTheLocksThatItGaveHim() throws Exception {
+  void revokingRoleReleasesLocks() throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
       admin.cluster().createNamespace(NamespaceSpec.of("roles").withOwner("alice").withMode(0777));
-      try (FileEditor his = edit(bob, "/roles/f")) {
-        FileLock lock = his.tryLock(ALL).orElseThrow();
+      try (FileEditor bobEditor = edit(bob, "/roles/f")) {
+        FileLock lock = bobEditor.tryLock(FULL_RANGE).orElseThrow();
         bob.files().setMode("/roles/f", 0666);
 
         alice.cluster().grantRole("roles", "everybody", NamespaceRole.READER);
 
-        try (FileEditor hers = edit(alice, "/roles/f")) {
-          got(waiting(hers, ALL)).close();
+        try (FileEditor aliceEditor = edit(alice, "/roles/f")) {
+          awaitLock(lockAsync(aliceEditor, FULL_RANGE)).close();
         }
         assertFalse(lock.isValid());
       }
@@ -121,25 +121,25 @@ final class LocksTest {
   }
 
   @Test
-  void whoWaitsIsWokenAlsoByANewLeader() throws Exception {
+  void waiterAcquiresLockAfterFailover() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/woken");
         FileEditor b = edit(other, "/demo/woken")) {
-      FileLock first = a.tryLock(ALL).orElseThrow();
-      CompletableFuture<Optional<FileLock>> response = waiting(b, ALL);
+      FileLock first = a.tryLock(FULL_RANGE).orElseThrow();
+      CompletableFuture<Optional<FileLock>> future = lockAsync(b, FULL_RANGE);
       String leader = cluster.awaitLeader(DATA_GROUP);
       cluster.kill(leader);
       first.close();
-      FileLock second = got(response);
+      FileLock second = awaitLock(future);
       assertTrue(second.fencingToken() > first.fencingToken());
-      assertTrue(a.tryLock(ALL).isEmpty());
+      assertTrue(a.tryLock(FULL_RANGE).isEmpty());
       cluster.restart(leader);
     }
   }
 
   @Test
-  void noLockIsLostOrGrantedTwiceWhenTheLeaderDies() throws Exception {
+  void failoverNeitherLosesNorDuplicatesLocks() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/hundred");
@@ -151,7 +151,7 @@ final class LocksTest {
       String leader = cluster.awaitLeader(DATA_GROUP);
       cluster.kill(leader);
       for (int i = 0; i < 100; i++) {
-        assertTrue(b.tryLock(LockSpec.shared(2L * i, 1)).isEmpty(), "lost: lock " + i);
+        assertTrue(b.tryLock(LockSpec.shared(2L * i, 1)).isEmpty(), "lost lock " + i);
       }
       for (int i = 0; i < 100; i += 10) {
         assertTrue(locks.get(i).isValid());
@@ -164,41 +164,42 @@ final class LocksTest {
   }
 
   @Test
-  void whoClosesACircleIsTold() throws Exception {
+  void detectsDeadlock() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/circle");
         FileEditor b = edit(other, "/demo/circle")) {
       FileLock left = a.tryLock(LockSpec.exclusive(0, 1)).orElseThrow();
       FileLock right = b.tryLock(LockSpec.exclusive(1, 1)).orElseThrow();
-      CompletableFuture<Optional<FileLock>> across = waiting(a, LockSpec.exclusive(1, 1));
-      CompletableFuture<Optional<FileLock>> back = waiting(b, LockSpec.exclusive(0, 1));
-      CompletableFuture.anyOf(across.handle((l, e) -> l), back.handle((l, e) -> l))
+      CompletableFuture<Optional<FileLock>> firstWaiter = lockAsync(a, LockSpec.exclusive(1, 1));
+      CompletableFuture<Optional<FileLock>> secondWaiter = lockAsync(b, LockSpec.exclusive(0, 1));
+      CompletableFuture.anyOf(firstWaiter.handle((l, e) -> l), secondWaiter.handle((l, e) -> l))
           .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-      boolean first = across.isDone();
-      ExecutionException told =
-          assertThrows(ExecutionException.class, () -> got(first ? across : back));
-      SkerryException deadlock = assertInstanceOf(SkerryException.class, told.getCause());
+      boolean first = firstWaiter.isDone();
+      ExecutionException failure =
+          assertThrows(
+              ExecutionException.class, () -> awaitLock(first ? firstWaiter : secondWaiter));
+      SkerryException deadlock = assertInstanceOf(SkerryException.class, failure.getCause());
       assertEquals(ErrorCode.DEADLOCK, deadlock.errorCode());
       (first ? left : right).close();
-      got(first ? back : across).close();
+      awaitLock(first ? secondWaiter : firstWaiter).close();
     }
   }
 
   @Test
-  void waitingEndsWhenTheThreadIsInterrupted() throws Exception {
+  void lockWaitIsInterruptible() throws Exception {
     try (Skerry one = cluster.connect("alice");
         Skerry other = cluster.connect("alice");
         FileEditor a = edit(one, "/demo/interrupted");
         FileEditor b = edit(other, "/demo/interrupted")) {
-      FileLock first = a.tryLock(ALL).orElseThrow();
+      FileLock first = a.tryLock(FULL_RANGE).orElseThrow();
       CompletableFuture<Boolean> ended = new CompletableFuture<>();
       Thread waiter =
           Thread.ofPlatform()
               .start(
                   () -> {
                     try {
-                      ended.complete(b.lock(ALL, TIMEOUT).isEmpty());
+                      ended.complete(b.lock(FULL_RANGE, TIMEOUT).isEmpty());
                     } catch (InterruptedException e) {
                       ended.complete(true);
                     } catch (SkerryException e) {
@@ -208,37 +209,38 @@ final class LocksTest {
       waiter.interrupt();
       assertTrue(ended.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
       first.close();
-      assertTrue(a.tryLock(ALL).isPresent());
+      assertTrue(a.tryLock(FULL_RANGE).isPresent());
     }
   }
 
   @Test
   @Tag("e2e")
-  void whoSleptCannotWriteUnderALockThatOthersHave() throws Exception {
-    Process sleeper = sleeper("/demo/fenced");
+  void suspendedHolderIsFenced() throws Exception {
+    Process locker = startLocker("/demo/fenced");
     try (Skerry other = cluster.connect("alice");
-        BufferedReader lines = sleeper.inputReader()) {
+        BufferedReader lines = locker.inputReader()) {
       assertEquals("locked", lines.readLine());
-      signal(sleeper, "STOP");
+      signal(locker, "STOP");
       try (FileEditor editor = edit(other, "/demo/fenced")) {
-        FileLock taken = got(waiting(editor, ALL)); // when the session has ended
+        FileLock lock =
+            awaitLock(lockAsync(editor, FULL_RANGE)); // blocks until the session expires
         editor.write(0, new byte[] {3}, 0, 1);
-        taken.close();
-        signal(sleeper, "CONT");
-        sleeper.getOutputStream().write('\n');
-        sleeper.getOutputStream().flush();
+        lock.close();
+        signal(locker, "CONT");
+        locker.getOutputStream().write('\n');
+        locker.getOutputStream().flush();
         assertEquals("LOCK_LOST", lines.readLine());
         byte[] content = new byte[1];
         assertEquals(1, editor.read(0, content, 0, 1));
         assertArrayEquals(new byte[] {3}, content);
-        editor.tryLock(ALL).orElseThrow().close();
+        editor.tryLock(FULL_RANGE).orElseThrow().close();
       }
     } finally {
-      sleeper.destroyForcibly().waitFor();
+      locker.destroyForcibly().waitFor();
     }
   }
 
-  private static Process sleeper(String path) throws IOException {
+  private static Process startLocker(String path) throws IOException {
     List<String> command = TestJvm.client(Locker.class, "-Xmx64m");
     command.addAll(List.of(cluster.identity("alice").toString(), path));
     command.addAll(cluster.metadataServers());

@@ -31,12 +31,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// Links, special files, holes and the rights on them, from one client's call to what another
-/// client sees.
+/// Tests links, special files, holes and their permissions as observed by a second client.
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class PosixSemanticsTest {
-  private static final int RECORD = 1_000;
+  private static final int RECORD_BYTES = 1_000;
 
   private Skerry aliceClient;
   private Skerry bobClient;
@@ -57,9 +56,9 @@ class PosixSemanticsTest {
     bobClient.close();
   }
 
-  private static void refused(ErrorCode code, Executable call) {
-    SkerryException refused = assertThrows(SkerryException.class, call);
-    assertEquals(code, refused.errorCode(), refused::getMessage);
+  private static void assertFails(ErrorCode code, Executable call) {
+    SkerryException failure = assertThrows(SkerryException.class, call);
+    assertEquals(code, failure.errorCode(), failure::getMessage);
   }
 
   private static byte[] write(FileSystem files, String path, int length) throws IOException {
@@ -79,7 +78,7 @@ class PosixSemanticsTest {
   }
 
   @Test
-  void theLastOfTwoNamesKeepsTheContent() throws Exception {
+  void remainingHardLinkKeepsData() throws Exception {
     byte[] content = write(alice, "/demo/hard-1", 100_000);
     FileStatus linked = alice.createLink("/demo/hard-2", "/demo/hard-1");
     assertEquals(2, linked.links());
@@ -88,11 +87,11 @@ class PosixSemanticsTest {
     assertEquals(1, bob.stat("/demo/hard-2").links());
     assertArrayEquals(content, read(bob, "/demo/hard-2"));
     alice.createDirectory("/demo/hard-dir", 0755);
-    refused(ErrorCode.NOT_PERMITTED, () -> alice.createLink("/demo/hard-3", "/demo/hard-dir"));
+    assertFails(ErrorCode.NOT_PERMITTED, () -> alice.createLink("/demo/hard-3", "/demo/hard-dir"));
   }
 
   @Test
-  void linksInPathsLeadToTheSameFileForEverybody() throws Exception {
+  void symlinksResolveIdenticallyForAllClients() throws Exception {
     alice.createDirectories("/demo/soft/deep/er", 0755);
     byte[] content = write(alice, "/demo/soft/file", 5_000);
     alice.createSymbolicLink("/demo/soft/deep/er/up", "../../file");
@@ -103,7 +102,7 @@ class PosixSemanticsTest {
     assertEquals(FileType.DIRECTORY, bob.stat("/demo/shortcut", LinkPolicy.FOLLOW).type());
     assertEquals("er", bob.list("/demo/shortcut").iterator().next().name());
     alice.createSymbolicLink("/demo/round", "round");
-    refused(ErrorCode.SYMBOLIC_LINK_LOOP, () -> alice.open("/demo/round"));
+    assertFails(ErrorCode.SYMBOLIC_LINK_LOOP, () -> alice.open("/demo/round"));
     alice.createSymbolicLink("/demo/dangling", "soft/made");
     try (FileWriter writer =
         alice.create("/demo/dangling", CreateOptions.defaults().overwriting())) {
@@ -113,7 +112,7 @@ class PosixSemanticsTest {
   }
 
   @Test
-  void twoNamesChangePlaces() throws Exception {
+  void exchangeSwapsEntries() throws Exception {
     alice.createDirectory("/demo/current", 0755);
     write(alice, "/demo/current/old", 1);
     write(alice, "/demo/next", 2);
@@ -121,7 +120,7 @@ class PosixSemanticsTest {
 
     assertEquals(2, bob.stat("/demo/current").size());
     assertEquals(1, bob.stat("/demo/next/old").size());
-    refused(ErrorCode.ALREADY_EXISTS, () -> alice.rename("/demo/next", "/demo/current", false));
+    assertFails(ErrorCode.ALREADY_EXISTS, () -> alice.rename("/demo/next", "/demo/current", false));
   }
 
   @Test
@@ -135,31 +134,31 @@ class PosixSemanticsTest {
     alice.truncate("/demo/holed", 70_000);
     byte[] grown = Arrays.copyOf(Arrays.copyOf(content, 10), 70_000);
     assertArrayEquals(grown, read(bob, "/demo/holed"));
-    refused(ErrorCode.PERMISSION_DENIED, () -> bob.punchHole("/demo/holed", 0, 1));
+    assertFails(ErrorCode.PERMISSION_DENIED, () -> bob.punchHole("/demo/holed", 0, 1));
   }
 
   @Test
-  void specialFilesAreKeptButNotOpened() throws Exception {
+  void specialFilesAreStoredButCannotBeOpened() throws Exception {
     FileStatus fifo = alice.createSpecial("/demo/pipe", FileType.FIFO, 0640, 0);
     assertEquals(FileType.FIFO, bob.stat("/demo/pipe").type());
     assertEquals(0640, fifo.mode());
-    refused(ErrorCode.NO_SUCH_DEVICE, () -> alice.open("/demo/pipe"));
-    refused(
+    assertFails(ErrorCode.NO_SUCH_DEVICE, () -> alice.open("/demo/pipe"));
+    assertFails(
         ErrorCode.NOT_PERMITTED,
         () -> alice.createSpecial("/demo/null", FileType.CHARACTER_DEVICE, 0666, 1L << 32 | 3));
     assertFalse(bob.exists("/demo/null"));
   }
 
   @Test
-  void attributesTravel() throws Exception {
+  void xattrsAreVisibleToOtherClients() throws Exception {
     write(alice, "/demo/tagged", 1);
     byte[] value = {0, 1, -1};
     alice.attributes().set("/demo/tagged", "user.colour", value, SetMode.MUST_NOT_EXIST);
 
     assertEquals(List.of("user.colour"), bob.attributes().list("/demo/tagged"));
     assertArrayEquals(value, bob.attributes().get("/demo/tagged", "user.colour"));
-    refused(ErrorCode.NO_DATA, () -> bob.attributes().get("/demo/tagged", "user.size"));
-    refused(
+    assertFails(ErrorCode.NO_DATA, () -> bob.attributes().get("/demo/tagged", "user.size"));
+    assertFails(
         ErrorCode.PERMISSION_DENIED, () -> bob.attributes().remove("/demo/tagged", "user.colour"));
     alice.attributes().remove("/demo/tagged", "user.colour");
     assertEquals(List.of(), bob.attributes().list("/demo/tagged"));
@@ -179,7 +178,7 @@ class PosixSemanticsTest {
   }
 
   @Test
-  void joinedFilesReadAsOne() throws Exception {
+  void concatenateJoinsFiles() throws Exception {
     byte[] first = write(alice, "/demo/part-1", 100_000);
     write(alice, "/demo/part-2", 50_000);
     write(alice, "/demo/part-3", 1);
@@ -192,7 +191,7 @@ class PosixSemanticsTest {
   }
 
   @Test
-  void appendsOfTwoClientsStandWholeOneBehindTheOther() throws Exception {
+  void concurrentAppendsAreAtomic() throws Exception {
     write(alice, "/demo/log", 0);
     alice.setMode("/demo/log", 0666);
     int records = 20;
@@ -202,20 +201,20 @@ class PosixSemanticsTest {
     other.get(60, TimeUnit.SECONDS);
 
     byte[] log = read(alice, "/demo/log");
-    assertEquals(2 * records * RECORD, log.length);
-    int ofAlice = 0;
-    for (int i = 0; i < log.length; i += RECORD) {
-      for (int j = 1; j < RECORD; j++) {
+    assertEquals(2 * records * RECORD_BYTES, log.length);
+    int aliceRecords = 0;
+    for (int i = 0; i < log.length; i += RECORD_BYTES) {
+      for (int j = 1; j < RECORD_BYTES; j++) {
         assertEquals(log[i], log[i + j], "torn record at " + i);
       }
-      ofAlice += log[i] == 'a' ? 1 : 0;
+      aliceRecords += log[i] == 'a' ? 1 : 0;
     }
-    assertEquals(records, ofAlice);
+    assertEquals(records, aliceRecords);
   }
 
-  /// Half of the records by one open writer that syncs, half by one writer each.
+  /// Appends half of the records through one long-lived writer and half through a new writer each.
   private static CompletableFuture<Void> append(FileSystem files, char letter, int records) {
-    byte[] record = new byte[RECORD];
+    byte[] record = new byte[RECORD_BYTES];
     Arrays.fill(record, (byte) letter);
     return CompletableFuture.runAsync(
         () -> {
@@ -224,9 +223,9 @@ class PosixSemanticsTest {
             for (int i = 0; i < records / 2; i++) {
               writer.write(record);
               writer.sync();
-              try (FileWriter own =
+              try (FileWriter shortLived =
                   files.create("/demo/log", CreateOptions.defaults().appending())) {
-                own.write(record);
+                shortLived.write(record);
               }
             }
           } catch (IOException e) {

@@ -33,18 +33,18 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Commands that work on many entries of a tree at a time.
+/// Tests recursive CLI commands, which process entries in parallel.
 @ExtendWith(SharedCluster.class)
 class TreeCommandsTest {
   private final String root = "/demo/tree-" + UUID.randomUUID();
   private final List<String> directories = new ArrayList<>();
   private final List<String> files = new ArrayList<>();
   private final Skerry alice;
-  private final CliRun commands;
+  private final CliRun cli;
 
   TreeCommandsTest(LocalCluster cluster, @TempDir Path home) throws IOException {
     alice = cluster.connect("alice");
-    commands = CliRun.of(cluster, home, List.of("alice", "admin"));
+    cli = CliRun.of(cluster, home, List.of("alice", "admin"));
     fill(root, 2);
   }
 
@@ -68,66 +68,66 @@ class TreeCommandsTest {
   }
 
   @Test
-  void closedDirectoriesAreOpenedOnTheWayAndNoEntryIsLeftOut() throws IOException {
-    commands.succeed("--as", "admin", "chmod", "-R", "0", root);
-    commands.succeed("chmod", "-R", "u+rX", root);
+  void recursiveChmodUpdatesDirectoriesBeforeDescending() throws IOException {
+    cli.succeed("--as", "admin", "chmod", "-R", "0", root);
+    cli.succeed("chmod", "-R", "u+rX", root);
     for (String file : files) {
       assertEquals(0400, alice.files().stat(file).mode(), file);
     }
   }
 
   @Test
-  void aRefusalDeepInsideIsToldOnceAndAllElseIsChanged() throws IOException {
-    commands.succeed("--as", "admin", "chown", "bob", root + "/1/1");
-    refusedOnce("setfacl", "-R", "-m", "u:bob:r", root);
+  void nestedFailureIsReportedOnceAndTraversalContinues() throws IOException {
+    cli.succeed("--as", "admin", "chown", "bob", root + "/1/1");
+    assertFailsOnce("setfacl", "-R", "-m", "u:bob:r", root);
     for (String file : files) {
       assertTrue(alice.files().stat(file).hasAcl(), file);
     }
-    refusedOnce("--as", "admin", "chown", "-R", "no-such-user", root);
+    assertFailsOnce("--as", "admin", "chown", "-R", "no-such-user", root);
   }
 
   @Test
-  void linesComeInTheOrderOfTheTreeAndGoOnBehindAFailure() throws Exception {
+  void outputIsInTreeOrderAndContinuesAfterFailure() throws Exception {
     List<String> digests = new ArrayList<>();
     for (String file : files) {
       byte[] digest =
           MessageDigest.getInstance("SHA-256").digest(file.getBytes(StandardCharsets.UTF_8));
       digests.add(HexFormat.of().formatHex(digest) + "  " + file);
     }
-    assertEquals(digests, commands.succeed("checksum", "-r", root).lines().toList());
+    assertEquals(digests, cli.succeed("checksum", "-r", root).lines().toList());
     assertEquals(
         directories.stream().map(path -> path + ":\n0\n1\n2").toList(),
-        List.of(commands.succeed("ls", "-R", root).split("\n\n", -1)));
+        List.of(cli.succeed("ls", "-R", root).split("\n\n", -1)));
 
     alice.files().setMode(root + "/1", 0);
     digests.subList(9, 18).clear();
-    assertEquals(digests, refusedOnce("checksum", "-r", root).lines().toList());
-    assertTrue(refusedOnce("find", root).contains(files.getLast()));
-    assertTrue(refusedOnce("ls", "-R", root).contains(directories.getLast() + ':'));
-    assertTrue(refusedOnce("du", root).endsWith('\t' + root + '\n'));
+    assertEquals(digests, assertFailsOnce("checksum", "-r", root).lines().toList());
+    assertTrue(assertFailsOnce("find", root).contains(files.getLast()));
+    assertTrue(assertFailsOnce("ls", "-R", root).contains(directories.getLast() + ':'));
+    assertTrue(assertFailsOnce("du", root).endsWith('\t' + root + '\n'));
     alice.files().setMode(root + "/1", 0755);
     alice.files().setMode(files.getFirst(), 0);
-    assertEquals(files.size() - 1, refusedOnce("checksum", "-r", root).lines().count());
+    assertEquals(files.size() - 1, assertFailsOnce("checksum", "-r", root).lines().count());
   }
 
   @Test
-  void aCopyThatLiesInItsSourceBehindALinkEnds() throws IOException {
+  void copyIntoItselfThroughSymlinkTerminates() throws IOException {
     alice.files().createSymbolicLink(root + "/link", "0");
-    refusedOnce("cp", "-r", root + "/0", root + "/link/copy");
-    assertEquals("0\n1\n2", commands.succeed("ls", root + "/0/copy"));
-    refusedOnce("cp", "-r", "-f", root + "/link/1", root + "/0");
+    assertFailsOnce("cp", "-r", root + "/0", root + "/link/copy");
+    assertEquals("0\n1\n2", cli.succeed("ls", root + "/0/copy"));
+    assertFailsOnce("cp", "-r", "-f", root + "/link/1", root + "/0");
   }
 
-  /// @return what it has printed all the same
-  private String refusedOnce(String... words) {
-    CliRun.Result result = commands.run(List.of(words));
+  /// Asserts that the command fails with exactly one error line, and returns its standard output.
+  private String assertFailsOnce(String... arguments) {
+    CliRun.Result result = cli.run(List.of(arguments));
     assertEquals(1, result.exitCode());
     assertEquals(1, result.errorLines().size(), result.err());
     return result.out();
   }
 
   @Test
-  void aFileThatIsReplacedAfterItsListingIsFetchedAllTheSame(@TempDir Path local) throws Exception {
+  void getDownloadsFileReplacedAfterListing(@TempDir Path local) throws Exception {
     String dir = root + "/0/0";
     for (int i = 0; i < 100; i++) {
       alice.files().cloneFile(dir + "/0", dir + "/before-" + i, 0644);
@@ -136,7 +136,7 @@ class TreeCommandsTest {
     Path copy = local.resolve("copy");
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<String> fetching =
-          threads.submit(() -> commands.succeed("get", "-r", "--parallel=1", dir, copy.toString()));
+          threads.submit(() -> cli.succeed("get", "-r", "--parallel=1", dir, copy.toString()));
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(Duration.ofSeconds(60))
@@ -147,22 +147,23 @@ class TreeCommandsTest {
     assertTrue(Files.exists(copy.resolve("last")));
   }
 
-  /// Alice keeps changing a directory and a file of hers for links to what she may not read.
+  /// A user repeatedly swaps a directory and a file with symbolic links to a protected directory
+  /// and its file.
   @Test
-  void p5NoAdministratorIsLedOutOfATree(@TempDir Path local) throws Exception {
+  void p5SymlinkSwapCannotRedirectTraversal(@TempDir Path local) throws Exception {
     String secret = root + "-secret";
-    commands.succeed("--as", "admin", "mkdir", secret);
-    commands.succeed("--as", "admin", "touch", secret + "/0");
-    commands.succeed("--as", "admin", "chmod", "700", secret);
+    cli.succeed("--as", "admin", "mkdir", secret);
+    cli.succeed("--as", "admin", "touch", secret + "/0");
+    cli.succeed("--as", "admin", "chmod", "700", secret);
     String bait = root + "/0";
     alice.files().createSymbolicLink(bait + "/link", secret);
     alice.files().createSymbolicLink(bait + "/1/link", secret + "/0");
-    AtomicBoolean over = new AtomicBoolean();
+    AtomicBoolean stopped = new AtomicBoolean();
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Future<Boolean> swapping =
           threads.submit(
               () -> {
-                while (!over.get()) {
+                while (!stopped.get()) {
                   alice.files().exchange(bait + "/0", bait + "/link");
                   alice.files().exchange(bait + "/1/0", bait + "/1/link");
                 }
@@ -170,39 +171,41 @@ class TreeCommandsTest {
               });
       try {
         for (int round = 0; round < 8; round++) {
-          commands.run(List.of("--as", "admin", "chmod", "-R", "777", bait));
-          commands.run(List.of("--as", "admin", "get", "-r", bait, local + "/" + round));
+          cli.run(List.of("--as", "admin", "chmod", "-R", "777", bait));
+          cli.run(List.of("--as", "admin", "get", "-r", bait, local + "/" + round));
         }
       } finally {
-        over.set(true);
+        stopped.set(true);
       }
       assertTrue(swapping.get());
     }
-    assertTrue(commands.succeed("--as", "admin", "ls", "-l", secret).startsWith("-rw-"));
+    assertTrue(cli.succeed("--as", "admin", "ls", "-l", secret).startsWith("-rw-"));
     assertEquals(0700, alice.files().stat(secret).mode());
     try (Stream<Path> fetched =
         Files.find(local, 9, (_, it) -> it.isRegularFile() && it.size() == 0)) {
-      assertEquals(List.of(), fetched.toList(), "only the secret is empty");
+      assertEquals(
+          List.of(), fetched.toList(), "the protected file, the only empty one, was downloaded");
     }
   }
 
-  /// Alice changes the directory that is being filled for a link to one that she may not write.
+  /// During the copy, a user swaps the target with a symbolic link to a write-protected directory.
   @ParameterizedTest
   @ValueSource(strings = {"put", "cp"})
-  void p5NoCopyIsLedOutOfItsTarget(String command, @TempDir Path local) throws Exception {
-    String closed = root + "-closed";
-    commands.succeed("--as", "admin", "mkdir", closed);
+  void p5SymlinkSwapCannotRedirectCopyTarget(String command, @TempDir Path local) throws Exception {
+    String protectedDir = root + "-closed";
+    cli.succeed("--as", "admin", "mkdir", protectedDir);
     for (int i = 0; i < 100; i++) {
       Files.writeString(local.resolve("file-" + i), "text");
       alice.files().cloneFile(files.getFirst(), root + "/0/0/file-" + i, 0644);
     }
-    alice.files().createSymbolicLink(root + "/link", closed);
+    alice.files().createSymbolicLink(root + "/link", protectedDir);
     Files.setPosixFilePermissions(local, PosixFilePermissions.fromString("rwxr-xr-x"));
     String source = command.equals("put") ? local.toString() : root + "/0/0";
     String target = root + "/copy";
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      List<String> words = List.of("--as", "admin", command, "-r", "--parallel=1", source, target);
-      Future<CliRun.Result> copying = threads.submit(() -> commands.run(words));
+      List<String> arguments =
+          List.of("--as", "admin", command, "-r", "--parallel=1", source, target);
+      Future<CliRun.Result> copying = threads.submit(() -> cli.run(arguments));
       await()
           .pollInterval(Duration.ofMillis(5))
           .atMost(Duration.ofSeconds(60))
@@ -211,6 +214,6 @@ class TreeCommandsTest {
       alice.files().exchange(target, root + "/link");
       copying.get();
     }
-    assertEquals("", commands.succeed("ls", closed));
+    assertEquals("", cli.succeed("ls", protectedDir));
   }
 }

@@ -17,13 +17,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The service sums up trees, for the library and for `skerry du -s`.
+/// Tests server-side tree usage through the library and `skerry du -s`.
 @ExtendWith(SharedCluster.class)
 class TreeUsageTest {
   @TempDir Path home;
 
   @Test
-  void aTreeIsSummedUpForWhoMayListIt(LocalCluster cluster) throws Exception {
+  void usageExcludesUnreadableDirectories(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       files.createDirectories("/demo/summed/private", 0755);
@@ -40,10 +40,10 @@ class TreeUsageTest {
 
       CliRun cli = CliRun.of(cluster, home, List.of("alice", "bob"));
       assertEquals("5500\t/demo/summed\n", cli.run(List.of("du", "-sb", "/demo/summed")).out());
-      CliRun.Result bobs = cli.run(List.of("--as", "bob", "du", "-sb", "/demo/summed"));
-      assertEquals("5000\t/demo/summed\n", bobs.out());
-      assertEquals(1, bobs.exitCode());
-      assertTrue(bobs.err().contains("directories that you may not read (1)"), bobs::err);
+      CliRun.Result bobResult = cli.run(List.of("--as", "bob", "du", "-sb", "/demo/summed"));
+      assertEquals("5000\t/demo/summed\n", bobResult.out());
+      assertEquals(1, bobResult.exitCode());
+      assertTrue(bobResult.err().contains("directories that you cannot read (1)"), bobResult::err);
     }
   }
 }

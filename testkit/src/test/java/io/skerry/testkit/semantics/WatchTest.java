@@ -25,16 +25,17 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Who follows changes misses none and hears of none twice, is told when he comes too late, and
-/// learns nothing that he may not see.
+/// The change feed delivers each event exactly once, reports expired cursors and enforces
+/// permissions.
 class WatchTest {
   private static final int WRITERS = 4;
 
-  /// Rounds of three changes: together fewer than are kept, so that a slow machine loses none.
+  /// Each round produces three events. The total stays below the retention limit so that a slow
+  /// reader loses none.
   private static final int ROUNDS = 150;
 
-  private static final int EVENTS_KEPT = 2_000;
-  private static final Duration WAIT = Duration.ofSeconds(20);
+  private static final int MAX_RETAINED_EVENTS = 2_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir static Path directory;
   private static LocalCluster cluster;
@@ -44,7 +45,7 @@ class WatchTest {
     ClusterSpec spec =
         ClusterSpec.standard()
             .withStorage(0)
-            .withSetting("changeFeed.maxEvents", String.valueOf(EVENTS_KEPT));
+            .withSetting("changeFeed.maxEvents", String.valueOf(MAX_RETAINED_EVENTS));
     cluster = LocalCluster.start(spec, directory);
   }
 
@@ -57,7 +58,7 @@ class WatchTest {
     return event.kind() + " " + event.path();
   }
 
-  /// Makes, renames and removes directories; answers what must be told of it.
+  /// Creates, renames and removes directories, and returns the expected events.
   private static List<String> write(FileSystem files, String home) throws SkerryException {
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < ROUNDS; i++) {
@@ -71,7 +72,7 @@ class WatchTest {
   }
 
   @Test
-  void noEventIsLostOrToldTwiceWhileLeadersDie() throws Exception {
+  void eventsAreDeliveredExactlyOnceAcrossFailovers() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry reader = cluster.connect("alice");
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
@@ -95,40 +96,40 @@ class WatchTest {
             cluster.kill(leader);
             cluster.restart(leader);
           }
-          List<ChangeEvent> more = feed.next(WAIT);
-          assertTrue(!more.isEmpty(), () -> "nothing comes after " + events.size() + " events");
-          events.addAll(more);
+          List<ChangeEvent> batch = feed.next(TIMEOUT);
+          assertTrue(!batch.isEmpty(), () -> "timed out after " + events.size() + " events");
+          events.addAll(batch);
         }
         assertEquals(2, kills);
         assertEquals(List.of(), feed.next(Duration.ofMillis(300)));
         for (int i = 0; i < WRITERS; i++) {
           String home = "/demo/live/w" + i + "/";
-          List<String> told =
+          List<String> received =
               events.stream().map(WatchTest::text).filter(it -> it.contains(home)).toList();
-          assertEquals(written.get(i).get(), told);
+          assertEquals(written.get(i).get(), received);
         }
         for (int i = 1; i < events.size(); i++) {
           assertTrue(events.get(i - 1).sequence() < events.get(i).sequence());
         }
-        resumes(reader.files(), events);
+        assertResumes(reader.files(), events);
       }
     }
   }
 
-  /// From the place of any event on come exactly those behind it.
-  private static void resumes(FileSystem files, List<ChangeEvent> events) throws Exception {
+  /// Asserts that resuming from an event's cursor yields exactly the subsequent events.
+  private static void assertResumes(FileSystem files, List<ChangeEvent> events) throws Exception {
     int middle = events.size() / 2;
-    List<ChangeEvent> again = new ArrayList<>();
+    List<ChangeEvent> resumed = new ArrayList<>();
     try (ChangeFeed feed = files.watch("/demo/live", events.get(middle).cursor())) {
-      while (again.size() < events.size() - middle - 1) {
-        again.addAll(feed.next(WAIT));
+      while (resumed.size() < events.size() - middle - 1) {
+        resumed.addAll(feed.next(TIMEOUT));
       }
     }
-    assertEquals(events.subList(middle + 1, events.size()), again);
+    assertEquals(events.subList(middle + 1, events.size()), resumed);
   }
 
   @Test
-  void whoComesTooLateIsToldAndHoldsNobodyUp() throws Exception {
+  void slowReadersCursorExpiresWithoutBlockingWriters() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
       alice.files().createDirectory("/demo/busy", 0755);
@@ -140,7 +141,7 @@ class WatchTest {
               writers.submit(
                   () -> {
                     alice.files().createDirectory(home, 0755);
-                    for (int j = 0; j < EVENTS_KEPT / WRITERS + 50; j++) {
+                    for (int j = 0; j < MAX_RETAINED_EVENTS / WRITERS + 50; j++) {
                       alice.files().setMode(home, j % 2 == 0 ? 0755 : 0700);
                     }
                     return home;
@@ -149,17 +150,19 @@ class WatchTest {
         for (Future<?> one : written) {
           one.get();
         }
-        String place = slow.cursor();
+        String cursor = slow.cursor();
         await()
             .atMost(Duration.ofSeconds(60))
             .until(
-                () -> code(() -> alice.files().watch("/demo", place)) == ErrorCode.CURSOR_EXPIRED);
-        assertEquals(ErrorCode.CURSOR_EXPIRED, code(() -> slow.next(WAIT)));
+                () ->
+                    errorCodeOf(() -> alice.files().watch("/demo", cursor))
+                        == ErrorCode.CURSOR_EXPIRED);
+        assertEquals(ErrorCode.CURSOR_EXPIRED, errorCodeOf(() -> slow.next(TIMEOUT)));
       }
     }
   }
 
-  private static ErrorCode code(Failing call) throws Exception {
+  private static ErrorCode errorCodeOf(FailingCall call) throws Exception {
     try {
       call.run();
       return ErrorCode.INTERNAL;
@@ -168,61 +171,62 @@ class WatchTest {
     }
   }
 
-  private interface Failing {
+  private interface FailingCall {
     Object run() throws Exception;
   }
 
   @Test
-  void whoMayNotSeeADirectoryLearnsNothingOfIt() throws Exception {
+  void hidesEventsInUnreadableDirectories() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
       alice.files().createDirectory("/demo/private", 0700);
       alice.files().createDirectory("/demo/public", 0755);
-      SkerryException refused =
+      SkerryException failure =
           assertThrows(SkerryException.class, () -> bob.files().watch("/demo/private"));
-      assertEquals(ErrorCode.PERMISSION_DENIED, refused.errorCode());
+      assertEquals(ErrorCode.PERMISSION_DENIED, failure.errorCode());
       try (ChangeFeed all = bob.files().watch("/demo");
           ChangeFeed part = bob.files().watch("/demo/public")) {
         alice.files().createDirectory("/demo/private/secret", 0755);
         alice.files().createDirectory("/demo/public/seen", 0755);
         alice.files().rename("/demo/private/secret", "/demo/public/told", false);
 
-        List<String> told = List.of("CREATED /demo/public/seen", "CREATED /demo/public/told");
-        assertEquals(told, read(all, 2));
-        assertEquals(told, read(part, 2));
+        List<String> expected = List.of("CREATED /demo/public/seen", "CREATED /demo/public/told");
+        assertEquals(expected, read(all, 2));
+        assertEquals(expected, read(part, 2));
 
-        // A right that is taken away ends it.
+        // Revoking permission stops delivery.
         alice.files().setMode("/demo/public", 0700);
         alice.files().createDirectory("/demo/public/later", 0755);
         assertEquals(List.of("ATTRIBUTES /demo/public"), read(all, 1));
         assertEquals(List.of(), all.next(Duration.ofSeconds(1)));
-        assertEquals(ErrorCode.PERMISSION_DENIED, code(() -> part.next(WAIT)));
+        assertEquals(ErrorCode.PERMISSION_DENIED, errorCodeOf(() -> part.next(TIMEOUT)));
       }
     }
   }
 
   private static List<String> read(ChangeFeed feed, int count) throws Exception {
-    List<String> told = new ArrayList<>();
-    while (told.size() < count) {
-      List<ChangeEvent> events = feed.next(WAIT);
-      assertTrue(!events.isEmpty(), () -> "only " + told);
-      events.forEach(event -> told.add(text(event)));
+    List<String> received = new ArrayList<>();
+    while (received.size() < count) {
+      List<ChangeEvent> events = feed.next(TIMEOUT);
+      assertTrue(!events.isEmpty(), () -> "timed out after receiving " + received);
+      events.forEach(event -> received.add(text(event)));
     }
-    return told;
+    return received;
   }
 
   @Test
-  void closingEndsAWaitAtOnce() throws Exception {
+  void closeUnblocksReader() throws Exception {
     try (Skerry alice = cluster.connect("alice");
-        ExecutorService other = Executors.newSingleThreadExecutor()) {
+        ExecutorService executor = Executors.newSingleThreadExecutor()) {
       alice.files().createDirectory("/demo/quiet", 0755);
       ChangeFeed feed = alice.files().watch("/demo/quiet");
-      Future<IllegalStateException> ended =
-          other.submit(() -> assertThrows(IllegalStateException.class, () -> feed.next(WAIT)));
-      await().pollDelay(Duration.ofMillis(300)).until(() -> !ended.isDone());
+      Future<IllegalStateException> reader =
+          executor.submit(
+              () -> assertThrows(IllegalStateException.class, () -> feed.next(TIMEOUT)));
+      await().pollDelay(Duration.ofMillis(300)).until(() -> !reader.isDone());
       long before = System.nanoTime();
       feed.close();
-      ended.get();
+      reader.get();
       assertTrue(System.nanoTime() - before < 1_500_000_000L);
     }
   }

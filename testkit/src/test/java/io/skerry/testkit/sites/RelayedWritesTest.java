@@ -23,14 +23,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A client at another site than all storage nodes sends what it writes once; one node passes it
-/// on.
+/// A client at a different site from all storage nodes sends its data once, and one node forwards
+/// it to the others.
 @Tag("e2e")
 class RelayedWritesTest {
   private static final int CHUNK = 16 << 20;
   private static final int LENGTH = 5 * CHUNK + 77;
 
-  /// Of a member that does not answer any more, however slow the machine is.
+  /// Maximum duration of a write with an unresponsive member, even on a slow machine.
   private static final Duration MAX_STALL = Duration.ofSeconds(25);
 
   @TempDir static Path directory;
@@ -48,15 +48,15 @@ class RelayedWritesTest {
     cluster.close();
   }
 
-  private static Skerry away() {
+  private static Skerry remoteClient() {
     return Skerry.connect(cluster.config("alice", "b"));
   }
 
-  private static long sent(Skerry client) {
+  private static long bytesSent(Skerry client) {
     return client.statistics().nodes().stream().mapToLong(NodeTransfer::bytesWritten).sum();
   }
 
-  /// Who has passed on most so far.
+  /// Returns the node that has received the most data from the client.
   private static String relay(Skerry client) {
     return client.statistics().nodes().stream()
         .max(Comparator.comparingLong(NodeTransfer::bytesWritten))
@@ -65,27 +65,27 @@ class RelayedWritesTest {
   }
 
   @Test
-  void everyByteLeavesTheClientOnceAndIsOnThreeNodes() throws Exception {
+  void remoteClientSendsDataOnceForThreeReplicas() throws Exception {
     byte[] content = Contents.of(1, LENGTH);
-    try (Skerry alice = away();
-        Skerry near = cluster.connect("alice");
+    try (Skerry alice = remoteClient();
+        Skerry local = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
       write(alice, "/demo/once", content, none -> {});
-      assertTrue(sent(alice) < LENGTH * 1.1, sent(alice) + " bytes sent");
-      Contents.writeToAll(near.files(), "/demo/thrice", content);
-      assertTrue(sent(near) > LENGTH * 2.9, sent(near) + " bytes sent");
+      assertTrue(bytesSent(alice) < LENGTH * 1.1, bytesSent(alice) + " bytes sent");
+      Contents.writeToAll(local.files(), "/demo/thrice", content);
+      assertTrue(bytesSent(local) > LENGTH * 2.9, bytesSent(local) + " bytes sent");
       await()
           .atMost(Duration.ofMinutes(1))
           .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));
-      assertArrayEquals(content, Contents.read(near.files(), "/demo/once"));
+      assertArrayEquals(content, Contents.read(local.files(), "/demo/once"));
     }
   }
 
   @Test
-  void nothingIsLostWhenTheRelayDiesOrHangsInTheMidst() throws Exception {
+  void writeSurvivesRelayCrashOrHang() throws Exception {
     byte[] content = Contents.of(2, LENGTH);
-    try (Skerry alice = away()) {
-      for (Consumer<String> trouble : List.<Consumer<String>>of(cluster::kill, cluster::pause)) {
+    try (Skerry alice = remoteClient()) {
+      for (Consumer<String> fault : List.<Consumer<String>>of(cluster::kill, cluster::pause)) {
         String[] victim = {""};
         long before = System.nanoTime();
         write(
@@ -94,10 +94,10 @@ class RelayedWritesTest {
             content,
             writer -> {
               victim[0] = relay(alice);
-              trouble.accept(victim[0]);
+              fault.accept(victim[0]);
             });
-        Duration took = Duration.ofNanos(System.nanoTime() - before);
-        assertTrue(took.compareTo(MAX_STALL) < 0, took.toString());
+        Duration elapsed = Duration.ofNanos(System.nanoTime() - before);
+        assertTrue(elapsed.compareTo(MAX_STALL) < 0, elapsed.toString());
         assertArrayEquals(content, Contents.read(alice.files(), "/demo/through-trouble"));
         if (cluster.server(victim[0]).isAlive()) {
           cluster.resume(victim[0]);

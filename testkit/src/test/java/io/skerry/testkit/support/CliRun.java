@@ -17,23 +17,23 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The whole command line in this JVM, for one user of a test cluster.
+/// Runs CLI commands in this JVM against a test cluster.
 ///
-/// @param home where its configuration is and relative paths begin
+/// @param home the home and working directory, which contains the client configuration
 public record CliRun(Path home) {
-  /// What one command came to.
+  /// The exit code and output of a command.
   public record Result(int exitCode, String out, String err) {
     public List<String> errorLines() {
       return err.lines().toList();
     }
   }
 
-  /// Writes the configuration of a user who knows this cluster with these identities.
+  /// Writes a client configuration with the identities of `users`. The first is the default.
   public static CliRun of(LocalCluster cluster, Path home, List<String> users) throws IOException {
     return of(cluster, home, users, cluster.metadataServers());
   }
 
-  /// The same for one who knows it by these addresses.
+  /// Writes a client configuration that uses the given metadata server addresses.
   public static CliRun of(LocalCluster cluster, Path home, List<String> users, List<String> servers)
       throws IOException {
     StringBuilder yaml = new StringBuilder("default: test\nclusters:\n  test:\n    servers: [");
@@ -55,7 +55,7 @@ public record CliRun(Path home) {
   public Result run(List<String> arguments) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    CommandContext shell =
+    CommandContext context =
         new CommandContext(
             new GlobalOptions(),
             new Terminal(out, err, false),
@@ -63,13 +63,13 @@ public record CliRun(Path home) {
             home,
             home,
             Optional.empty());
-    int exitCode = new CommandLineRunner(shell).run(arguments.toArray(String[]::new));
-    shell.terminal().flush();
+    int exitCode = new CommandLineRunner(context).run(arguments.toArray(String[]::new));
+    context.terminal().flush();
     return new Result(
         exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
-  /// Runs a command that must succeed; answers what it has printed.
+  /// Runs a command, asserts that it succeeds, and returns its stripped standard output.
   public String succeed(String... arguments) {
     Result result = run(List.of(arguments));
     assertEquals(0, result.exitCode(), () -> Arrays.toString(arguments) + ": " + result.err());

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Random;
 
-/// File contents that a test can make again from a seed.
+/// Generates reproducible test data from a seed, and reads and writes whole files.
 public final class Contents {
   private Contents() {}
 
@@ -18,8 +18,8 @@ public final class Contents {
     return bytes;
   }
 
-  /// The same, of bytes that shrink when they are compressed.
-  public static byte[] shrinking(long seed, int length) {
+  /// Returns reproducible data that compresses well.
+  public static byte[] compressible(long seed, int length) {
     byte[] bytes = of(seed, length);
     for (int i = 0; i < length; i++) {
       bytes[i] &= 7;
@@ -33,7 +33,8 @@ public final class Contents {
     }
   }
 
-  /// Waits for every copy: an ordinary writer leaves a node behind that stalls for a moment.
+  /// Writes a file and waits for all replicas. A normal write does not wait for a briefly stalled
+  /// node.
   public static void writeToAll(FileSystem files, String path, byte[] content) throws IOException {
     try (FileWriter writer = files.create(path, CreateOptions.defaults().waitingForAllReplicas())) {
       writer.write(content);

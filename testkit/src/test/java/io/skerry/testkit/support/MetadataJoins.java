@@ -8,24 +8,25 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Metadata servers that come to a cluster, as an operator brings them.
+/// Adds and restarts metadata servers as an operator would.
 public final class MetadataJoins {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private MetadataJoins() {}
 
   public static void start(
-      LocalCluster cluster, CliRun cli, String name, String site, String... more) {
+      LocalCluster cluster, CliRun cli, String name, String site, String... joinOptions) {
     String token = cli.succeed("token", "create", "metadata", name, "--site", site);
     List<String> arguments = new ArrayList<>(List.of("join", token));
     arguments.addAll(cluster.newMetadataServer(name));
-    arguments.addAll(List.of(more));
+    arguments.addAll(List.of(joinOptions));
     cli.succeed(arguments.toArray(String[]::new));
     cluster.restart(name);
   }
 
-  /// Starts servers that are dead, and waits until every metadata server is heard from anew.
-  public static void bringBack(LocalCluster cluster, List<String> names) {
+  /// Restarts those of the named servers that are down, and waits for a new heartbeat from every
+  /// metadata server.
+  public static void ensureRunning(LocalCluster cluster, List<String> names) {
     names.stream().filter(name -> !cluster.server(name).isAlive()).forEach(cluster::restart);
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
@@ -44,8 +45,8 @@ public final class MetadataJoins {
     }
   }
 
-  /// A server without a vote joins.
-  public static void learn(LocalCluster cluster, CliRun cli, String name, String site) {
+  /// Adds a learner and waits until `node list` shows it.
+  public static void addLearner(LocalCluster cluster, CliRun cli, String name, String site) {
     start(cluster, cli, name, site, "--learner");
     await()
         .atMost(TIMEOUT)

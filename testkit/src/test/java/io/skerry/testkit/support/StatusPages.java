@@ -6,12 +6,12 @@ import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 
-/// What servers show to monitoring.
+/// Reads the metrics that servers expose over HTTP.
 public final class StatusPages {
   private StatusPages() {}
 
-  /// The value of a metric without labels; 0 if there is none whose name begins so, or the node
-  /// does not answer.
+  /// Returns the value of the first sample that starts with `prefix`, or 0 if there is none or the
+  /// node does not respond.
   public static double metric(LocalCluster cluster, String node, String prefix) {
     try {
       return text(cluster, node)
@@ -25,7 +25,7 @@ public final class StatusPages {
     }
   }
 
-  /// All of them.
+  /// Returns all metrics in the Prometheus text format.
   public static String text(LocalCluster cluster, String node) throws IOException {
     try (InputStream in =
         URI.create("http://" + cluster.statusAddress(node) + "/metrics").toURL().openStream()) {

@@ -31,8 +31,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/// The data of a storage node that does not run, to look at and to tamper with, by the node's own
-/// classes.
+/// Opens the chunk store of a stopped storage node for inspection and fault injection.
 public final class StoppedNode implements AutoCloseable {
   private static final int BLOCK_BYTES = 4 * 1024;
   private static final int MAX_ROWS = 10_000;
@@ -58,43 +57,45 @@ public final class StoppedNode implements AutoCloseable {
     return data.store();
   }
 
-  /// The chunks of one metadata group in the placement group that has most of them here.
-  public List<ChunkRecord> fullest() {
+  /// Returns the largest set of chunks on this node that share a placement group and a metadata
+  /// group.
+  public List<ChunkRecord> chunksOfLargestPlacementGroup() {
     return store()
         .withInventory(
-            held ->
+            inventory ->
                 IntStream.range(1, GROUPS)
                     .boxed()
                     .flatMap(
                         group ->
-                            held.placementGroups(group).stream().map(pg -> all(held, pg, group)))
+                            inventory.placementGroups(group).stream()
+                                .map(pg -> all(inventory, pg, group)))
                     .max(Comparator.comparingInt(List::size))
                     .orElse(List.of()));
   }
 
-  private static List<ChunkRecord> all(ChunkInventory held, int pg, int group) {
-    return held.range(pg, group, new ChunkId(0, 0), new ChunkId(-1, -1), MAX_ROWS).chunks();
+  private static List<ChunkRecord> all(ChunkInventory inventory, int pg, int group) {
+    return inventory.range(pg, group, new ChunkId(0, 0), new ChunkId(-1, -1), MAX_ROWS).chunks();
   }
 
-  /// The counters of all ids of a metadata group that are here.
+  /// Returns the chunk ID counters of all stored chunks of a metadata group.
   public Set<Long> counters(int group) {
     return store()
         .withInventory(
-            held ->
-                held.placementGroups(group).stream()
-                    .flatMap(pg -> all(held, pg, group).stream())
+            inventory ->
+                inventory.placementGroups(group).stream()
+                    .flatMap(pg -> all(inventory, pg, group).stream())
                     .map(chunk -> chunk.key().chunk().low())
                     .collect(Collectors.toCollection(TreeSet::new)));
   }
 
-  /// Chunks that are not what was written.
-  public List<ChunkKey> damaged() {
+  /// Returns the chunks that fail checksum verification.
+  public List<ChunkKey> corruptChunks() {
     return store().keysAfter(new ChunkKey(0, new ChunkId(0, 0)), MAX_ROWS).stream()
-        .filter(this::isDamaged)
+        .filter(this::isCorrupt)
         .toList();
   }
 
-  private boolean isDamaged(ChunkKey key) {
+  private boolean isCorrupt(ChunkKey key) {
     try {
       ChunkVerification.verify(store(), store().find(key).orElseThrow());
       return false;
@@ -103,9 +104,9 @@ public final class StoppedNode implements AutoCloseable {
     }
   }
 
-  /// Flips a byte in the midst of each large file of a node that does not run, the largest first.
+  /// Flips one bit in the middle of up to `maxFiles` large files of a stopped node, largest first.
   public static void flipBytes(LocalCluster cluster, String name, int maxFiles) throws Exception {
-    open(cluster, name).close(); // what was in the log only is in such files then
+    open(cluster, name).close(); // flushes the write-ahead log to SST and blob files
     Path chunks = cluster.server(name).directory().resolve("data/chunks");
     List<Path> tables;
     try (Stream<Path> files = Files.list(chunks)) {

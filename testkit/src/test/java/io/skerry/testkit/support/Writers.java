@@ -16,8 +16,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
-/// Threads that write small files f0, f1 ... into a new directory until they are closed. No write
-/// may fail.
+/// Background threads that write small files f0, f1, ... to a new directory until closed. Any write
+/// error fails the test.
 public final class Writers implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -25,43 +25,43 @@ public final class Writers implements AutoCloseable {
   private final String directory;
   private final List<Thread> threads = new ArrayList<>();
   private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
-  private final AtomicInteger begun = new AtomicInteger();
+  private final AtomicInteger started = new AtomicInteger();
   private final AtomicInteger written = new AtomicInteger();
-  private volatile Duration pause = Duration.ZERO;
-  private volatile boolean ended;
+  private volatile Duration interval = Duration.ZERO;
+  private volatile boolean closed;
 
   private Writers(FileSystem files, String directory) {
     this.files = files;
     this.directory = directory;
   }
 
-  /// @param pause of each between two files
-  public static Writers start(FileSystem files, String directory, int count, Duration pause)
+  /// @param interval delay between two files in each thread
+  public static Writers start(FileSystem files, String directory, int count, Duration interval)
       throws IOException {
     files.createDirectory(directory, 0755);
     Writers writers = new Writers(files, directory);
-    writers.pause(pause);
+    writers.setInterval(interval);
     for (int i = 0; i < count; i++) {
       writers.threads.add(Thread.ofPlatform().daemon().name("writer-" + i).start(writers::run));
     }
     return writers;
   }
 
-  public void pause(Duration between) {
-    pause = between;
+  public void setInterval(Duration newInterval) {
+    interval = newInterval;
   }
 
   private void run() {
     try {
-      while (!ended) {
-        int i = begun.getAndIncrement();
-        // A backup may be taken at any moment, and is to have no file that is still empty.
-        CreateOptions whole = CreateOptions.defaults().creatingOnCommit();
-        try (FileWriter writer = files.create(directory + "/f" + i, whole)) {
+      while (!closed) {
+        int i = started.getAndIncrement();
+        // Create on commit, so that a concurrent backup never contains an empty file.
+        CreateOptions options = CreateOptions.defaults().creatingOnCommit();
+        try (FileWriter writer = files.create(directory + "/f" + i, options)) {
           writer.write(content(i));
         }
         written.incrementAndGet();
-        LockSupport.parkNanos(pause.toNanos());
+        LockSupport.parkNanos(interval.toNanos());
       }
     } catch (IOException | RuntimeException e) {
       failures.add(e);
@@ -72,19 +72,19 @@ public final class Writers implements AutoCloseable {
     return Contents.of(i, 100 + i % 1_000);
   }
 
-  /// How many were acknowledged.
+  /// Returns the number of acknowledged files.
   public int written() {
     return written.get();
   }
 
-  /// Waits until a file is acknowledged that is not begun yet.
+  /// Waits until a write that starts after this call is acknowledged.
   public void awaitMore() {
-    int before = begun.get();
+    int before = started.get();
     await().atMost(TIMEOUT).until(() -> written() > before || !failures.isEmpty());
     requireNoFailure();
   }
 
-  /// The directory has the first so many files, byte for byte, and no others.
+  /// Verifies that the directory contains exactly the first `count` files, with the correct data.
   public static void check(FileSystem files, String directory, int count) throws IOException {
     assertEquals(count, files.list(directory).toList().size());
     for (int i = 0; i < count; i++) {
@@ -94,13 +94,13 @@ public final class Writers implements AutoCloseable {
 
   private void requireNoFailure() {
     if (!failures.isEmpty()) {
-      throw new IllegalStateException("a writer has failed", failures.element());
+      throw new IllegalStateException("a writer failed", failures.element());
     }
   }
 
   @Override
   public void close() {
-    ended = true;
+    closed = true;
     await().atMost(TIMEOUT).until(() -> threads.stream().noneMatch(Thread::isAlive));
     requireNoFailure();
   }

@@ -45,14 +45,14 @@ record FileReplicas(Set<String> down, long bytes) {
     if (bytes > 0) {
       return Optional.of(
           ("%d bytes are stored only on nodes that are down (%s) and are unreadable unless they can"
-               + " be reconstructed from other shards; run: skerry fsck --data")
+                  + " be reconstructed from other shards; run: skerry fsck --data")
               .formatted(bytes, names));
     }
     return down.isEmpty()
         ? Optional.empty()
         : Optional.of(
             ("some replicas are on storage nodes that are down (%s); to check that the file is"
-                 + " still readable, run: skerry fsck --data")
+                    + " still readable, run: skerry fsck --data")
                 .formatted(names));
   }
 }

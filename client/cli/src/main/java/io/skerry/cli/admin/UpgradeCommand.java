@@ -1,5 +1,6 @@
 package io.skerry.cli.admin;
 
+import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;

@@ -99,9 +99,10 @@ public final class DevFailover implements Callable<Integer> {
     cluster.requireSeparateProcesses(context.command());
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
+    CommandContext local = context.withVariable("SKERRY_DIR", cluster.layout().dir().toString());
     long errors;
     try (Skerry admin = cluster.admin(ADMIN_TIMEOUT);
-        Skerry user = new Connections(context).openWithCaches(List.of(path), CACHE_BYTES, 0)) {
+        Skerry user = new Connections(local).openWithCaches(List.of(path), CACHE_BYTES, 0)) {
       user.files().createDirectory(path.path(), 0755);
       FailoverLoad load = new FailoverLoad(user.files(), path.path(), threads);
       try (load) {

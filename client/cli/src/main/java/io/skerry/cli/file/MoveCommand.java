@@ -48,6 +48,7 @@ public final class MoveCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SOURCE... TARGET",
+      hideParamSyntax = true,
       arity = "2..*",
       description = "Paths to move, followed by the destination.")
   private List<String> paths = List.of();

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /// Runs the metadata server's `init` in a subprocess to generate keys and write server directories.
 public final class InitRun {
   private static final Pattern CLUSTER = Pattern.compile("\"cluster\"\\s*:\\s*\"([^\"]+)\"");
-  private static final Pattern PREFIX = Pattern.compile("^skerry[a-z-]*: ");
+  private static final Pattern PREFIX = Pattern.compile("^skerry( [a-z]+)?: ");
 
   private InitRun() {}
 

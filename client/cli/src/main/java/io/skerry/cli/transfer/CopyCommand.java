@@ -44,6 +44,7 @@ public final class CopyCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SOURCE... TARGET",
+      hideParamSyntax = true,
       arity = "2..*",
       description = "Paths to copy, followed by the destination.")
   private List<String> paths = List.of();

@@ -41,6 +41,7 @@ public final class PutCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "SOURCE... TARGET",
+      hideParamSyntax = true,
       arity = "2..*",
       description = "Local paths, followed by a destination in the cluster.")
   private List<String> paths = List.of();

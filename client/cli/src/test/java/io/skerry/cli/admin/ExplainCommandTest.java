@@ -8,18 +8,18 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ExplainCommandTest {
-  /// Placement group 9 has the member s1.
-  private static boolean shown(String node, String groups) {
+  /// Returns whether a problem on `node` is shown for placement group 9, whose only member is s1.
+  private static boolean isShown(String node, String groups) {
     HealthReport.Problem problem =
         new HealthReport.Problem("storage node " + node, "differs: " + groups, "", "");
     return ExplainCommand.mayAffect(problem, 9, Set.of("s1"));
   }
 
   @Test
-  void aGroupMayBeAmongThoseThatHealthLeavesOut() {
-    assertTrue(shown("s1", "pg/1, pg/9"));
-    assertTrue(shown("s1", "pg/1, pg/2, ..."));
-    assertFalse(shown("s1", "pg/1, pg/90"));
-    assertFalse(shown("s2", "pg/1, pg/2, ..."));
+  void problemIsShownIfPlacementGroupIsListedOrMayBeTruncated() {
+    assertTrue(isShown("s1", "pg/1, pg/9"));
+    assertTrue(isShown("s1", "pg/1, pg/2, ..."));
+    assertFalse(isShown("s1", "pg/1, pg/90"));
+    assertFalse(isShown("s2", "pg/1, pg/2, ..."));
   }
 }

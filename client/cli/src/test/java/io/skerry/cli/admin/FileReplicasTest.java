@@ -17,24 +17,26 @@ class FileReplicasTest {
         1, name, "storage", "a", "r1", "", state, 0, 0, Duration.ZERO, "");
   }
 
-  private static ContentLocation piece(long length, String... nodes) {
-    List<ContentLocation.StorageNode> holders =
+  private static ContentLocation location(long length, String... nodes) {
+    List<ContentLocation.StorageNode> replicas =
         Stream.of(nodes).map(name -> new ContentLocation.StorageNode(name, "", "a")).toList();
-    return new ContentLocation(0, length, holders, /* hole= */ false);
+    return new ContentLocation(0, length, replicas, /* hole= */ false);
   }
 
   @Test
-  void bytesCountOfWhichEveryCopyIsDown() {
+  void countsBytesWhoseReplicasAreAllDown() {
     assertEquals(
         new FileReplicas(Set.of("s1", "s2"), 100),
         FileReplicas.of(
-            List.of(piece(1), piece(10, "s1", "s3"), piece(100, "s1", "s2")),
+            List.of(location(1), location(10, "s1", "s3"), location(100, "s1", "s2")),
             List.of(node("s1", "down"), node("s2", "down"), node("s3", "up"))));
   }
 
   @Test
-  void aNodeThatIsUpIsNoPromiseOfACopy() {
-    String words = new FileReplicas(Set.of("s1"), 0).warning().orElseThrow();
-    assertTrue(words.endsWith("may be unreadable: skerry fsck --data"), words);
+  void warnsIfOnlySomeReplicasAreDown() {
+    String warning = new FileReplicas(Set.of("s1"), 0).warning().orElseThrow();
+    assertTrue(
+        warning.endsWith("to check that the file is still readable, run: skerry fsck --data"),
+        warning);
   }
 }

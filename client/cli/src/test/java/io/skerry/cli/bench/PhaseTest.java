@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import org.junit.jupiter.api.Test;
 
-/// What goes wrong in a benchmark is counted.
+/// Tests that a benchmark phase counts failures.
 class PhaseTest {
   @Test
-  void aThreadThatDiesIsAnError() throws InterruptedException {
-    Phase.Operation starving =
+  void threadDeathCountsAsError() throws InterruptedException {
+    Phase.Operation failing =
         (thread, count) -> {
           if (thread == 1) {
             throw new OutOfMemoryError("no heap");
@@ -17,17 +17,17 @@ class PhaseTest {
           return true;
         };
 
-    Phase.Result measured = new Phase("x", new Phase.Limits(2, 60, 5), starving).run();
+    Phase.Result result = new Phase("x", new Phase.Limits(2, 60, 5), failing).run();
 
-    assertEquals(5, measured.operations());
-    assertEquals(1, measured.errors());
-    assertTrue(measured.failure().contains("no heap"), measured.failure());
+    assertEquals(5, result.operations());
+    assertEquals(1, result.errors());
+    assertTrue(result.failure().contains("no heap"), result.failure());
   }
 
   @Test
-  void aWrongLastByteIsAnError() throws InterruptedException {
+  void corruptLastByteCountsAsError() throws InterruptedException {
     int[] lengths = {1, 65_537};
-    Phase.Operation spoiling =
+    Phase.Operation corrupting =
         (thread, count) -> {
           byte[] bytes = new byte[lengths[thread]];
           DataPattern.stamp(bytes, bytes.length, 7);
@@ -36,9 +36,9 @@ class PhaseTest {
           return true;
         };
 
-    Phase.Result measured = new Phase("x", new Phase.Limits(2, 60, 2), spoiling).run();
+    Phase.Result result = new Phase("x", new Phase.Limits(2, 60, 2), corrupting).run();
 
-    assertEquals(2, measured.operations());
-    assertEquals(2, measured.errors());
+    assertEquals(2, result.operations());
+    assertEquals(2, result.errors());
   }
 }

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Which cluster is meant: the URI, then the option, the environment, the local cluster, the file.
+/// Tests cluster selection. Precedence: URI, option, environment, local cluster, configuration
+/// file.
 class ConnectionsTest {
   @TempDir Path home = Path.of("");
 
@@ -49,18 +50,19 @@ class ConnectionsTest {
         """);
   }
 
-  private CommandContext shell(Map<String, String> environment) {
-    Terminal silent = new Terminal(new ByteArrayOutputStream(), new ByteArrayOutputStream(), false);
+  private CommandContext context(Map<String, String> environment) {
+    Terminal terminal =
+        new Terminal(new ByteArrayOutputStream(), new ByteArrayOutputStream(), false);
     return new CommandContext(
-        new GlobalOptions(), silent, environment, home, home, Optional.empty());
+        new GlobalOptions(), terminal, environment, home, home, Optional.empty());
   }
 
-  private Profile select(Map<String, String> environment, Optional<String> named) {
-    return new Connections(shell(environment)).select(named);
+  private Profile select(Map<String, String> environment, Optional<String> cluster) {
+    return new Connections(context(environment)).select(cluster);
   }
 
   @Test
-  void theFilesDefaultIsTheLastResort() {
+  void fallsBackToDefaultInConfigFile() {
     Profile profile = select(Map.of(), Optional.empty());
 
     assertEquals("prod", profile.name());
@@ -69,7 +71,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void theEnvironmentWinsOverTheFileAndTheUriOverBoth() {
+  void uriOverridesEnvironmentWhichOverridesConfigFile() {
     Map<String, String> environment = Map.of("SKERRY_CLUSTER", "test");
 
     assertEquals("test", select(environment, Optional.empty()).name());
@@ -77,7 +79,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void sameNameAtTwoClustersMeansTwoIdentities() {
+  void identitiesAreScopedToCluster() {
     Path dir = home.resolve(".config/skerry");
     Identity prod = select(Map.of(), Optional.of("prod")).identityOrFail(Optional.empty());
     Identity test = select(Map.of(), Optional.of("test")).identityOrFail(Optional.of("alice"));
@@ -87,7 +89,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void unknownIdentityIsNamedWithTheKnownOnes() {
+  void unknownIdentityErrorListsKnownIdentities() {
     Profile profile = select(Map.of(), Optional.empty());
 
     ConfigurationException failure =
@@ -99,12 +101,12 @@ class ConnectionsTest {
   }
 
   @Test
-  void addressesNameAClusterToo() {
+  void clusterCanBeSelectedByAddresses() {
     assertEquals(List.of("h:1", "g:2"), select(Map.of(), Optional.of("h:1,g:2")).servers());
   }
 
   @Test
-  void aStoppedLocalClusterDoesNotHideTheFile() throws IOException {
+  void stoppedLocalClusterIsIgnored() throws IOException {
     Files.createDirectories(home.resolve(".skerry/nodes/m1"));
     Files.writeString(home.resolve(".skerry/cluster.yaml"), "cluster: skerry-1\n");
     Files.writeString(home.resolve(".skerry/nodes/m1/pid"), "999999999 1\n");
@@ -113,7 +115,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void anExplicitDirectoryNeverFallsBackToAnotherCluster() throws IOException {
+  void explicitDirectoryNeverFallsBackToAnotherCluster() throws IOException {
     Map<String, String> environment = Map.of("SKERRY_DIR", home.toString());
     assertThrows(CommandException.class, () -> select(environment, Optional.empty()));
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -137,7 +139,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void aRunningLocalClusterComesBeforeTheFile() throws IOException {
+  void runningLocalClusterOverridesConfigFile() throws IOException {
     runLocalCluster();
 
     assertEquals("skerry-1", select(Map.of(), Optional.empty()).name());
@@ -145,7 +147,7 @@ class ConnectionsTest {
 
   @Test
   @Tag("e2e")
-  void aLocalClusterOfSomebodyElseCountsOnlyIfItIsNamed() throws IOException {
+  void otherUsersLocalClusterMustBeSelectedExplicitly() throws IOException {
     assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "needs root");
     runLocalCluster();
     Path dir = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
@@ -157,8 +159,8 @@ class ConnectionsTest {
   }
 
   @Test
-  void joiningAgainTakesTheServersOfToday() throws IOException {
-    ClientConfigFile file = ClientConfigFile.of(shell(Map.of()).processEnvironment());
+  void rejoiningUpdatesServerList() throws IOException {
+    ClientConfigFile file = ClientConfigFile.of(context(Map.of()).processEnvironment());
     Files.writeString(
         file.path(), file.renderWith("prod", List.of("n:1"), "bob", home.resolve("b")));
 
@@ -166,7 +168,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void unknownKeysAreNamed() throws IOException {
+  void unknownKeyIsReported() throws IOException {
     Path file = home.resolve("other.yaml");
     Files.writeString(file, "clusterz: {}\n");
 
@@ -179,12 +181,12 @@ class ConnectionsTest {
   }
 
   @Test
-  void joiningAnotherClusterKeepsWhatIsThere() throws IOException {
-    CommandContext shell = shell(Map.of());
+  void joiningAnotherClusterPreservesExistingProfiles() throws IOException {
+    CommandContext context = context(Map.of());
     String text =
-        ClientConfigFile.of(shell.processEnvironment())
+        ClientConfigFile.of(context.processEnvironment())
             .renderWith("new", List.of("n:1"), "alice", home.resolve("identity"));
-    Files.writeString(ClientConfigFile.of(shell.processEnvironment()).path(), text);
+    Files.writeString(ClientConfigFile.of(context.processEnvironment()).path(), text);
 
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
     Identity joined = select(Map.of(), Optional.of("new")).identityOrFail(Optional.empty());
@@ -192,7 +194,7 @@ class ConnectionsTest {
   }
 
   @Test
-  void oneServerOfTheLocalClusterIsAskedAlone() throws IOException {
+  void addressSelectsSingleServerOfLocalCluster() throws IOException {
     Files.createDirectories(home.resolve(".skerry"));
     Files.writeString(
         home.resolve(".skerry/cluster.yaml"),

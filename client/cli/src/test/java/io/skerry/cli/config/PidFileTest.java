@@ -16,7 +16,7 @@ class PidFileTest {
   @TempDir Path node = Path.of("");
 
   @Test
-  void rememberedProcessIsFoundWhileItLives() throws IOException {
+  void findsRunningProcess() throws IOException {
     PidFile file = PidFile.in(node);
     file.write(ProcessHandle.current().pid());
 
@@ -26,14 +26,14 @@ class PidFileTest {
   }
 
   @Test
-  void anotherProcessWithTheSameIdIsNotTakenForIt() throws IOException {
+  void detectsPidReuse() throws IOException {
     Files.writeString(node.resolve("pid"), ProcessHandle.current().pid() + " 1\n");
 
     assertFalse(PidFile.in(node).isAlive());
   }
 
   @Test
-  void damagedOrMissingFileMeansNoProcess() throws IOException {
+  void corruptOrMissingFileMeansNoProcess() throws IOException {
     assertFalse(PidFile.in(node).isAlive());
     Files.writeString(node.resolve("pid"), "rubbish");
     assertFalse(PidFile.in(node).isAlive());

@@ -23,7 +23,7 @@ class RemotePathTest {
   }
 
   @Test
-  void uriNamesItsCluster() {
+  void uriSpecifiesCluster() {
     RemotePath path = RemotePath.parse("skerry://prod/demo/a");
 
     assertEquals(Optional.of("prod"), path.cluster());
@@ -38,7 +38,7 @@ class RemotePathTest {
   }
 
   @Test
-  void namesOfExactly255BytesAreFine() {
+  void acceptsNameOf255Bytes() {
     assertEquals(255, RemotePath.parse("/demo/" + "x".repeat(255)).name().length());
   }
 
@@ -54,12 +54,12 @@ class RemotePathTest {
         "file:///etc",
         "/demo/a\0b"
       })
-  void whatIsNoPathIsRefused(String text) {
+  void rejectsInvalidPath(String text) {
     assertThrows(CommandException.class, () -> RemotePath.parse(text));
   }
 
   @Test
-  void longNamesCountBytesNotCharacters() {
+  void lengthLimitsCountBytes() {
     assertThrows(CommandException.class, () -> RemotePath.parse("/demo/" + "\u00e9".repeat(128)));
     assertThrows(CommandException.class, () -> RemotePath.parse("/demo" + "/abcdefgh".repeat(500)));
   }

@@ -23,75 +23,79 @@ import org.junit.jupiter.api.io.TempDir;
 final class AotTrainingDirectoryTest {
   @TempDir Path libraries = Path.of("");
 
-  /// A `warm` whose one server does nothing; it says where its folder is.
-  static final class Warming {
-    private Warming() {}
+  /// A fake `skerry warm` that starts one idle server and prints its training directory.
+  static final class FakeWarmCommand {
+    private FakeWarmCommand() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
       try (AotTrainingDirectory dir = AotTrainingDirectory.create(Path.of(arguments[0]))) {
         Files.createDirectories(dir.layout().node("m1"));
         Process server = new ProcessBuilder("sleep", "120").start();
         dir.layout().pid("m1").write(server.pid());
-        server(Path.of(arguments[0])).write(server.pid());
+        serverPidFile(Path.of(arguments[0])).write(server.pid());
         System.out.println(dir.path());
         server.waitFor();
       }
     }
   }
 
-  /// Outlasts the folder.
-  private static PidFile server(Path libraries) {
+  /// Returns a copy of the server's PID file that outlives the training directory.
+  private static PidFile serverPidFile(Path libraries) {
     return PidFile.in(libraries);
   }
 
   @AfterEach
-  void endServer() {
-    server(libraries).pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
+  void killServer() {
+    serverPidFile(libraries)
+        .pid()
+        .flatMap(ProcessHandle::of)
+        .ifPresent(ProcessHandle::destroyForcibly);
   }
 
   @Test
-  void aWarmThatIsToldToEndLeavesNothing() throws Exception {
-    Process warm = warm();
-    Path dir = dir(warm);
+  void sigtermStopsServerAndDeletesDirectory() throws Exception {
+    Process warm = startWarm();
+    Path dir = readTrainingDir(warm);
 
     warm.destroy();
     warm.waitFor();
 
-    assertFalse(server(libraries).isAlive());
+    assertFalse(serverPidFile(libraries).isAlive());
     assertFalse(Files.exists(dir));
   }
 
   @Test
-  void whatAKilledOneHasLeftIsClearedAndNothingElse() throws Exception {
-    Process warm = warm();
-    Path dir = dir(warm);
-    Process stranger = new ProcessBuilder("sleep", "120").start();
+  void cleanupAffectsOnlyAbandonedRuns() throws Exception {
+    Process warm = startWarm();
+    Path dir = readTrainingDir(warm);
+    Process unrelated = new ProcessBuilder("sleep", "120").start();
     try {
       Path reused = Files.createDirectory(dir.resolve("cluster/nodes/s1"));
-      Files.writeString(PidFile.in(reused).path(), stranger.pid() + " 1\n");
+      Files.writeString(PidFile.in(reused).path(), unrelated.pid() + " 1\n");
       clearAbandoned();
-      assertTrue(server(libraries).isAlive());
+      assertTrue(serverPidFile(libraries).isAlive());
 
       warm.destroyForcibly().waitFor();
       clearAbandoned();
 
-      assertFalse(server(libraries).isAlive());
+      assertFalse(serverPidFile(libraries).isAlive());
       assertFalse(Files.exists(dir));
-      stranger.destroy();
-      assertEquals(128 + 15, stranger.waitFor(), "it was not killed before");
+      unrelated.destroy();
+      assertEquals(128 + 15, unrelated.waitFor(), "cleanup must not kill an unrelated process");
     } finally {
-      stranger.destroy();
+      unrelated.destroy();
     }
   }
 
-  private Process warm() throws IOException {
+  private Process startWarm() throws IOException {
     String java = ProcessHandle.current().info().command().orElseThrow();
     String classes = System.getProperty("java.class.path");
-    return new ProcessBuilder(java, "-cp", classes, Warming.class.getName(), libraries.toString())
+    return new ProcessBuilder(
+            java, "-cp", classes, FakeWarmCommand.class.getName(), libraries.toString())
         .start();
   }
 
-  private static Path dir(Process warm) throws IOException {
+  private static Path readTrainingDir(Process warm) throws IOException {
     return Path.of(Objects.requireNonNull(warm.inputReader(StandardCharsets.UTF_8).readLine()));
   }
 

@@ -16,39 +16,40 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DirectoryOptionTest {
-  @TempDir Path here = Path.of("");
+  @TempDir Path workingDir = Path.of("");
 
   @Test
-  void variableNamesTheFolderOfAClusterThatIsStillToBeMade() {
-    Path wanted = here.resolve("elsewhere");
-    assertEquals(wanted, dir(Map.of("SKERRY_DIR", wanted.toString()), Optional.empty()));
+  void variableSelectsDirectoryThatDoesNotExistYet() {
+    Path expected = workingDir.resolve("elsewhere");
+    assertEquals(expected, dir(Map.of("SKERRY_DIR", expected.toString()), Optional.empty()));
   }
 
   @Test
   void optionWinsOverVariable() {
-    Map<String, String> variables = Map.of("SKERRY_DIR", here.resolve("elsewhere").toString());
-    assertEquals(here.resolve("asked"), dir(variables, Optional.of("asked")));
+    Map<String, String> variables =
+        Map.of("SKERRY_DIR", workingDir.resolve("elsewhere").toString());
+    assertEquals(workingDir.resolve("explicit"), dir(variables, Optional.of("explicit")));
   }
 
   @Test
-  void nearestClusterUpwardsIsFoundElseOneIsMadeHere() throws IOException {
-    assertEquals(here.resolve(LocalClusterFile.DIR), dir(Map.of(), Optional.empty()));
-    Path above = Files.createDirectories(here.resolve(LocalClusterFile.DIR));
+  void searchesAncestorsAndDefaultsToWorkingDirectory() throws IOException {
+    assertEquals(workingDir.resolve(LocalClusterFile.DIR), dir(Map.of(), Optional.empty()));
+    Path above = Files.createDirectories(workingDir.resolve(LocalClusterFile.DIR));
     Files.createFile(above.resolve(LocalClusterFile.FILE));
     assertEquals(
-        above, dir(Map.of(), Optional.empty(), Files.createDirectory(here.resolve("below"))));
+        above, dir(Map.of(), Optional.empty(), Files.createDirectory(workingDir.resolve("below"))));
   }
 
   private Path dir(Map<String, String> variables, Optional<String> option) {
-    return dir(variables, option, here);
+    return dir(variables, option, workingDir);
   }
 
   private static Path dir(Map<String, String> variables, Optional<String> option, Path directory) {
     Terminal terminal =
         new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false);
-    CommandContext shell =
+    CommandContext context =
         new CommandContext(
             new GlobalOptions(), terminal, variables, directory, directory, Optional.empty());
-    return DirectoryOption.cluster(shell, option).layout().dir();
+    return DirectoryOption.cluster(context, option).layout().dir();
   }
 }

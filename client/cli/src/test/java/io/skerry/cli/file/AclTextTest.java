@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class AclTextTest {
-  private static final List<AclEntry> BITS =
+  private static final List<AclEntry> BASE_ENTRIES =
       List.of(
           new AclEntry(Tag.OWNER, "", 6),
           new AclEntry(Tag.OWNING_GROUP, "", 4),
@@ -30,7 +30,7 @@ class AclTextTest {
   }
 
   @Test
-  void entriesAreReadInTheirLongAndShortForms() {
+  void parsesLongAndShortForms() {
     assertEquals(
         List.of(
             new AclText.EntrySpec(false, new AclEntry(Tag.USER, "bob", 6)),
@@ -42,23 +42,23 @@ class AclTextTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "bob:rw-", "user:bob", "mask:bob:r", "user:bob:rwq", "x::r"})
-  void anythingElseIsAUsageError(String text) {
+  void rejectsInvalidEntry(String text) {
     assertThrows(CommandException.class, () -> AclText.parse(text, true));
   }
 
   @Test
-  void theMaskGrowsToWhatItLimits() {
-    Set<AclEntry> expected = new HashSet<>(BITS);
+  void maskIsRecalculated() {
+    Set<AclEntry> expected = new HashSet<>(BASE_ENTRIES);
     expected.add(new AclEntry(Tag.USER, "bob", 3));
     expected.add(new AclEntry(Tag.MASK, "", 7));
 
-    assertEquals(expected, edited(BITS, "user:bob:-wx", ""));
-    assertEquals(new HashSet<>(BITS), edited(List.copyOf(expected), "", "user:bob"));
+    assertEquals(expected, edited(BASE_ENTRIES, "user:bob:-wx", ""));
+    assertEquals(new HashSet<>(BASE_ENTRIES), edited(List.copyOf(expected), "", "user:bob"));
   }
 
   @Test
-  void aMaskThatIsGivenStays() {
-    Set<AclEntry> entries = edited(BITS, "user:bob:rwx,mask::r--", "");
+  void explicitMaskIsPreserved() {
+    Set<AclEntry> entries = edited(BASE_ENTRIES, "user:bob:rwx,mask::r--", "");
 
     assertEquals(true, entries.contains(new AclEntry(Tag.MASK, "", 4)));
   }

@@ -30,7 +30,7 @@ class ModeChangeTest {
     "u=rwx,2700,true,2700",
     "g=rx,2770,true,2750"
   })
-  void changesAsChmodDoes(String change, String before, boolean directory, String after) {
+  void matchesChmod(String change, String before, boolean directory, String after) {
     assertEquals(
         Integer.parseInt(after, 8),
         ModeChange.parse(change).apply(Integer.parseInt(before, 8), directory),
@@ -39,7 +39,7 @@ class ModeChangeTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "8", "07777777", "u", "u+q", "x+r", "u+r,", "rw"})
-  void whatIsNoModeIsRefused(String text) {
+  void rejectsInvalidMode(String text) {
     assertThrows(CommandException.class, () -> ModeChange.parse(text));
   }
 }

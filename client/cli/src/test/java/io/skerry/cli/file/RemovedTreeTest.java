@@ -13,8 +13,8 @@ import org.junit.jupiter.api.Test;
 class RemovedTreeTest {
   private static final long ROOT = 1;
 
-  private static TrashedFile removed(long number, String path, long parent, long inode) {
-    Instant then = Instant.ofEpochSecond(number);
+  private static TrashedFile removed(long id, String path, long parent, long inode) {
+    Instant time = Instant.ofEpochSecond(id);
     FileStatus status =
         new FileStatus(
             path,
@@ -27,24 +27,24 @@ class RemovedTreeTest {
             0,
             0,
             0,
-            then,
-            then,
-            then,
+            time,
+            time,
+            time,
             0,
             Optional.empty(),
             inode,
             0,
             false,
             0);
-    return new TrashedFile("n", number, path, status, then, "alice", parent, parent == ROOT);
+    return new TrashedFile("n", id, path, status, time, "alice", parent, parent == ROOT);
   }
 
-  private static List<Long> restored(String path, TrashedFile... found) {
-    return RemovedTree.of(List.of(found), path).stream().map(TrashedFile::id).toList();
+  private static List<Long> restored(String path, TrashedFile... entries) {
+    return RemovedTree.of(List.of(entries), path).stream().map(TrashedFile::id).toList();
   }
 
   @Test
-  void directoriesComeBeforeWhatWasInThem() {
+  void restoresDirectoriesBeforeTheirChildren() {
     assertEquals(
         List.of(9L, 8L, 7L),
         restored(
@@ -55,7 +55,7 @@ class RemovedTreeTest {
   }
 
   @Test
-  void whatWasInAnEarlierDirectoryOfThatNameStays() {
+  void skipsChildrenOfOlderDirectoryWithSameName() {
     assertEquals(
         List.of(9L, 8L),
         restored(
@@ -67,7 +67,7 @@ class RemovedTreeTest {
   }
 
   @Test
-  void ofADirectoryThatIsThereTheNewestOfEachNameComesBack() {
+  void restoresNewestEntryPerNameIntoExistingDirectory() {
     assertEquals(
         List.of(9L, 7L),
         restored(

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 class TouchCommandTest {
   @Test
-  void readsTimesWithAndWithoutOffset() {
+  void parsesTimesWithAndWithoutOffset() {
     assertEquals(
         Instant.parse("2026-01-31T12:00:00Z"), TouchCommand.parseTime("2026-01-31T12:00:00Z"));
     assertEquals(
@@ -22,7 +22,7 @@ class TouchCommandTest {
   }
 
   @Test
-  void whatIsNoTimeIsRefused() {
+  void rejectsInvalidTime() {
     assertThrows(CommandException.class, () -> TouchCommand.parseTime("2026-13-01"));
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MountArgumentsTest {
   @ParameterizedTest
   @CsvSource({"0,0", "5,5000", "0.5,500", "500ms,500", "1.5s,1500", "2m,120000", "1h,3600000"})
-  void timesHaveAUnitOrAreSeconds(String time, long millis) {
+  void durationUnitDefaultsToSeconds(String time, long millis) {
     MountOptions options =
         MountArguments.parse("/demo", List.of("staleness=" + time, "commit=" + time));
 
@@ -22,14 +22,14 @@ class MountArgumentsTest {
     assertEquals(millis, options.commitInterval().toMillis());
   }
 
-  /// Java takes "1d" for the number 1, and rounds "NaN" to 0.
+  /// `Double.parseDouble` accepts "1d" as 1, and "NaN" would be rounded to 0.
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "-1", "1d", "NaN", "3601", "61m", "5 s"})
-  void otherTimesAreRefused(String time) {
-    String word = "commit=" + time;
-    CommandException refused =
-        assertThrows(CommandException.class, () -> MountArguments.parse("/demo", List.of(word)));
+  void rejectsInvalidDuration(String time) {
+    String option = "commit=" + time;
+    CommandException error =
+        assertThrows(CommandException.class, () -> MountArguments.parse("/demo", List.of(option)));
 
-    assertTrue(String.valueOf(refused.getMessage()).startsWith(word + ": give a time"));
+    assertTrue(String.valueOf(error.getMessage()).startsWith(option + ": expected a duration"));
   }
 }

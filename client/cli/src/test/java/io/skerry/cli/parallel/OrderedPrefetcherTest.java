@@ -11,37 +11,37 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class OrderedPrefetcherTest {
-  private final List<Integer> used = new ArrayList<>();
+  private final List<Integer> consumed = new ArrayList<>();
 
   @Test
-  void whatEndsLastIsStillUsedFirstAndMakesRoom() throws IOException {
+  void consumesInSubmissionOrderWhenWindowIsFull() throws IOException {
     CompletableFuture<Boolean> second =
         new CompletableFuture<Boolean>().orTimeout(30, TimeUnit.SECONDS);
-    try (OrderedPrefetcher order = new OrderedPrefetcher(2)) {
-      order.add(() -> use(second.join() ? 1 : 0));
-      order.add(() -> use(second.complete(true) ? 2 : 0));
-      order.add(() -> use(3));
-      assertEquals(List.of(1), used);
+    try (OrderedPrefetcher prefetcher = new OrderedPrefetcher(2)) {
+      prefetcher.add(() -> consume(second.join() ? 1 : 0));
+      prefetcher.add(() -> consume(second.complete(true) ? 2 : 0));
+      prefetcher.add(() -> consume(3));
+      assertEquals(List.of(1), consumed);
     }
-    assertEquals(List.of(1, 2, 3), used);
+    assertEquals(List.of(1, 2, 3), consumed);
   }
 
   @Test
-  void aFailureShowsInItsTurnAndEndsTheRest() throws IOException {
-    IOException failure = new IOException("no copy");
-    try (OrderedPrefetcher order = new OrderedPrefetcher(3)) {
-      order.add(() -> use(1));
-      order.add(
+  void failureIsReportedInOrderAndDiscardsLaterResults() throws IOException {
+    IOException failure = new IOException("read failed");
+    try (OrderedPrefetcher prefetcher = new OrderedPrefetcher(3)) {
+      prefetcher.add(() -> consume(1));
+      prefetcher.add(
           () -> {
             throw failure;
           });
-      order.add(() -> use(3));
-      assertEquals(failure, assertThrows(IOException.class, order::close));
+      prefetcher.add(() -> consume(3));
+      assertEquals(failure, assertThrows(IOException.class, prefetcher::close));
     }
-    assertEquals(List.of(1), used);
+    assertEquals(List.of(1), consumed);
   }
 
-  private OrderedPrefetcher.Continuation use(int number) {
-    return () -> used.add(number);
+  private OrderedPrefetcher.Continuation consume(int number) {
+    return () -> consumed.add(number);
   }
 }

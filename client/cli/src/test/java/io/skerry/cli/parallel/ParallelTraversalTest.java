@@ -9,23 +9,23 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ParallelTraversalTest {
-  private final ParallelTraversal descents = new ParallelTraversal(3);
+  private final ParallelTraversal traversal = new ParallelTraversal(3);
   private final AtomicInteger leaves = new AtomicInteger();
 
   @Test
-  void theHelpersAndTheCallerWorkAtOnce() {
-    Phaser all = new Phaser(4);
+  void workersAndCallerRunConcurrently() {
+    Phaser barrier = new Phaser(4);
     for (int i = 0; i < 4; i++) {
-      descents.run(all::arriveAndAwaitAdvance);
+      traversal.run(barrier::arriveAndAwaitAdvance);
     }
-    assertEquals(1, all.getPhase());
+    assertEquals(1, barrier.getPhase());
   }
 
   @Test
-  void drainingWaitsForWhatHelpersHaveBegun() throws InterruptedException {
+  void drainWaitsForNestedTasks() throws InterruptedException {
     for (int round = 1; round <= 3; round++) {
-      descents.run(() -> branch(10));
-      descents.drain();
+      traversal.run(() -> branch(10));
+      traversal.drain();
       assertEquals(1_024 * round, leaves.get());
     }
   }
@@ -35,7 +35,7 @@ class ParallelTraversalTest {
       leaves.incrementAndGet();
       return;
     }
-    descents.run(() -> branch(levels - 1));
-    descents.run(() -> branch(levels - 1));
+    traversal.run(() -> branch(levels - 1));
+    traversal.run(() -> branch(levels - 1));
   }
 }

@@ -11,7 +11,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// The quickstart's second user must be let in wherever the checkout would keep him out.
+/// The quickstart's second user must be able to read the sample tree, so restrictive permissions in
+/// the checkout must be detected.
 final class SampleTreeTest {
   @TempDir private Path root;
 
@@ -24,7 +25,7 @@ final class SampleTreeTest {
     "., rwx------, true",
     "target, rwx------, false"
   })
-  void whatOthersCannotReadIsNoticed(String name, String rights, boolean noticed)
+  void detectsNonWorldReadableEntries(String name, String permissions, boolean detected)
       throws IOException {
     Files.createFile(root.resolve("file"));
     Files.createDirectory(root.resolve("empty"));
@@ -32,9 +33,9 @@ final class SampleTreeTest {
     for (String each : List.of(".", "file", "empty", "target")) {
       Files.setPosixFilePermissions(
           root.resolve(each),
-          PosixFilePermissions.fromString(each.equals(name) ? rights : "rwxr-xr-x"));
+          PosixFilePermissions.fromString(each.equals(name) ? permissions : "rwxr-xr-x"));
     }
 
-    assertEquals(noticed, new SampleTree(root).hasNonWorldReadableEntries());
+    assertEquals(detected, new SampleTree(root).hasNonWorldReadableEntries());
   }
 }

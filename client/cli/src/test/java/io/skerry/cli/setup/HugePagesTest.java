@@ -22,7 +22,7 @@ final class HugePagesTest {
   @TempDir Path dir = Path.of("");
 
   @Test
-  void theyAreAskedForOnlyWhereTheMachineHasThem() throws IOException {
+  void hugePagesAreRequestedOnlyIfAvailable() throws IOException {
     Path setting = dir.resolve("enabled");
     assertFalse(HugePages.of(setting).available());
     assertTrue(HugePages.of(Files.writeString(setting, "always [madvise] never\n")).available());
@@ -35,12 +35,12 @@ final class HugePagesTest {
   }
 
   @Test
-  void theLauncherAsksForTheSame() throws IOException {
+  void launcherScriptUsesSameSettings() throws IOException {
     HugePages pages = HugePages.detect();
     for (ServerRole role : ServerRole.values()) {
       Map<String, String> environment = new HashMap<>();
       pages.configure(role, environment);
-      List<String> started = launched(role, Map.of());
+      List<String> started = runLauncher(role, Map.of());
       assertEquals(environment.getOrDefault(TUNABLES, ""), started.getFirst());
       assertEquals(
           pages.jvmOptions(), started.stream().filter(it -> it.endsWith("Pages")).toList());
@@ -48,14 +48,16 @@ final class HugePagesTest {
   }
 
   @Test
-  void anEmptySettingOfTheUserLeavesMallocAlone() throws IOException {
+  void emptyUserTunablesArePreserved() throws IOException {
     Map<String, String> environment = new HashMap<>(Map.of(TUNABLES, ""));
     new HugePages(true).configure(ServerRole.STORAGE, environment);
-    assertEquals("", launched(ServerRole.STORAGE, environment).getFirst());
+    assertEquals("", runLauncher(ServerRole.STORAGE, environment).getFirst());
   }
 
-  /// What the launcher gives to Java: the tunables, then the arguments.
-  private List<String> launched(ServerRole role, Map<String, String> variables) throws IOException {
+  /// Runs the launcher script with a fake JVM. Returns `GLIBC_TUNABLES`, followed by the JVM
+  /// arguments.
+  private List<String> runLauncher(ServerRole role, Map<String, String> variables)
+      throws IOException {
     Path release = Files.writeString(dir.resolve("release"), "JAVA_VERSION=\"25\"\n");
     Path java = Files.createDirectories(dir.resolve("bin")).resolve("java");
     Files.writeString(java, "#!/bin/sh\nprintf '%s\\n' \"$GLIBC_TUNABLES\" \"$@\"\n");

@@ -17,7 +17,7 @@ final class JoinCommandTest {
     "203.0.113.77, 0.0.0.0",
     "2001:db8::77, 0.0.0.0"
   })
-  void aServerListensEverywhereUnlessItsAddressIsSurelyHere(String advertised, String bound)
+  void bindsWildcardUnlessAdvertisedAddressIsLocal(String advertised, String bound)
       throws SocketException {
     assertEquals(
         new HostPort(bound, 9410), JoinCommand.listenAddress(new HostPort(advertised, 9410)));

@@ -14,20 +14,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
 
-/// What `skerry node simulate` asks the planners. Its nodes s1 to s6 stand at three sites in turn.
+/// Tests the planner input that `skerry node simulate` builds. Nodes s1 to s6 are assigned
+/// round-robin to three sites.
 class NodeSimulateTest {
   private static Map<String, Object> spec(String options) throws IOException {
-    CommandContext shell = CommandContext.ofProcess();
-    NodeSimulate command = new NodeSimulate(shell);
+    CommandContext context = CommandContext.ofProcess();
+    NodeSimulate command = new NodeSimulate(context);
     new CommandLine(command)
-        .addMixin("globals", shell.globals())
+        .addMixin("globals", context.globals())
         .parseArgs(("--nodes 6 --sites 3 --capacity 1200 " + options).split(" ", -1));
     return command.spec();
   }
 
   @Test
-  void onlyWhatLiesAtTheBoundSitesIsContent() throws IOException {
-    Map<String, Object> spec = spec("--bound site1=2,site3=1");
+  void countsOnlyDataAtConstrainedSites() throws IOException {
+    Map<String, Object> spec = spec("--site-replicas site1=2,site3=1");
 
     assertEquals("site1=2,site3=1", String.valueOf(spec.get("sites")));
     assertEquals(4L * 600 / 3, spec.get("contentBytes"));
@@ -36,11 +37,11 @@ class NodeSimulateTest {
   @ParameterizedTest
   @CsvSource({
     "--add 3, site1/r1 site2/r1 site3/r1",
-    "--add 3 --bound site2=1, site2/r1 site2/r1 site2/r1",
+    "--add 3 --site-replicas site2=1, site2/r1 site2/r1 site2/r1",
     "--add 2 --site site3, site3/r1 site3/r1",
     "--add 2 --site oslo/r7, oslo/r7 oslo/r7"
   })
-  void newNodesStandWhereTheyAreWanted(String options, String places) throws IOException {
+  void addsNodesAtRequestedLocations(String options, String locations) throws IOException {
     List<String> added =
         ((List<?>) spec(options).getOrDefault("nodes", List.of()))
             .stream()
@@ -49,21 +50,21 @@ class NodeSimulateTest {
                 .map(node -> node.get("site") + "/" + node.get("rack"))
                 .toList();
 
-    assertEquals(places, String.join(" ", added));
+    assertEquals(locations, String.join(" ", added));
   }
 
   @ParameterizedTest
   @CsvSource({
-    "--bound site1=2 --replicas 2, leave --replicas out",
-    "--bound site1, invalid sites",
-    "--bound oslo=2, there are: site1",
-    "--bound site1=1 --drain s2, no storage node s2 at these sites",
-    "--bound site1=1 --add 1 --site site2, get nothing"
+    "--site-replicas site1=2 --replicas 2, are mutually exclusive",
+    "--site-replicas site1, invalid sites",
+    "--site-replicas oslo=2, available sites: site1",
+    "--site-replicas site1=1 --drain s2, no storage node s2 at these sites",
+    "--site-replicas site1=1 --add 1 --site site2, would receive no data"
   })
-  void whatMakesNoSenseIsRefused(String options, String words) {
+  void rejectsInvalidOptions(String options, String expected) {
     String message =
         String.valueOf(assertThrows(CommandException.class, () -> spec(options)).getMessage());
 
-    assertTrue(message.contains(words), message);
+    assertTrue(message.contains(expected), message);
   }
 }

@@ -26,19 +26,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class ServerJvmTest {
-  private static final String QUICK = "-XX:TieredStopAtLevel=1";
+  private static final String C1_ONLY = "-XX:TieredStopAtLevel=1";
 
   @TempDir Path home = Path.of("");
 
   private Path jars = Path.of("");
   private Path cache = Path.of("");
-  private CommandContext shell = shell(home);
+  private CommandContext context = context(home);
 
   @BeforeEach
-  void distribution() throws IOException {
+  void createDistribution() throws IOException {
     jars = Files.createDirectories(home.resolve("lib").resolve("storage"));
     cache = home.resolve("lib").resolve("storage.aot");
-    shell = shell(home);
+    context = context(home);
     Files.createFile(jars.resolve("netty-b.jar"));
     Files.createFile(jars.resolve("Guava.jar"));
     Files.createFile(jars.resolve("asm.jar"));
@@ -46,7 +46,7 @@ final class ServerJvmTest {
   }
 
   @Test
-  void jarsComeByNameSoThatACacheFitsThem() {
+  void classPathIsSortedToMatchAotCache() {
     List<String> command = command();
     String path = command.get(command.indexOf("-cp") + 1);
     assertEquals(
@@ -55,7 +55,7 @@ final class ServerJvmTest {
   }
 
   @Test
-  void cacheMadeAfterTheJarsIsUsed() throws IOException {
+  void cacheNewerThanTheJarsIsUsed() throws IOException {
     Files.writeString(cache, "cache");
     Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(5)));
     assertTrue(command().contains("-XX:AOTCache=" + cache));
@@ -65,59 +65,64 @@ final class ServerJvmTest {
   void cacheOlderThanTheJarsIsNotUsed() throws IOException {
     Files.writeString(cache, "cache");
     Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(-5)));
-    // Archives unpack with old times: only the time of unpacking itself counts.
+    // Extracting an archive restores old mtimes, so only the extraction time is reliable.
     Files.setLastModifiedTime(jars, FileTime.from(Instant.EPOCH));
-    assertFalse(mentionsCache(command()));
+    assertFalse(usesCache(command()));
   }
 
   @Test
-  void withoutCacheNothingIsSaidOfOne() {
-    assertFalse(mentionsCache(command()));
+  void cacheOptionIsOmittedWithoutCache() {
+    assertFalse(usesCache(command()));
   }
 
   @Test
-  void recordingWritesACacheAndUsesNone() throws IOException {
+  void trainingWritesNewCacheAndIgnoresExistingOne() throws IOException {
     Files.writeString(cache, "cache");
     Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(5)));
-    Path made = home.resolve("made.aot");
-    List<String> command = ServerJvm.trainingCommand(shell, ServerRole.STORAGE, made, List.of());
-    assertTrue(command.contains("-XX:AOTCacheOutput=" + made));
-    assertFalse(mentionsCache(command));
+    Path output = home.resolve("made.aot");
+    List<String> command =
+        ServerJvm.trainingCommand(context, ServerRole.STORAGE, output, List.of());
+    assertTrue(command.contains("-XX:AOTCacheOutput=" + output));
+    assertFalse(usesCache(command));
   }
 
   @Test
-  void optionsOfTheUserTakeThePlaceOfOurs() {
-    assertTrue(command().contains(QUICK));
-    assertFalse(command("-Xss1m -XX:Tier4InvocationThreshold=5000").contains(QUICK));
-    assertTrue(command("-XX:+UseZGC").contains(QUICK));
+  void userOptionsOverrideDefaults() {
+    assertTrue(command().contains(C1_ONLY));
+    assertFalse(command("-Xss1m -XX:Tier4InvocationThreshold=5000").contains(C1_ONLY));
+    assertTrue(command("-XX:+UseZGC").contains(C1_ONLY));
     assertFalse(command("-XX:+UseZGC").contains("-XX:+UseSerialGC"));
   }
 
   @Test
-  void theLauncherStartsMetadataServersWithTheSameTuning() throws IOException {
+  void launcherScriptUsesSameMetadataServerOptions() throws IOException {
     Files.createDirectories(home.resolve("lib").resolve("metadata"));
-    List<String> own = new ArrayList<>(ServerJvm.command(shell, ServerRole.METADATA, List.of()));
-    own.removeAll(command());
-    own.removeIf(word -> !word.startsWith("-XX:"));
+    List<String> metadataOptions =
+        new ArrayList<>(ServerJvm.command(context, ServerRole.METADATA, List.of()));
+    metadataOptions.removeAll(command());
+    metadataOptions.removeIf(argument -> !argument.startsWith("-XX:"));
     String launcher = Files.readString(Path.of("../../deploy/src/dist/bin/skerry"));
-    assertFalse(own.isEmpty());
-    assertTrue(launcher.contains("'" + String.join(" ", own) + "'"), own::toString);
+    assertFalse(metadataOptions.isEmpty());
+    assertTrue(
+        launcher.contains("'" + String.join(" ", metadataOptions) + "'"),
+        metadataOptions::toString);
   }
 
   @Test
-  void missingRoleIsRefusedByName() {
+  void missingRoleIsReported() {
     CommandException failure =
         assertThrows(
-            CommandException.class, () -> ServerJvm.command(shell, ServerRole.METADATA, List.of()));
+            CommandException.class,
+            () -> ServerJvm.command(context, ServerRole.METADATA, List.of()));
     assertTrue(failure.line().contains("metadata"), failure.line());
   }
 
   private List<String> command(String options) {
     return ServerJvm.command(
-        shell.withVariable(ServerJvm.OPTIONS, options), ServerRole.STORAGE, List.of());
+        context.withVariable(ServerJvm.OPTIONS, options), ServerRole.STORAGE, List.of());
   }
 
-  private static CommandContext shell(Path home) {
+  private static CommandContext context(Path home) {
     Terminal terminal =
         new Terminal(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), false);
     return new CommandContext(
@@ -125,14 +130,14 @@ final class ServerJvmTest {
   }
 
   private List<String> command() {
-    return ServerJvm.command(shell, ServerRole.STORAGE, List.of("--config", "storage.yaml"));
+    return ServerJvm.command(context, ServerRole.STORAGE, List.of("--config", "storage.yaml"));
   }
 
-  private static boolean mentionsCache(List<String> command) {
-    return command.stream().anyMatch(word -> word.startsWith("-XX:AOTCache="));
+  private static boolean usesCache(List<String> command) {
+    return command.stream().anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
   }
 
-  private static FileTime fromNow(Duration distance) {
-    return FileTime.from(Instant.now().plus(distance));
+  private static FileTime fromNow(Duration offset) {
+    return FileTime.from(Instant.now().plus(offset));
   }
 }

@@ -23,7 +23,7 @@ class JsonTest {
   }
 
   @Test
-  void numbersThatJsonDoesNotHaveAreNull() {
+  void nonFiniteNumbersAreNull() {
     assertEquals("[1.5,null]", Json.text(List.of(1.5, Double.NaN)));
   }
 }

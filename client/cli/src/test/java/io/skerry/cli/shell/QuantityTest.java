@@ -10,19 +10,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class QuantityTest {
   @ParameterizedTest
   @CsvSource({"0,0", "1023,1023", "1024,1.0K", "1536,1.5K", "20971520,20M", "1099511627776,1.0T"})
-  void bytesArePrintedAsByLs(long bytes, String text) {
+  void formatsBytesLikeLs(long bytes, String text) {
     assertEquals(text, Quantity.formatBytes(bytes));
   }
 
   @ParameterizedTest
   @CsvSource({"10,10", "4K,4096", "1.5M,1572864", "2GiB,2147483648", "7B,7", "1k,1024"})
-  void sizesAreRead(String text, long bytes) {
+  void parsesSizes(String text, long bytes) {
     assertEquals(bytes, Quantity.parseBytes(text));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "x", "-1", "1Q", "K", "NaN"})
-  void whatIsNoSizeIsWrongUse(String text) {
+  void invalidSizeIsUsageError(String text) {
     assertEquals(
         ExitCode.USAGE,
         assertThrows(CommandException.class, () -> Quantity.parseBytes(text)).exitCode());
@@ -30,13 +30,13 @@ class QuantityTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"90s", "30m", "12h", "7d"})
-  void aTimeIsWrittenAsItIsRead(String text) {
+  void durationRoundTrips(String text) {
     assertEquals(text, Quantity.formatDuration(Quantity.parseDuration(text)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "7", "d", "-1d", "1w", "1.5h", "500ms", "99999999999d"})
-  void whatIsNoTimeIsRefused(String text) {
+  void rejectsInvalidDuration(String text) {
     assertThrows(CommandException.class, () -> Quantity.parseDuration(text));
   }
 }

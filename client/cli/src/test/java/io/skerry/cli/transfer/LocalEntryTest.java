@@ -14,7 +14,7 @@ class LocalEntryTest {
   @TempDir Path dir = Path.of("");
 
   @Test
-  void modeAndTimeAreReadAsTheyWereSet() throws IOException {
+  void modeAndMtimeRoundTrip() throws IOException {
     Path file = Files.writeString(dir.resolve("f"), "abc");
     Instant time = Instant.parse("2020-02-03T04:05:06.123456789Z");
     LocalEntry.setAttributes(file, 04751, time, false);
@@ -28,7 +28,7 @@ class LocalEntryTest {
   }
 
   @Test
-  void linksAreLinksWhateverTheyPointTo() throws IOException {
+  void symbolicLinksAreNotFollowed() throws IOException {
     Path link = Files.createSymbolicLink(dir.resolve("l"), Path.of("nowhere"));
 
     assertEquals(LocalEntry.Kind.LINK, LocalEntry.of(link).kind());
@@ -36,7 +36,7 @@ class LocalEntryTest {
   }
 
   @Test
-  void namesOfAllScriptsAreKept() {
+  void nonAsciiNamesArePreserved() {
     assertEquals(Optional.of("gr\u00fc\u00dfe"), LocalEntry.name(dir.resolve("gr\u00fc\u00dfe")));
   }
 }

@@ -20,7 +20,7 @@ class TransferPoolTest {
   }
 
   @Test
-  void drainingWaitsForAllWorkAndLeavesTheWorkersAtTheirPlaces() throws Exception {
+  void drainWaitsForAllWorkAndLeavesPoolUsable() throws Exception {
     TransferPool workers = new TransferPool(3);
     AtomicInteger done = new AtomicInteger();
     for (int round = 1; round <= 3; round++) {

@@ -10,12 +10,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What commands remember of leaders and servers; a garbled file is as good as none.
+/// Tests persistence of leader hints and server lists between CLI invocations.
 class LeaderHintFileTest {
   @TempDir private Path directory;
 
   @Test
-  void leadersAndServersAreThereForTheNextCommand() {
+  void persistsLeadersAndServers() {
     Path file = directory.resolve("hints");
     LeaderHintFile first = new LeaderHintFile(file);
     first.saveLeader("demo", "h:1");
@@ -28,7 +28,7 @@ class LeaderHintFileTest {
   }
 
   @Test
-  void aGarbledLineIsPassedOver() throws IOException {
+  void skipsMalformedLines() throws IOException {
     Path file = directory.resolve("hints");
     Files.writeString(file, "=x h:1\n= \n=\nnonsense\nh:1 demo\n");
     LeaderHintFile hints = new LeaderHintFile(file);

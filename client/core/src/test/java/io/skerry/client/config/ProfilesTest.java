@@ -19,7 +19,7 @@ class ProfilesTest {
   @TempDir private Path directory;
 
   @BeforeEach
-  void describeALocalCluster() throws IOException {
+  void writeLocalClusterFile() throws IOException {
     Path dir = Files.createDirectory(directory.resolve(LocalClusterFile.DIR));
     Files.writeString(
         dir.resolve(LocalClusterFile.FILE),
@@ -32,88 +32,85 @@ class ProfilesTest {
         """);
   }
 
-  private Profile named(String wanted) {
-    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).resolve(wanted);
+  private Profile resolve(String name) {
+    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).resolve(name);
   }
 
   @Test
-  void theLocalClusterIsRemembered() {
-    Profile local = named("here");
+  void localClusterUsesLeaderHints() {
+    Profile local = resolve("here");
     assertEquals(List.of("h:1", "h:2"), local.servers());
     assertTrue(local.hints().isPresent());
   }
 
   @Test
-  void whoNamesServersOfTheLocalClusterAsksTheseWhateverIsRememberedOfOthers() {
-    Profile one = named("h:2");
-    assertEquals(List.of("h:2"), one.servers());
-    assertEquals(Optional.of("alice"), one.identity());
-    assertEquals(Optional.empty(), one.hints());
+  void explicitAddressesBypassLeaderHints() {
+    Profile profile = resolve("h:2");
+    assertEquals(List.of("h:2"), profile.servers());
+    assertEquals(Optional.of("alice"), profile.identity());
+    assertEquals(Optional.empty(), profile.hints());
   }
 
   @Test
-  void aProfileSaysHowMuchMemoryAnswersMayTake() throws IOException {
+  void parsesMetadataCacheSize() throws IOException {
     Path file = directory.resolve("config.yaml");
-    String keeping = "clusters: {far: {servers: [\"h:3\"], metadataCacheSize: 8MiB}}";
-    Files.writeString(file, keeping);
-    assertEquals(8L << 20, configured(file).metadata().cacheBytes());
-    assertEquals(0, named("here").metadata().cacheBytes());
+    String yaml = "clusters: {far: {servers: [\"h:3\"], metadataCacheSize: 8MiB}}";
+    Files.writeString(file, yaml);
+    assertEquals(8L << 20, load(file).metadata().cacheBytes());
+    assertEquals(0, resolve("here").metadata().cacheBytes());
 
-    Files.writeString(file, keeping.replace("8", "-1"));
-    ConfigurationException refused =
-        assertThrows(ConfigurationException.class, () -> configured(file));
-    assertTrue(String.valueOf(refused.getMessage()).contains("metadataCacheSize"));
+    Files.writeString(file, yaml.replace("8", "-1"));
+    ConfigurationException failure = assertThrows(ConfigurationException.class, () -> load(file));
+    assertTrue(String.valueOf(failure.getMessage()).contains("metadataCacheSize"));
   }
 
   @Test
-  void aProfileSaysHowMuchMemoryBlocksMayTake() throws IOException {
+  void parsesBlockCacheSize() throws IOException {
     Path file = directory.resolve("config.yaml");
     Files.writeString(file, "clusters: {far: {servers: [\"h:3\"], blockCacheSize: 4096MiB}}");
-    assertEquals(4L << 30, configured(file).blockCacheBytes());
-    assertEquals(0, named("here").blockCacheBytes());
+    assertEquals(4L << 30, load(file).blockCacheBytes());
+    assertEquals(0, resolve("here").blockCacheBytes());
   }
 
   @Test
-  void aProfileSaysHowOldAnswersMayBe() throws IOException {
+  void parsesMetadataMaxStaleness() throws IOException {
     Path file = directory.resolve("config.yaml");
-    String old =
+    String yaml =
         "clusters: {far: {servers: [\"h:3\"], metadataCacheSize: 8MiB,"
             + " metadataMaxStaleness: 5s}}";
-    Files.writeString(file, old);
-    assertEquals(Duration.ofSeconds(5), configured(file).metadata().staleness());
-    for (String wrong : List.of(old.replace(": 5", ": 21"), old.replace(": 8", ": 0"))) {
-      Files.writeString(file, wrong);
-      ConfigurationException refused =
-          assertThrows(ConfigurationException.class, () -> configured(file));
-      assertTrue(String.valueOf(refused.getMessage()).contains("metadataMaxStaleness"));
+    Files.writeString(file, yaml);
+    assertEquals(Duration.ofSeconds(5), load(file).metadata().staleness());
+    for (String invalid : List.of(yaml.replace(": 5", ": 21"), yaml.replace(": 8", ": 0"))) {
+      Files.writeString(file, invalid);
+      ConfigurationException failure = assertThrows(ConfigurationException.class, () -> load(file));
+      assertTrue(String.valueOf(failure.getMessage()).contains("metadataMaxStaleness"));
     }
   }
 
   @Test
-  void contentsAreKeptWhereTheFileSays() throws Exception {
+  void parsesContentCacheSettings() throws Exception {
     Path file = directory.resolve("config.yaml");
-    String usual = "clusters: {far: {servers: [\"h:3\"], contentCacheSize: 100MiB}}";
-    Files.writeString(file, usual);
+    String yaml = "clusters: {far: {servers: [\"h:3\"], contentCacheSize: 100MiB}}";
+    Files.writeString(file, yaml);
     Path dir = directory.resolve(".cache/skerry/content");
-    assertEquals(Optional.of(new ContentCache(dir, 100 << 20)), configured(file).content());
-    Files.writeString(file, usual.replace("100MiB", "64MiB, contentCacheDir: here"));
+    assertEquals(Optional.of(new ContentCache(dir, 100 << 20)), load(file).content());
+    Files.writeString(file, yaml.replace("100MiB", "64MiB, contentCacheDir: here"));
     dir = directory.resolve("here");
-    assertEquals(Optional.of(new ContentCache(dir, 64 << 20)), configured(file).content());
-    Files.writeString(file, usual.replace("100", "63"));
-    ConfigurationException refused =
-        assertThrows(ConfigurationException.class, () -> configured(file));
-    assertTrue(String.valueOf(refused.getMessage()).contains("contentCacheSize"));
+    assertEquals(Optional.of(new ContentCache(dir, 64 << 20)), load(file).content());
+    Files.writeString(file, yaml.replace("100", "63"));
+    ConfigurationException failure = assertThrows(ConfigurationException.class, () -> load(file));
+    assertTrue(String.valueOf(failure.getMessage()).contains("contentCacheSize"));
   }
 
-  private Profile configured(Path file) {
+  private Profile load(Path file) {
     Map<String, String> variables = Map.of("SKERRY_CONFIG", file.toString());
     return new Profiles(new ProcessEnvironment(variables, directory, directory)).resolve("far");
   }
 
   @Test
-  void whatIsNoClusterIsRefused() {
-    ConfigurationException refused =
-        assertThrows(ConfigurationException.class, () -> named("there"));
-    assertTrue(String.valueOf(refused.getMessage()).contains("no cluster \"there\""));
+  void rejectsUnknownCluster() {
+    ConfigurationException failure =
+        assertThrows(ConfigurationException.class, () -> resolve("there"));
+    assertTrue(String.valueOf(failure.getMessage()).contains("unknown cluster \"there\""));
   }
 }

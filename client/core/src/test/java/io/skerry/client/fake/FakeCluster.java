@@ -8,9 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One played metadata server with one file and three played storage nodes, and alice connected.
+/// A fake metadata server that holds one file, three fake storage nodes, and a client connected as
+/// the user alice.
 public final class FakeCluster implements AutoCloseable {
-  private final TestAuthority authority = new TestAuthority();
+  private final TestAuthority ca = new TestAuthority();
   private final FakeFiles files = new FakeFiles();
   private final FakeSessions sessions;
   private final FakeTasks tasks = new FakeTasks();
@@ -29,32 +30,26 @@ public final class FakeCluster implements AutoCloseable {
       addStorage();
     }
     FakeServer metadata =
-        new FakeServer(
-            authority.identity(Role.METADATA, "m1").serverContext(), files, sessions, tasks);
+        new FakeServer(ca.identity(Role.METADATA, "m1").serverContext(), files, sessions, tasks);
     servers.add(metadata);
     config =
         ClientConfig.of(
-                TestAuthority.CLUSTER,
-                List.of(metadata.address()),
-                authority.identity(Role.USER, "alice"))
+                TestAuthority.CLUSTER, List.of(metadata.address()), ca.identity(Role.USER, "alice"))
             .withCallTimeout(Duration.ofSeconds(3))
             .withMemoryBytes(4 << 20);
     skerry = Skerry.connect(config);
   }
 
-  /// One more storage node.
   public void addStorage() throws IOException {
     int node = storages.size() + 1;
     FakeStorage storage = new FakeStorage(node);
     String name = "s" + node;
-    FakeServer server =
-        new FakeServer(authority.identity(Role.STORAGE, name).serverContext(), storage);
+    FakeServer server = new FakeServer(ca.identity(Role.STORAGE, name).serverContext(), storage);
     files.addNode(node, name, server.address());
     storages.add(storage);
     servers.add(node - 1, server);
   }
 
-  /// How alice connects.
   public ClientConfig config() {
     return config;
   }
@@ -79,7 +74,7 @@ public final class FakeCluster implements AutoCloseable {
     return storages;
   }
 
-  /// The storage nodes in their order, then the metadata server.
+  /// Returns the storage servers in node order, followed by the metadata server.
   public List<FakeServer> servers() {
     return servers;
   }

@@ -38,14 +38,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/// A namespace with room for one file, whose chunks go to all played storage nodes.
+/// A fake namespace service that holds a single file and places its chunks on all storage nodes.
 public final class FakeFiles extends NamespaceServiceImplBase {
   public static final int BLOCK_BYTES = 4096;
   private static final int CHUNK_BYTES = 256 * 1024;
-  private volatile int holdMillis;
+  private volatile int leaseMillis;
   public static final int MIN_REPLICAS = 2;
 
-  /// Drawn anew for each test: sealing refuses to use a key twice for the same block.
+  /// Random per test, because the JDK's GCM cipher rejects reuse of a key and nonce.
   private final FileKey key = FileKey.newBuilder().setId(5).setKey(randomKey()).build();
 
   private final List<NodeAddress> nodes = new ArrayList<>();
@@ -55,16 +55,16 @@ public final class FakeFiles extends NamespaceServiceImplBase {
   private long version;
   private long size;
   private long lastChunk;
-  private UnaryOperator<OpenFileReply.Builder> opened = UnaryOperator.identity();
+  private UnaryOperator<OpenFileReply.Builder> openRewriter = UnaryOperator.identity();
   private int maxChunks = Integer.MAX_VALUE;
   private volatile int chunkBytes = CHUNK_BYTES;
   private final List<OpenFileRequest> opens = new ArrayList<>();
-  private boolean strangers;
-  private boolean overtaking;
-  private int handles;
+  private boolean nonOwnerReads;
+  private boolean concurrentCommits;
+  private int handleGeneration;
   private final Map<Long, ByteString> inline = new HashMap<>();
-  private int inlineOffered;
-  private int inlineTaken;
+  private int advertisedInlineBytes;
+  private int enforcedInlineBytes;
   private Compression compression = Compression.NONE;
 
   private static ByteString randomKey() {
@@ -73,31 +73,30 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     return ByteString.copyFrom(bytes);
   }
 
-  /// Chunks of several frames, which go as streams; those of one frame go in one message.
-  public void longChunks() {
-    chunkBytes(4 * CHUNK_BYTES);
+  /// Selects multi-frame chunks, which are streamed. Single-frame chunks are sent in one message.
+  public void useLargeChunks() {
+    setChunkBytes(4 * CHUNK_BYTES);
   }
 
-  public void chunkBytes(int bytes) {
+  public void setChunkBytes(int bytes) {
     chunkBytes = bytes;
   }
 
-  /// Files up to a size are kept here.
+  /// Enables inline storage.
   ///
-  /// @param offered what writers are told
-  /// @param taken what a commit finds
-  public synchronized void keepInline(int offered, int taken) {
-    inlineOffered = offered;
-    inlineTaken = taken;
+  /// @param advertised threshold reported to writers, in bytes
+  /// @param enforced threshold applied at commit, in bytes
+  public synchronized void enableInline(int advertised, int enforced) {
+    advertisedInlineBytes = advertised;
+    enforcedInlineBytes = enforced;
   }
 
-  /// Writers shall compress from now on.
-  public synchronized void compress() {
+  public synchronized void enableCompression() {
     compression = Compression.ZSTD;
   }
 
-  /// A bit of every content that is kept here turns over.
-  public synchronized void damageInline() {
+  /// Flips one bit in every inline chunk.
+  public synchronized void corruptInline() {
     inline.replaceAll(
         (chunk, before) -> {
           byte[] bytes = before.toByteArray();
@@ -106,20 +105,20 @@ public final class FakeFiles extends NamespaceServiceImplBase {
         });
   }
 
-  /// From now on readers are not the file's owners: two extents a page, and by its number the file
-  /// opens with the newest handle only.
-  public synchronized void readByStrangers() {
-    strangers = true;
+  /// Treats readers as non-owners, so that opening by inode ID requires the latest read handle.
+  /// Also limits pages to two extents.
+  public synchronized void simulateNonOwnerReads() {
+    nonOwnerReads = true;
   }
 
-  /// No handle that was given is good any more.
+  /// Invalidates all read handles issued so far.
   public synchronized void expireHandles() {
-    handles++;
+    handleGeneration++;
   }
 
-  /// Somebody else commits behind every commit from now on, before that is answered.
-  public synchronized void overtakeCommits() {
-    overtaking = true;
+  /// Simulates another writer that commits between each commit and its response.
+  public synchronized void simulateConcurrentCommits() {
+    concurrentCommits = true;
   }
 
   public synchronized List<OpenFileRequest> opens() {
@@ -154,8 +153,8 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     return lastChunk;
   }
 
-  /// Makes the first bytes a hole, as after writing behind the end.
-  public synchronized void shift(long bytes) {
+  /// Inserts a hole at the start of the file.
+  public synchronized void prependHole(long bytes) {
     extents.replaceAll(extent -> extent.toBuilder().setOffset(extent.getOffset() + bytes).build());
     size += bytes;
   }
@@ -197,7 +196,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
             .setBlockBytes(BLOCK_BYTES)
             .setChunkBytes(chunkBytes)
             .setMinReplicas(MIN_REPLICAS)
-            .setInlineBytes(inlineOffered)
+            .setInlineBytes(advertisedInlineBytes)
             .setCompression(compression.number());
     for (int i = 0; i < chunks; i++) {
       lastChunk++;
@@ -234,7 +233,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
             .setMinReplicas(MIN_REPLICAS)
             .setBlockBytes(BLOCK_BYTES)
             .setChunkBytes(chunkBytes)
-            .setInlineBytes(inlineOffered)
+            .setInlineBytes(advertisedInlineBytes)
             .setCompression(compression.number());
     for (int i = 0; i < request.getKeys(); i++) {
       reply.addKeys(key);
@@ -257,8 +256,9 @@ public final class FakeFiles extends NamespaceServiceImplBase {
       response.onError(ErrorTrailer.exception(ErrorCode.FILE_TOO_LARGE, ""));
       return;
     }
-    boolean brought = request.getChunksList().stream().anyMatch(c -> !c.getCiphertext().isEmpty());
-    if (brought && sizeWith(request) > inlineTaken) {
+    boolean hasInlineData =
+        request.getChunksList().stream().anyMatch(c -> !c.getCiphertext().isEmpty());
+    if (hasInlineData && sizeAfter(request) > enforcedInlineBytes) {
       response.onError(ErrorTrailer.exception(ErrorCode.NOT_INLINE, ""));
       return;
     }
@@ -270,13 +270,13 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     }
     add(request.getChunksList());
     long committed = version;
-    version += overtaking ? 1 : 0;
+    version += concurrentCommits ? 1 : 0;
     StatReply reply =
         StatReply.newBuilder().setAttributes(attributes()).setCommittedVersion(committed).build();
     send(response, reply);
   }
 
-  private long sizeWith(CommitFileRequest request) {
+  private long sizeAfter(CommitFileRequest request) {
     long base = request.getAppend() ? size : 0;
     return request.getChunksList().stream()
         .mapToLong(chunk -> base + chunk.getOffset() + chunk.getLength())
@@ -294,9 +294,9 @@ public final class FakeFiles extends NamespaceServiceImplBase {
               .setChunk(chunk.getChunk())
               .setChunkLength(chunk.getLength())
               .setKey(key.getId());
-      for (ExtentMappingInfo jump : chunk.getMappingsList()) {
-        add(extent, jump.getChunkOffset());
-        extent.setOffset(jump.getOffset()).setChunkOffset(jump.getChunkOffset());
+      for (ExtentMappingInfo mapping : chunk.getMappingsList()) {
+        add(extent, mapping.getChunkOffset());
+        extent.setOffset(mapping.getOffset()).setChunkOffset(mapping.getChunkOffset());
       }
       add(extent, chunk.getLength());
     }
@@ -318,28 +318,27 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     send(response, MutationReply.getDefaultInstance());
   }
 
-  /// Readers are told that what they have open is kept for so long. Changes what opens are answered
-  /// with.
-  public synchronized void answerOpens(UnaryOperator<OpenFileReply.Builder> change) {
-    opened = change;
+  /// Applies `change` to every subsequent open response.
+  public synchronized void rewriteOpenReplies(UnaryOperator<OpenFileReply.Builder> change) {
+    openRewriter = change;
   }
 
-  /// As if more chunks of one commit covered too many extents.
-  public synchronized void takeChunks(int most) {
-    maxChunks = most;
+  /// Rejects commits with more than `limit` chunks, as if they overwrote too many extents.
+  public synchronized void limitChunksPerCommit(int limit) {
+    maxChunks = limit;
   }
 
-  public void holdFor(int millis) {
-    holdMillis = millis;
+  public void setLeaseMillis(int millis) {
+    leaseMillis = millis;
   }
 
   @Override
   public synchronized void openFile(
       OpenFileRequest request, StreamObserver<OpenFileReply> response) {
     opens.add(request);
-    Optional<ErrorCode> refusal = refusal(request);
-    if (refusal.isPresent()) {
-      response.onError(ErrorTrailer.exception(refusal.get(), ""));
+    Optional<ErrorCode> error = validate(request);
+    if (error.isPresent()) {
+      response.onError(ErrorTrailer.exception(error.get(), ""));
       return;
     }
     OpenFileReply.Builder reply =
@@ -348,12 +347,12 @@ public final class FakeFiles extends NamespaceServiceImplBase {
             .addKeys(key)
             .addAllNodes(nodes)
             .setBlockBytes(BLOCK_BYTES)
-            .setOpenFileLeaseMillis(holdMillis);
+            .setOpenFileLeaseMillis(leaseMillis);
     List<Extent> page =
         extents.stream()
             .filter(extent -> extent.getOffset() + extent.getLength() > request.getFromOffset())
             .toList();
-    int size = strangers ? Math.min(2, page.size()) : page.size();
+    int size = nonOwnerReads ? Math.min(2, page.size()) : page.size();
     for (Extent extent : page.subList(0, size)) {
       ChunkGrant grant = grant(extent.getChunk().getLow(), 1);
       ByteString encrypted = inline.get(extent.getChunk().getLow());
@@ -365,25 +364,25 @@ public final class FakeFiles extends NamespaceServiceImplBase {
       reply.addExtents(extent).addGrants(grant);
     }
     if (request.getReadHandle().isEmpty()) {
-      handles++;
+      handleGeneration++;
       reply.setReadHandle(handle()).setReadHandleTtlMillis(60_000);
     }
-    send(response, opened.apply(reply.setMoreExtents(size < page.size())).build());
+    send(response, openRewriter.apply(reply.setMoreExtents(size < page.size())).build());
   }
 
   private ByteString handle() {
-    return ByteString.copyFromUtf8("handle " + handles);
+    return ByteString.copyFromUtf8("handle " + handleGeneration);
   }
 
-  private Optional<ErrorCode> refusal(OpenFileRequest request) {
+  private Optional<ErrorCode> validate(OpenFileRequest request) {
     if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
       return Optional.of(ErrorCode.VERSION_CONFLICT);
     }
     if (!request.getReadHandle().isEmpty() && !request.getReadHandle().equals(handle())) {
       return Optional.of(ErrorCode.CAPABILITY_REFUSED);
     }
-    boolean byNumber = request.getFile().getBase() != 0;
-    return strangers && byNumber && request.getReadHandle().isEmpty()
+    boolean byInode = request.getFile().getBase() != 0;
+    return nonOwnerReads && byInode && request.getReadHandle().isEmpty()
         ? Optional.of(ErrorCode.PERMISSION_DENIED)
         : Optional.empty();
   }

@@ -13,26 +13,27 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Takes locks and loses the answers; gives them back and remembers what was.
+/// A fake lock service that records releases. Initially, every acquire fails as if its response
+/// were lost.
 public final class FakeLocks extends LockServiceImplBase {
   private final List<ReleaseLocksRequest> released = new CopyOnWriteArrayList<>();
-  private final AtomicInteger failing = new AtomicInteger();
-  private volatile boolean grants;
+  private final AtomicInteger remainingFailures = new AtomicInteger();
+  private volatile boolean granting;
 
-  /// What was asked to be given back.
+  /// Returns the release requests that succeeded.
   public List<ReleaseLocksRequest> released() {
     return released;
   }
 
-  /// From now on locks are granted, and so many releases fail.
-  public void grant(int releasesFailing) {
-    failing.set(releasesFailing);
-    grants = true;
+  /// Grants all subsequent acquires and fails the next `releasesFailing` releases.
+  public void startGranting(int releasesFailing) {
+    remainingFailures.set(releasesFailing);
+    granting = true;
   }
 
   @Override
   public void acquireLock(AcquireLockRequest request, StreamObserver<AcquireLockReply> response) {
-    if (grants) {
+    if (granting) {
       response.onNext(AcquireLockReply.newBuilder().setFencingToken(1).build());
       response.onCompleted();
       return;
@@ -43,8 +44,8 @@ public final class FakeLocks extends LockServiceImplBase {
   @Override
   public void releaseLocks(
       ReleaseLocksRequest request, StreamObserver<ReleaseLocksReply> response) {
-    if (failing.getAndDecrement() > 0) {
-      response.onError(ErrorTrailer.exception(ErrorCode.INTERNAL, "not now"));
+    if (remainingFailures.getAndDecrement() > 0) {
+      response.onError(ErrorTrailer.exception(ErrorCode.INTERNAL, "injected failure"));
       return;
     }
     released.add(request);

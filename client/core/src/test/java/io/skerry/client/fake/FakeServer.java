@@ -41,7 +41,7 @@ public final class FakeServer implements AutoCloseable {
     address = "127.0.0.1:" + server.getPort();
   }
 
-  /// How many have been made so far.
+  /// Returns the number of connections accepted so far.
   public int connections() {
     return connections.get();
   }

@@ -23,28 +23,29 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Gives out sessions 1, 2, 3 ... and counts what happens to them.
+/// A fake session service that assigns sequential IDs, starting at 1, and records requests.
 public final class FakeSessions extends SessionServiceImplBase {
   private final AtomicInteger opened = new AtomicInteger();
   private final List<RenewSessionRequest> renewals = new CopyOnWriteArrayList<>();
   private final AtomicInteger ended = new AtomicInteger();
-  private final List<LeaseFilesRequest> holds = new CopyOnWriteArrayList<>();
+  private final List<LeaseFilesRequest> fileLeases = new CopyOnWriteArrayList<>();
   private final List<ReleaseAllocationsRequest> releases = new CopyOnWriteArrayList<>();
-  private volatile String deaf = "";
-  private final List<ServerCallStreamObserver<LeaseChunksReply>> gathered = new ArrayList<>();
-  private final AtomicInteger gatherings = new AtomicInteger();
-  private volatile int together;
+  private volatile String unresponsiveNamespace = "";
+  private final List<ServerCallStreamObserver<LeaseChunksReply>> pendingChunkLeases =
+      new ArrayList<>();
+  private final AtomicInteger barrierTrips = new AtomicInteger();
+  private volatile int barrierSize;
   private final int leaseMillis;
-  private volatile int restMillis;
-  private volatile int expired;
+  private volatile int idleMillis;
+  private volatile int lastExpiredId;
   private volatile ServerList servers = ServerList.getDefaultInstance();
 
   public FakeSessions(int leaseMillis) {
     this.leaseMillis = leaseMillis;
   }
 
-  /// Who opens a session is told of these.
-  public void tell(ServerList all) {
+  /// Sets the server list returned when a session is opened.
+  public void advertise(ServerList all) {
     servers = all;
   }
 
@@ -60,57 +61,57 @@ public final class FakeSessions extends SessionServiceImplBase {
     return renewals;
   }
 
-  /// Idle sessions may be silent for so long.
-  public void rest(int millis) {
-    restMillis = millis;
+  /// Sets how long an idle session may go without renewal.
+  public void setIdleMillis(int millis) {
+    idleMillis = millis;
   }
 
-  /// The sessions that there are now are renewed no more.
+  /// Expires all existing sessions.
   public void expire() {
-    expired = opened.get();
+    lastExpiredId = opened.get();
   }
 
   public int ended() {
     return ended.get();
   }
 
-  /// What the client has said that it has open.
-  public List<LeaseFilesRequest> holds() {
-    return holds;
+  /// Returns the open-file lease requests served so far.
+  public List<LeaseFilesRequest> fileLeases() {
+    return fileLeases;
   }
 
-  /// Nobody answers what is said to be open in this namespace.
-  public void deafTo(String namespace) {
-    deaf = namespace;
+  /// Stops responding to open-file lease requests for the namespace.
+  public void ignoreLeasesFor(String namespace) {
+    unresponsiveNamespace = namespace;
   }
 
-  /// All versions that are open are gone. Calls that hold their chunks are answered when so many
-  /// wait at once.
+  /// Reports all open file versions as superseded. Chunk lease requests then wait at a barrier
+  /// until `calls` of them are pending.
   public void replaceVersions(int calls) {
-    together = calls;
+    barrierSize = calls;
   }
 
-  /// How often that has happened.
-  public int gatherings() {
-    return gatherings.get();
+  /// Returns how often the barrier set by [#replaceVersions] has been reached.
+  public int barrierTrips() {
+    return barrierTrips.get();
   }
 
   @Override
   public synchronized void leaseChunks(
       LeaseChunksRequest request, StreamObserver<LeaseChunksReply> response) {
-    if (together == 0) {
+    if (barrierSize == 0) {
       super.leaseChunks(request, response);
       return;
     }
-    gathered.removeIf(ServerCallStreamObserver::isCancelled);
-    gathered.add((ServerCallStreamObserver<LeaseChunksReply>) response);
-    if (gathered.size() == together) {
-      for (StreamObserver<LeaseChunksReply> waiting : gathered) {
+    pendingChunkLeases.removeIf(ServerCallStreamObserver::isCancelled);
+    pendingChunkLeases.add((ServerCallStreamObserver<LeaseChunksReply>) response);
+    if (pendingChunkLeases.size() == barrierSize) {
+      for (StreamObserver<LeaseChunksReply> waiting : pendingChunkLeases) {
         waiting.onNext(LeaseChunksReply.getDefaultInstance());
         waiting.onCompleted();
       }
-      gathered.clear();
-      gatherings.incrementAndGet();
+      pendingChunkLeases.clear();
+      barrierTrips.incrementAndGet();
     }
   }
 
@@ -128,14 +129,14 @@ public final class FakeSessions extends SessionServiceImplBase {
 
   @Override
   public void leaseFiles(LeaseFilesRequest request, StreamObserver<LeaseFilesReply> response) {
-    if (request.getNamespace().equals(deaf)) {
+    if (request.getNamespace().equals(unresponsiveNamespace)) {
       return;
     }
     LeaseFilesReply.Builder reply = LeaseFilesReply.newBuilder();
     request
         .getHandlesList()
-        .forEach(handle -> reply.addFiles(FileLeaseInfo.newBuilder().setCurrent(together == 0)));
-    holds.add(request);
+        .forEach(handle -> reply.addFiles(FileLeaseInfo.newBuilder().setCurrent(barrierSize == 0)));
+    fileLeases.add(request);
     response.onNext(reply.build());
     response.onCompleted();
   }
@@ -155,7 +156,7 @@ public final class FakeSessions extends SessionServiceImplBase {
   @Override
   public void renewSession(
       RenewSessionRequest request, StreamObserver<RenewSessionReply> response) {
-    if (request.getSession() <= expired) {
+    if (request.getSession() <= lastExpiredId) {
       response.onError(ErrorTrailer.exception(ErrorCode.SESSION_LOST, ""));
       return;
     }
@@ -163,7 +164,7 @@ public final class FakeSessions extends SessionServiceImplBase {
     response.onNext(
         RenewSessionReply.newBuilder()
             .setLeaseMillis(leaseMillis)
-            .setIdleMillis(restMillis)
+            .setIdleMillis(idleMillis)
             .build());
     response.onCompleted();
   }

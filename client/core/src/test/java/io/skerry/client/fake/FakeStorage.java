@@ -30,98 +30,98 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 
-/// A storage node that keeps sealed chunks in memory, well-behaved or not.
+/// An in-memory storage node with fault injection.
 public final class FakeStorage extends ChunkServiceImplBase {
-  /// How the node treats calls.
-  public enum Mood {
-    WELL,
-    /// Refuses every call.
+  /// How the node responds to requests.
+  public enum Behavior {
+    HEALTHY,
+    /// Rejects every request.
     FAILING,
-    /// Takes everything and never answers.
-    SILENT,
-    /// Answers reads after a second and a half.
+    /// Accepts requests but never responds.
+    UNRESPONSIVE,
+    /// Delays reads by 1.5 seconds.
     SLOW,
-    /// Answers writes with a receipt for something else, reads with changed bytes.
-    LYING,
-    /// Answers reads with frames that have no blocks, and does not end them.
-    BABBLING
+    /// Returns receipts with a wrong checksum, and corrupt data on reads.
+    CORRUPTING,
+    /// Responds to reads with an empty frame and never completes the stream.
+    EMPTY_FRAMES
   }
 
-  /// What a node does to reads that it answers. The checksums that it sends are right.
-  public enum Trick {
+  /// Faults injected into read responses. The checksums always match the bytes sent.
+  public enum ReadFault {
     NONE,
-    /// Sends the blocks of a chunk in reverse, under the numbers that were asked for.
+    /// Sends a chunk's blocks in reverse order under the requested block numbers.
     SWAPS,
     /// Sends the blocks of another chunk.
     REPLAYS,
-    /// Sends the first block, and says that this was all.
+    /// Completes the stream after the first block.
     TRUNCATES,
-    /// Sends the first block, and nothing more.
-    WITHHOLDS,
-    /// Changes the blocks behind the first mebibyte of an answer.
-    DAMAGES_FAR_ON,
-    /// Says after a mebibyte that this was all.
-    TRUNCATES_FAR_ON,
-    /// Ends with an error after a mebibyte, if more was asked for.
-    FAILS_FAR_ON
+    /// Stalls after the first block.
+    STALLS,
+    /// Corrupts all blocks after the first MiB of a response.
+    CORRUPTS_TAIL,
+    /// Completes the stream after the first MiB.
+    TRUNCATES_TAIL,
+    /// Fails the stream after the first MiB if more was requested.
+    FAILS_TAIL
   }
 
-  private static final int NEAR_BYTES = 1 << 20;
+  private static final int HEAD_BYTES = 1 << 20;
 
-  /// The copies of a block share their memory: all nodes of all tests have one heap.
+  /// Deduplicates replicas in memory, since all fake nodes share the test JVM's heap.
   private static final Interner<ByteString> BLOCKS = Interners.newWeakInterner();
 
   private final int node;
-  private final Map<ChunkId, Stored> chunks = new ConcurrentHashMap<>();
+  private final Map<ChunkId, StoredChunk> chunks = new ConcurrentHashMap<>();
   private final AtomicInteger reads = new AtomicInteger();
-  private final AtomicInteger longReads = new AtomicInteger();
-  private final AtomicInteger refused = new AtomicInteger();
-  private final AtomicInteger doubts = new AtomicInteger();
-  private volatile Mood mood = Mood.WELL;
-  private volatile Trick trick = Trick.NONE;
-  private volatile UnaryOperator<Receipt.Builder> forgery = UnaryOperator.identity();
+  private final AtomicInteger largeReads = new AtomicInteger();
+  private final AtomicInteger rejectedWrites = new AtomicInteger();
+  private final AtomicInteger corruptionReports = new AtomicInteger();
+  private volatile Behavior behavior = Behavior.HEALTHY;
+  private volatile ReadFault readFault = ReadFault.NONE;
+  private volatile UnaryOperator<Receipt.Builder> receiptRewriter = UnaryOperator.identity();
   private volatile boolean frozen;
-  private volatile int cut;
-  private volatile int frameBlocks = 1;
+  private volatile int truncatedBytes;
+  private volatile int blocksPerFrame = 1;
 
   public FakeStorage(int node) {
     this.node = node;
   }
 
-  private record Stored(int length, int blockBytes, List<ByteString> blocks) {}
+  private record StoredChunk(int length, int blockBytes, List<ByteString> blocks) {}
 
-  public void mood(Mood value) {
-    mood = value;
+  public void setBehavior(Behavior value) {
+    behavior = value;
   }
 
-  public void trick(Trick value) {
-    trick = value;
+  public void setReadFault(ReadFault value) {
+    readFault = value;
   }
 
-  /// Changes the receipts that it gives.
+  /// Applies `change` to every subsequent receipt.
   public void forge(UnaryOperator<Receipt.Builder> change) {
-    forgery = change;
+    receiptRewriter = change;
   }
 
-  /// Takes nothing of new streams off the connection.
+  /// Stops consuming new write streams, so that flow control blocks the sender.
   public void freeze() {
     frozen = true;
   }
 
-  /// Leaves out the last bytes of every block that is read, and says that it was so short.
-  public void cut(int bytes) {
-    cut = bytes;
+  /// Drops `bytes` from the end of every block read and reports the shortened length.
+  public void truncateBlocks(int bytes) {
+    truncatedBytes = bytes;
   }
 
-  /// How many blocks it sends in a frame.
-  public void frameBlocks(int blocks) {
-    frameBlocks = blocks;
+  public void setBlocksPerFrame(int blocks) {
+    blocksPerFrame = blocks;
   }
 
-  /// Changes every block that is here now so that no checksum does: adds the polynomial of CRC-32C.
+  /// Corrupts every stored block without changing its checksum, by XORing in the CRC-32C
+  /// polynomial.
   public void forge() {
     byte[] polynomial = HexFormat.of().parseHex("f176ec0501");
-    for (Stored stored : chunks.values()) {
+    for (StoredChunk stored : chunks.values()) {
       stored
           .blocks()
           .replaceAll(
@@ -143,24 +143,24 @@ public final class FakeStorage extends ChunkServiceImplBase {
     return reads.get();
   }
 
-  /// Reads of more than a mebibyte that it has answered.
-  public int longReads() {
-    return longReads.get();
+  /// Returns the number of reads served that requested more than 1 MiB.
+  public int largeReads() {
+    return largeReads.get();
   }
 
-  /// Writes that were refused.
-  public int refused() {
-    return refused.get();
+  public int rejectedWrites() {
+    return rejectedWrites.get();
   }
 
-  /// How often somebody said that what came from here was damaged.
-  public int doubts() {
-    return doubts.get();
+  /// Returns how often clients have reported a replica on this node as corrupt.
+  public int corruptionReports() {
+    return corruptionReports.get();
   }
 
-  /// Everything that the node holds, for a search. Keeps a chunk that nobody has sent.
-  public void keep(long chunk, List<ByteString> blocks) {
-    chunks.put(ChunkId.newBuilder().setHigh(1).setLow(chunk).build(), new Stored(0, 0, blocks));
+  /// Stores a chunk directly, without a write request.
+  public void store(long chunk, List<ByteString> blocks) {
+    chunks.put(
+        ChunkId.newBuilder().setHigh(1).setLow(chunk).build(), new StoredChunk(0, 0, blocks));
   }
 
   public List<ByteString> allBlocks() {
@@ -172,64 +172,64 @@ public final class FakeStorage extends ChunkServiceImplBase {
     if (frozen) {
       ((ServerCallStreamObserver<Receipt>) response).disableAutoRequest();
     }
-    return new Assembly(response);
+    return new ChunkReceiver(response);
   }
 
   @Override
   public void put(PutRequest request, StreamObserver<Receipt> response) {
-    Assembly assembly = new Assembly(response);
-    assembly.onNext(WriteFrame.newBuilder().setHeader(request.getHeader()).build());
-    assembly.onNext(WriteFrame.newBuilder().setBlocks(request.getBlocks()).build());
-    assembly.onNext(WriteFrame.newBuilder().setEnd(request.getEnd()).build());
+    ChunkReceiver receiver = new ChunkReceiver(response);
+    receiver.onNext(WriteFrame.newBuilder().setHeader(request.getHeader()).build());
+    receiver.onNext(WriteFrame.newBuilder().setBlocks(request.getBlocks()).build());
+    receiver.onNext(WriteFrame.newBuilder().setEnd(request.getEnd()).build());
   }
 
-  /// One chunk that arrives.
-  private final class Assembly implements StreamObserver<WriteFrame> {
+  /// Receives the frames of one chunk.
+  private final class ChunkReceiver implements StreamObserver<WriteFrame> {
     private final StreamObserver<Receipt> response;
     private final List<ByteString> blocks = new ArrayList<>();
     private final CRC32C checksum = new CRC32C();
     private CapabilityProof proof = CapabilityProof.getDefaultInstance();
     private int blockBytes;
-    private boolean over;
+    private boolean finished;
 
-    Assembly(StreamObserver<Receipt> response) {
+    ChunkReceiver(StreamObserver<Receipt> response) {
       this.response = response;
     }
 
     @Override
     public void onNext(WriteFrame frame) {
-      if (over || mood == Mood.SILENT) {
+      if (finished || behavior == Behavior.UNRESPONSIVE) {
         return;
       }
-      if (mood == Mood.FAILING) {
-        over = true;
-        response.onError(ErrorTrailer.exception(ErrorCode.NOT_SERVING, "cut off"));
-        refused.incrementAndGet();
+      if (behavior == Behavior.FAILING) {
+        finished = true;
+        response.onError(ErrorTrailer.exception(ErrorCode.NOT_SERVING, "not serving"));
+        rejectedWrites.incrementAndGet();
       } else if (frame.hasHeader()) {
         proof = frame.getHeader().getCapability();
         blockBytes = frame.getHeader().getBlockBytes();
       } else if (frame.hasBlocks()) {
-        take(frame.getBlocks());
+        append(frame.getBlocks());
       } else {
         end(frame.getEnd());
       }
     }
 
-    private void take(EncryptedBlockBatch run) {
+    private void append(EncryptedBlockBatch run) {
       ByteString payload = run.getPayload();
       checksum.update(payload.toByteArray());
-      int at = 0;
+      int offset = 0;
       for (int i = 0; i < run.getChecksumsCount(); i++) {
         int full = blockBytes + BlockLayout.TAG_BYTES;
         int length = run.getLengthsCount() > 0 ? run.getLengths(i) : full;
-        int end = Math.min(payload.size(), at + length);
-        blocks.add(BLOCKS.intern(payload.substring(at, end)));
-        at = end;
+        int end = Math.min(payload.size(), offset + length);
+        blocks.add(BLOCKS.intern(payload.substring(offset, end)));
+        offset = end;
       }
     }
 
     private void end(WriteEnd end) {
-      chunks.put(proof.getChunk(), new Stored(end.getLength(), blockBytes, blocks));
+      chunks.put(proof.getChunk(), new StoredChunk(end.getLength(), blockBytes, blocks));
       Receipt.Builder receipt =
           Receipt.newBuilder()
               .setPg(proof.getPg())
@@ -237,78 +237,80 @@ public final class FakeStorage extends ChunkServiceImplBase {
               .setNode(node)
               .setChunk(proof.getChunk())
               .setLength(end.getLength())
-              .setChecksum((int) checksum.getValue() + (mood == Mood.LYING ? 1 : 0));
-      response.onNext(forgery.apply(receipt).build());
+              .setChecksum((int) checksum.getValue() + (behavior == Behavior.CORRUPTING ? 1 : 0));
+      response.onNext(receiptRewriter.apply(receipt).build());
       response.onCompleted();
     }
 
     @Override
     public void onError(Throwable failure) {
-      over = true;
+      finished = true;
     }
 
     @Override
     public void onCompleted() {
-      over = true;
+      finished = true;
     }
   }
 
   @Override
   public void read(ReadRequest request, StreamObserver<ReadFrame> response) {
     if (request.getSuspect()) {
-      doubts.incrementAndGet();
+      corruptionReports.incrementAndGet();
       response.onCompleted();
       return;
     }
     reads.incrementAndGet();
-    Stored stored = chunks.get(request.getCapability().getChunk());
-    if (mood == Mood.SILENT) {
+    StoredChunk stored = chunks.get(request.getCapability().getChunk());
+    if (behavior == Behavior.UNRESPONSIVE) {
       return;
     }
-    if (mood == Mood.BABBLING) {
+    if (behavior == Behavior.EMPTY_FRAMES) {
       response.onNext(ReadFrame.getDefaultInstance());
       return;
     }
-    if (mood == Mood.SLOW) {
+    if (behavior == Behavior.SLOW) {
       Uninterruptibles.sleepUninterruptibly(1_500, TimeUnit.MILLISECONDS);
     }
-    if (stored == null || mood == Mood.FAILING) {
-      response.onError(ErrorTrailer.exception(ErrorCode.CHUNK_NOT_FOUND, "not here"));
+    if (stored == null || behavior == Behavior.FAILING) {
+      response.onError(ErrorTrailer.exception(ErrorCode.CHUNK_NOT_FOUND, "chunk not found"));
       return;
     }
     send(request, stored, response);
   }
 
-  private void send(ReadRequest request, Stored stored, StreamObserver<ReadFrame> response) {
-    int near = NEAR_BYTES / Math.max(1, stored.blockBytes());
-    boolean far = request.getBlocks() > near;
-    if (far) {
-      longReads.incrementAndGet();
+  private void send(ReadRequest request, StoredChunk stored, StreamObserver<ReadFrame> response) {
+    int headBlocks = HEAD_BYTES / Math.max(1, stored.blockBytes());
+    boolean hasTail = request.getBlocks() > headBlocks;
+    if (hasTail) {
+      largeReads.incrementAndGet();
     }
     int blocks =
-        switch (trick) {
-          case TRUNCATES, WITHHOLDS -> 1;
-          case TRUNCATES_FAR_ON, FAILS_FAR_ON -> Math.min(near, request.getBlocks());
-          case NONE, SWAPS, REPLAYS, DAMAGES_FAR_ON -> request.getBlocks();
+        switch (readFault) {
+          case TRUNCATES, STALLS -> 1;
+          case TRUNCATES_TAIL, FAILS_TAIL -> Math.min(headBlocks, request.getBlocks());
+          case NONE, SWAPS, REPLAYS, CORRUPTS_TAIL -> request.getBlocks();
         };
-    for (int i = 0; i < blocks; i += frameBlocks) {
-      boolean damaged = mood == Mood.LYING || (trick == Trick.DAMAGES_FAR_ON && i >= near);
-      int count = Math.min(frameBlocks, blocks - i);
-      response.onNext(frame(stored, request.getFirstBlock() + i, count, damaged));
+    for (int i = 0; i < blocks; i += blocksPerFrame) {
+      boolean corrupt =
+          behavior == Behavior.CORRUPTING
+              || (readFault == ReadFault.CORRUPTS_TAIL && i >= headBlocks);
+      int count = Math.min(blocksPerFrame, blocks - i);
+      response.onNext(frame(stored, request.getFirstBlock() + i, count, corrupt));
     }
-    if (far && trick == Trick.FAILS_FAR_ON) {
-      response.onError(ErrorTrailer.exception(ErrorCode.CAPABILITY_REFUSED, "it has expired"));
-    } else if (trick != Trick.WITHHOLDS) {
+    if (hasTail && readFault == ReadFault.FAILS_TAIL) {
+      response.onError(ErrorTrailer.exception(ErrorCode.CAPABILITY_REFUSED, "capability expired"));
+    } else if (readFault != ReadFault.STALLS) {
       response.onCompleted();
     }
   }
 
-  private ReadFrame frame(Stored stored, int firstBlock, int blocks, boolean damaged) {
+  private ReadFrame frame(StoredChunk stored, int firstBlock, int blocks, boolean corrupt) {
     EncryptedBlockBatch.Builder run = EncryptedBlockBatch.newBuilder().setFirstBlock(firstBlock);
     for (int block = firstBlock; block < firstBlock + blocks; block++) {
-      byte[] whole = shown(stored, block).toByteArray();
-      byte[] bytes = Arrays.copyOf(whole, Math.max(0, whole.length - cut));
-      if (damaged) {
+      byte[] whole = blockToSend(stored, block).toByteArray();
+      byte[] bytes = Arrays.copyOf(whole, Math.max(0, whole.length - truncatedBytes));
+      if (corrupt) {
         bytes[0] ^= 1;
       }
       CRC32C checksum = new CRC32C();
@@ -324,8 +326,8 @@ public final class FakeStorage extends ChunkServiceImplBase {
         .build();
   }
 
-  private ByteString shown(Stored stored, int block) {
-    return switch (trick) {
+  private ByteString blockToSend(StoredChunk stored, int block) {
+    return switch (readFault) {
       case SWAPS -> stored.blocks().get(stored.blocks().size() - 1 - block);
       case REPLAYS ->
           chunks.values().stream()
@@ -334,7 +336,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
               .orElseThrow()
               .blocks()
               .get(block);
-      case NONE, TRUNCATES, WITHHOLDS, DAMAGES_FAR_ON, TRUNCATES_FAR_ON, FAILS_FAR_ON ->
+      case NONE, TRUNCATES, STALLS, CORRUPTS_TAIL, TRUNCATES_TAIL, FAILS_TAIL ->
           stored.blocks().get(block);
     };
   }

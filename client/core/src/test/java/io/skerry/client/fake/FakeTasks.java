@@ -9,18 +9,17 @@ import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.TaskServiceGrpc.TaskServiceImplBase;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Gives everybody who asks the same chunk to cut into fragments.
+/// A fake task service that assigns the same erasure coding task to every worker.
 public final class FakeTasks extends TaskServiceImplBase {
-  private final AtomicInteger coded = new AtomicInteger();
+  private final AtomicInteger shardCommits = new AtomicInteger();
   private volatile ClaimTaskReply reply = ClaimTaskReply.getDefaultInstance();
 
-  public void give(EncodeTask task) {
+  public void setTask(EncodeTask task) {
     reply = ClaimTaskReply.newBuilder().setPending(true).setEncode(task).build();
   }
 
-  /// How often fragments were put into the place of copies.
-  public int coded() {
-    return coded.get();
+  public int shardCommits() {
+    return shardCommits.get();
   }
 
   @Override
@@ -31,7 +30,7 @@ public final class FakeTasks extends TaskServiceImplBase {
 
   @Override
   public void commitShards(CommitShardsRequest request, StreamObserver<MutationReply> response) {
-    coded.incrementAndGet();
+    shardCommits.incrementAndGet();
     response.onNext(MutationReply.getDefaultInstance());
     response.onCompleted();
   }

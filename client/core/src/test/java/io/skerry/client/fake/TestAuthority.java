@@ -24,45 +24,46 @@ import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
-/// A certificate authority that lives as long as a test.
+/// An in-memory certificate authority for tests.
 public final class TestAuthority {
   public static final String CLUSTER = "test-cluster";
 
-  private final KeyPair pair = newPair();
+  private final KeyPair caKeyPair = newPair();
   private final X500Name name = new X500Name("CN=authority");
   private final X509Certificate certificate;
   private long serial;
 
   public TestAuthority() {
-    certificate = certificate(name, pair.getPublic(), new GeneralNames(new GeneralName[0]), true);
+    certificate =
+        certificate(name, caKeyPair.getPublic(), new GeneralNames(new GeneralName[0]), true);
   }
 
   public X509Certificate certificate() {
     return certificate;
   }
 
-  /// The identity of a server or user with the name.
-  public MutualTls identity(Role role, String holder) {
-    KeyPair own = newPair();
+  /// Creates a key pair and certificate for the named server or user.
+  public MutualTls identity(Role role, String subjectName) {
+    KeyPair keyPair = newPair();
     return new MutualTls(
-        own.getPrivate(), List.of(sign(role, holder, own.getPublic())), certificate);
+        keyPair.getPrivate(), List.of(sign(role, subjectName, keyPair.getPublic())), certificate);
   }
 
-  public X509Certificate sign(Role role, String holder, PublicKey key) {
+  public X509Certificate sign(Role role, String subjectName, PublicKey key) {
     GeneralNames names =
         new GeneralNames(
             new GeneralName[] {
               new GeneralName(
                   GeneralName.uniformResourceIdentifier,
-                  new PeerIdentity(CLUSTER, role, holder).uri()),
+                  new PeerIdentity(CLUSTER, role, subjectName).uri()),
               new GeneralName(GeneralName.dNSName, ServerNames.ofRole(role)),
-              new GeneralName(GeneralName.dNSName, ServerNames.ofNode(role, holder))
+              new GeneralName(GeneralName.dNSName, ServerNames.ofNode(role, subjectName))
             });
-    return certificate(new X500Name("CN=" + holder), key, names, false);
+    return certificate(new X500Name("CN=" + subjectName), key, names, false);
   }
 
   private X509Certificate certificate(
-      X500Name subject, PublicKey key, GeneralNames names, boolean authority) {
+      X500Name subject, PublicKey key, GeneralNames names, boolean isCa) {
     Instant now = Instant.now();
     try {
       JcaX509v3CertificateBuilder builder =
@@ -73,14 +74,14 @@ public final class TestAuthority {
               Date.from(now.plus(Duration.ofHours(1))),
               subject,
               key);
-      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(authority));
-      if (!authority) {
+      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(isCa));
+      if (!isCa) {
         builder.addExtension(Extension.subjectAlternativeName, false, names);
       }
       return new JcaX509CertificateConverter()
           .getCertificate(
               builder.build(
-                  new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate())));
+                  new JcaContentSignerBuilder("SHA256withECDSA").build(caKeyPair.getPrivate())));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }

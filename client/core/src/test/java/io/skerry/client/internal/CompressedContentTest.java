@@ -11,7 +11,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.AfterEach;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Files of a namespace whose contents are compressed.
+/// Tests reads and writes in a namespace with compression enabled.
 @Timeout(120)
 final class CompressedContentTest {
   private static final String PATH = "/demo/file";
@@ -32,7 +32,7 @@ final class CompressedContentTest {
   @BeforeEach
   void start() throws Exception {
     cluster = new FakeCluster();
-    cluster.files().compress();
+    cluster.files().enableCompression();
   }
 
   @AfterEach
@@ -40,13 +40,14 @@ final class CompressedContentTest {
     cluster.close();
   }
 
-  /// Stretches that shrink and others that do not.
+  /// Returns alternating compressible and incompressible ranges.
   private static byte[] mixed(int length) {
     Random random = new Random(length);
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
-    for (int at = 0; at < length; at += 50_000) {
-      Arrays.fill(bytes, at, Math.min(length, at + 20_000 + random.nextInt(20_000)), (byte) at);
+    for (int offset = 0; offset < length; offset += 50_000) {
+      Arrays.fill(
+          bytes, offset, Math.min(length, offset + 20_000 + random.nextInt(20_000)), (byte) offset);
     }
     return bytes;
   }
@@ -64,21 +65,22 @@ final class CompressedContentTest {
     }
   }
 
-  private long stored() {
+  private long storedBytes() {
     return cluster.storages().get(2).allBlocks().stream().mapToLong(ByteString::size).sum();
   }
 
   @Test
-  void contentsTakeLessRoomAndComeBackFromAnyPlace() throws Exception {
+  void compressionSavesSpaceAndSupportsRandomReads() throws Exception {
     for (int length : new int[] {1, 600, 4_097, 1_400_000}) {
       write(mixed(length));
       assertArrayEquals(mixed(length), read());
     }
-    cluster.files().longChunks();
+    cluster.files().useLargeChunks();
     byte[] content = mixed(2_500_001);
-    long before = stored();
+    long before = storedBytes();
     write(content);
-    assertTrue(stored() - before < content.length * 3L / 4, "stored " + (stored() - before));
+    assertTrue(
+        storedBytes() - before < content.length * 3L / 4, "stored " + (storedBytes() - before));
     Random random = new Random(5);
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
       for (int i = 0; i < 50; i++) {
@@ -91,7 +93,7 @@ final class CompressedContentTest {
   }
 
   @Test
-  void piecesAtOddPlacesAreReadTogether() throws Exception {
+  void readsAcrossUnalignedExtents() throws Exception {
     byte[] content = mixed(300_000);
     write(content);
     CreateOptions options = CreateOptions.defaults().updating();
@@ -104,27 +106,27 @@ final class CompressedContentTest {
   }
 
   @Test
-  void aNodeThatSaysThatBlocksAreShorterIsFoundOut() throws Exception {
+  void detectsTruncatedBlocks() throws Exception {
     byte[] content = mixed(200_000);
     write(content);
-    cluster.storages().get(0).cut(1);
-    cluster.storages().get(1).cut(1_000);
+    cluster.storages().get(0).truncateBlocks(1);
+    cluster.storages().get(1).truncateBlocks(1_000);
     assertArrayEquals(content, read());
   }
 
   @Test
-  void aChunkIsStoredAgainWithoutBeingCompressedAgain() throws Exception {
-    cluster.files().longChunks();
-    cluster.storages().get(1).mood(Mood.LYING);
+  void compressedUploadToleratesMismatchedReceipt() throws Exception {
+    cluster.files().useLargeChunks();
+    cluster.storages().get(1).setBehavior(Behavior.CORRUPTING);
     byte[] content = mixed(2_000_000);
     write(content);
-    cluster.storages().get(1).mood(Mood.WELL);
+    cluster.storages().get(1).setBehavior(Behavior.HEALTHY);
     assertArrayEquals(content, read());
   }
 
   @Test
-  void smallFilesKeptByTheServiceAreCompressedWhereTheyAreOneBlock() throws Exception {
-    cluster.files().keepInline(3 * FakeFiles.BLOCK_BYTES, 3 * FakeFiles.BLOCK_BYTES);
+  void onlySingleBlockInlineFilesAreCompressed() throws Exception {
+    cluster.files().enableInline(3 * FakeFiles.BLOCK_BYTES, 3 * FakeFiles.BLOCK_BYTES);
     for (int length : new int[] {1, 3_000, FakeFiles.BLOCK_BYTES, 10_000}) {
       byte[] content = new byte[length];
       Arrays.fill(content, (byte) 'x');
@@ -136,10 +138,10 @@ final class CompressedContentTest {
       assertEquals(
           length == 3_000 || length == 4_096, encrypted < length, length + ": " + encrypted);
     }
-    cluster.files().keepInline(FakeFiles.BLOCK_BYTES, 0);
-    byte[] refused = new byte[4_000];
-    write(refused);
-    assertArrayEquals(refused, read());
+    cluster.files().enableInline(FakeFiles.BLOCK_BYTES, 0);
+    byte[] notInlined = new byte[4_000];
+    write(notInlined);
+    assertArrayEquals(notInlined, read());
     assertTrue(cluster.storages().get(2).chunks() > 0);
   }
 }

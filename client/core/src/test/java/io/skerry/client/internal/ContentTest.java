@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
@@ -17,7 +18,7 @@ import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
 import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
@@ -35,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Writing and reading contents against three played storage nodes.
+/// Tests writing and reading file data against three fake storage nodes.
 @Timeout(120)
 final class ContentTest {
   private static final String PATH = "/demo/file";
@@ -88,7 +89,7 @@ final class ContentTest {
   }
 
   @Test
-  void p1ContentsOfAllSizesComeBackFromThreeCopies() throws Exception {
+  void p1AllSizesRoundTripWithThreeReplicas() throws Exception {
     for (int length : new int[] {0, 1, 4095, 4096, 4097, 262_144, 262_145, 3_000_000}) {
       roundTrip(length);
     }
@@ -113,16 +114,16 @@ final class ContentTest {
   }
 
   @Test
-  void p1OneFailingNodeIsLeftBehind() throws Exception {
-    storages.get(1).mood(Mood.FAILING);
+  void p1WriteToleratesOneFailingNode() throws Exception {
+    storages.get(1).setBehavior(Behavior.FAILING);
     roundTrip(1_000_000);
     assertEquals(0, storages.get(1).chunks());
     assertEquals(2, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
   @Test
-  void p1OneSilentNodeCostsSecondsOnly() throws Exception {
-    storages.get(1).mood(Mood.SILENT);
+  void p1UnresponsiveNodeCausesBoundedDelay() throws Exception {
+    storages.get(1).setBehavior(Behavior.UNRESPONSIVE);
     long begin = System.nanoTime();
     roundTrip(600_000);
     assertTrue(System.nanoTime() - begin < Duration.ofSeconds(20).toNanos());
@@ -130,34 +131,36 @@ final class ContentTest {
   }
 
   @Test
-  void p1AReceiptForSomethingElseCountsForNothing() throws Exception {
-    storages.get(0).mood(Mood.LYING);
+  void p1MismatchedReceiptIsIgnored() throws Exception {
+    storages.get(0).setBehavior(Behavior.CORRUPTING);
     write(bytes(10_000));
     assertEquals(2, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
   @Test
-  void p1TooFewCopiesAreNoSuccessAndLeaveNoFile() {
-    storages.get(0).mood(Mood.FAILING);
-    storages.get(1).mood(Mood.FAILING);
+  void p1WriteWithTooFewReplicasFailsAndLeavesNoFile() {
+    storages.get(0).setBehavior(Behavior.FAILING);
+    storages.get(1).setBehavior(Behavior.FAILING);
     SkerryException e = assertThrows(SkerryException.class, () -> write(bytes(10_000)));
     assertEquals(ErrorCode.NOT_ENOUGH_REPLICAS, e.errorCode());
-    assertTrue(String.valueOf(e.getMessage()).contains("s1: cut off"));
+    assertTrue(String.valueOf(e.getMessage()).contains("s1: not serving"));
     assertEquals(List.of(), files.commits());
     assertFalse(files.exists());
   }
 
   @Test
-  void p1AChunkIsStoredAgainUnderANewIdWhenNodesComeBack() throws Exception {
+  void p1StreamedChunkIsRetriedWithNewId() throws Exception {
     byte[] content = bytes(900_000);
-    files.longChunks();
-    storages.get(0).mood(Mood.FAILING);
-    storages.get(1).mood(Mood.FAILING);
+    files.useLargeChunks();
+    storages.get(0).setBehavior(Behavior.FAILING);
+    storages.get(1).setBehavior(Behavior.FAILING);
     try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
       writer.write(content, 0, 600_000);
-      await().until(() -> storages.get(0).refused() > 0 && storages.get(1).refused() > 0);
-      storages.get(0).mood(Mood.WELL);
-      storages.get(1).mood(Mood.WELL);
+      await()
+          .until(
+              () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
+      storages.get(0).setBehavior(Behavior.HEALTHY);
+      storages.get(1).setBehavior(Behavior.HEALTHY);
       writer.write(content, 600_000, 300_000);
     }
     assertArrayEquals(content, read());
@@ -167,82 +170,95 @@ final class ContentTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"SLOW", "BABBLING"}) // they take writes as ever
-  void p1LongChunksSurviveAnyMoodOfOneNode(Mood mood) throws Exception {
-    files.longChunks();
-    storages.get(1).mood(mood);
+      names = {"SLOW", "EMPTY_FRAMES"}) // these affect only reads
+  void p1StreamedChunksTolerateOneFaultyNode(Behavior behavior) throws Exception {
+    files.useLargeChunks();
+    storages.get(1).setBehavior(behavior);
     roundTrip(2_500_000);
-    int replicas = mood == Mood.WELL ? 3 : 2;
+    int replicas = behavior == Behavior.HEALTHY ? 3 : 2;
     assertEquals(3, files.commits().get(0).getChunksCount());
     assertEquals(replicas, files.commits().get(0).getChunks(0).getReceiptsCount());
   }
 
   @Test
-  void p3DamagedBlocksAreReadElsewhereAndTheNodeIsTold() throws Exception {
+  void p3CorruptReplicaIsSkippedAndReported() throws Exception {
     byte[] content = bytes(600_000);
     write(content);
-    storages.get(0).mood(Mood.LYING);
-    storages.get(1).mood(Mood.LYING);
+    storages.get(0).setBehavior(Behavior.CORRUPTING);
+    storages.get(1).setBehavior(Behavior.CORRUPTING);
     await()
         .until(
             () -> {
               assertArrayEquals(content, read());
-              return storages.get(0).doubts() + storages.get(1).doubts() > 0;
+              return storages.get(0).corruptionReports() + storages.get(1).corruptionReports() > 0;
             });
-    assertEquals(0, storages.get(2).doubts());
+    assertEquals(0, storages.get(2).corruptionReports());
   }
 
   @Test
-  void p1ANodeIsLeftBehindWhoseConnectionIsKnownToBeBrokenWhenACallBegins() throws Exception {
+  void p1WriteSkipsNodeWithFailedConnection() throws Exception {
     servers.get(1).close();
     for (int i = 0; i < 5; i++) {
       roundTrip(1_000 + i);
-      files.longChunks();
+      files.useLargeChunks();
       roundTrip(1_500_000 + i);
     }
     assertEquals(2, files.commits().get(9).getChunks(0).getReceiptsCount());
   }
 
   @Test
-  void p1ASmallChunkIsStoredAgainUnderANewIdWhenNodesComeBack() throws Exception {
+  void p1SmallChunkIsRetriedWithNewId() throws Exception {
     byte[] content = bytes(5_000);
-    storages.get(0).mood(Mood.FAILING);
-    storages.get(1).mood(Mood.FAILING);
-    ExecutorService other = Executors.newSingleThreadExecutor();
+    storages.get(0).setBehavior(Behavior.FAILING);
+    storages.get(1).setBehavior(Behavior.FAILING);
+    ExecutorService executor = Executors.newSingleThreadExecutor();
     try {
       Future<?> written =
-          other.submit(
+          executor.submit(
               () -> {
                 write(content);
                 return true;
               });
-      await().until(() -> storages.get(0).refused() > 0 && storages.get(1).refused() > 0);
-      storages.get(0).mood(Mood.WELL);
-      storages.get(1).mood(Mood.WELL);
+      await()
+          .until(
+              () -> storages.get(0).rejectedWrites() > 0 && storages.get(1).rejectedWrites() > 0);
+      storages.get(0).setBehavior(Behavior.HEALTHY);
+      storages.get(1).setBehavior(Behavior.HEALTHY);
       assertEquals(true, written.get());
     } finally {
-      other.shutdownNow();
+      executor.shutdownNow();
     }
     assertArrayEquals(content, read());
     assertTrue(files.commits().get(0).getChunks(0).getChunk().getLow() > 1);
   }
 
   @Test
-  void p1WhoWaitsForAllReceiptsGetsAllOrTheCertaintyThatOneIsGone() throws Exception {
-    CreateOptions patient = CreateOptions.defaults().overwriting().waitingForAllReplicas();
-    try (FileWriter writer = skerry.files().create(PATH, patient)) {
+  void p1WaitingForAllReplicasSkipsOnlyFailedNodes() throws Exception {
+    CreateOptions allReplicas = CreateOptions.defaults().overwriting().waitingForAllReplicas();
+    try (FileWriter writer = skerry.files().create(PATH, allReplicas)) {
       writer.write(bytes(1_000));
     }
     assertEquals(3, files.commits().get(0).getChunks(0).getReceiptsCount());
-    storages.get(1).mood(Mood.FAILING);
-    try (FileWriter writer = skerry.files().create(PATH, patient)) {
+    storages.get(1).setBehavior(Behavior.FAILING);
+    try (FileWriter writer = skerry.files().create(PATH, allReplicas)) {
       writer.write(bytes(1_000));
     }
     assertEquals(2, files.commits().get(1).getChunks(0).getReceiptsCount());
   }
 
   @Test
-  void p3OverwritingReplacesAllAtOnce() throws Exception {
+  void editorWaitsForAllReplicasIfRequested() throws Exception {
+    storages.get(1).setBehavior(Behavior.UNRESPONSIVE);
+    FileEditor editor = skerry.files().edit(PATH, CreateOptions.defaults().waitingForAllReplicas());
+    editor.write(0, bytes(1_000), 0, 1_000);
+    long start = System.nanoTime();
+    editor.close();
+    // A lower bound: the 5 s stall timeout applies instead of the 2 s allowed for stragglers.
+    assertTrue(Duration.ofNanos(System.nanoTime() - start).toSeconds() >= 3);
+  }
+
+  @Test
+  void p3OverwriteIsAtomic() throws Exception {
     write(bytes(1000));
     byte[] next = bytes(500_000);
     write(next);
@@ -263,7 +279,7 @@ final class ContentTest {
   }
 
   @Test
-  void p2SyncShowsWhatWasWrittenSoFar() throws Exception {
+  void p2SyncMakesWritesVisible() throws Exception {
     byte[] content = bytes(10_000);
     try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
       writer.write(content, 0, 5_000);
@@ -275,11 +291,11 @@ final class ContentTest {
   }
 
   @Test
-  void p3AReaderStaysOnItsVersionOrSaysThatItCannot() throws Exception {
+  void p3ReaderFailsInsteadOfSwitchingVersion() throws Exception {
     write(bytes(1000));
     try (FileReader reader = skerry.files().open(PATH)) {
       write(bytes(2000));
-      storages.forEach(storage -> storage.mood(Mood.FAILING));
+      storages.forEach(storage -> storage.setBehavior(Behavior.FAILING));
       SkerryException e =
           assertThrows(SkerryException.class, () -> reader.read(0, new byte[10], 0, 10));
       assertEquals(ErrorCode.VERSION_CONFLICT, e.errorCode());
@@ -287,41 +303,41 @@ final class ContentTest {
   }
 
   @Test
-  void p4DamagedBlocksAreReadFromAnotherNode() throws Exception {
+  void p4CorruptBlocksAreReadFromAnotherNode() throws Exception {
     byte[] content = bytes(800_000);
     write(content);
-    storages.get(0).mood(Mood.LYING);
-    storages.get(1).mood(Mood.LYING);
+    storages.get(0).setBehavior(Behavior.CORRUPTING);
+    storages.get(1).setBehavior(Behavior.CORRUPTING);
     assertArrayEquals(content, read());
   }
 
   @Test
-  void aFailingAndASilentNodeDoNotStopReading() throws Exception {
+  void readToleratesFailingAndUnresponsiveNodes() throws Exception {
     byte[] content = bytes(800_000);
     write(content);
-    storages.get(0).mood(Mood.FAILING);
-    storages.get(2).mood(Mood.SILENT);
+    storages.get(0).setBehavior(Behavior.FAILING);
+    storages.get(2).setBehavior(Behavior.UNRESPONSIVE);
     assertArrayEquals(content, read());
   }
 
   @Test
-  void whenNoCopyCanBeReadTheErrorNamesTheNodes() throws Exception {
+  void readErrorNamesFailedNodes() throws Exception {
     write(bytes(1000));
-    storages.forEach(storage -> storage.mood(Mood.FAILING));
+    storages.forEach(storage -> storage.setBehavior(Behavior.FAILING));
     SkerryException e = assertThrows(SkerryException.class, this::read);
     assertEquals(ErrorCode.UNAVAILABLE, e.errorCode());
-    assertTrue(String.valueOf(e.getMessage()).contains("s2: not here"));
+    assertTrue(String.valueOf(e.getMessage()).contains("s2: chunk not found"));
   }
 
   @Test
   void holesReadAsZeros() throws Exception {
     byte[] content = bytes(10_000);
     write(content);
-    files.shift(5_000_000);
-    byte[] back = read();
-    assertEquals(5_010_000, back.length);
-    assertArrayEquals(new byte[5_000_000], Arrays.copyOf(back, 5_000_000));
-    assertArrayEquals(content, Arrays.copyOfRange(back, 5_000_000, back.length));
+    files.prependHole(5_000_000);
+    byte[] actual = read();
+    assertEquals(5_010_000, actual.length);
+    assertArrayEquals(new byte[5_000_000], Arrays.copyOf(actual, 5_000_000));
+    assertArrayEquals(content, Arrays.copyOfRange(actual, 5_000_000, actual.length));
   }
 
   @Test
@@ -343,15 +359,15 @@ final class ContentTest {
   }
 
   @Test
-  void manyWritersShareLittleMemoryWithoutWaitingForEachOther() throws Exception {
+  void manyWritersDoNotDeadlockOnSmallMemoryBudget() throws Exception {
     List<FileWriter> open = new ArrayList<>();
     for (int i = 0; i < 24; i++) {
       open.add(skerry.files().create(PATH, CreateOptions.defaults().overwriting()));
     }
-    byte[] piece = bytes(100_000);
+    byte[] data = bytes(100_000);
     for (int round = 0; round < 3; round++) {
       for (FileWriter writer : open) {
-        writer.write(piece);
+        writer.write(data);
       }
     }
     for (FileWriter writer : open) {
@@ -362,17 +378,17 @@ final class ContentTest {
   }
 
   @Test
-  void aStreamIsReadByManyAtOnce() throws Exception {
+  void readerSupportsConcurrentStreams() throws Exception {
     byte[] content = bytes(2_000_000);
     write(content);
     ExecutorService threads = Executors.newFixedThreadPool(6);
-    List<Future<byte[]>> replicas = new ArrayList<>();
+    List<Future<byte[]>> results = new ArrayList<>();
     try (FileReader reader = skerry.files().open(PATH)) {
       for (int i = 0; i < 6; i++) {
-        replicas.add(threads.submit(() -> reader.stream().readAllBytes()));
+        results.add(threads.submit(() -> reader.stream().readAllBytes()));
       }
-      for (Future<byte[]> copy : replicas) {
-        assertArrayEquals(content, copy.get());
+      for (Future<byte[]> result : results) {
+        assertArrayEquals(content, result.get());
       }
     } finally {
       threads.shutdownNow();
@@ -381,12 +397,12 @@ final class ContentTest {
   }
 
   @Test
-  void anErrorSticksToTheWriter() throws Exception {
+  void writerErrorsAreSticky() throws Exception {
     FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults());
-    storages.forEach(storage -> storage.mood(Mood.FAILING));
+    storages.forEach(storage -> storage.setBehavior(Behavior.FAILING));
     writer.write(bytes(1000));
     assertThrows(SkerryException.class, writer::sync);
-    storages.forEach(storage -> storage.mood(Mood.WELL));
+    storages.forEach(storage -> storage.setBehavior(Behavior.HEALTHY));
     assertThrows(SkerryException.class, () -> writer.write(1));
     assertThrows(SkerryException.class, writer::close);
     writer.close();

@@ -14,7 +14,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ErrorCode;
@@ -26,13 +26,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Small files, whose bytes go with the commit and come with the open.
+/// Tests inline files, whose data travels in commit requests and open responses.
 @Timeout(120)
 final class InlineContentTest {
   private static final String PATH = "/demo/file";
 
-  /// Several blocks of the played service.
-  private static final int INLINE = 3 * FakeFiles.BLOCK_BYTES;
+  private static final int INLINE_THRESHOLD = 3 * FakeFiles.BLOCK_BYTES;
 
   private FakeCluster cluster;
 
@@ -42,7 +41,7 @@ final class InlineContentTest {
   @BeforeEach
   void start() throws Exception {
     cluster = new FakeCluster();
-    cluster.files().keepInline(INLINE, INLINE);
+    cluster.files().enableInline(INLINE_THRESHOLD, INLINE_THRESHOLD);
   }
 
   @AfterEach
@@ -69,7 +68,7 @@ final class InlineContentTest {
     }
   }
 
-  private int onNodes() {
+  private int storedChunks() {
     return cluster.storages().get(0).chunks();
   }
 
@@ -80,20 +79,20 @@ final class InlineContentTest {
 
   @Test
   void smallFilesNeedNoStorageNode() throws Exception {
-    cluster.storages().forEach(storage -> storage.mood(Mood.FAILING));
-    for (int length : new int[] {1, 4_095, 4_096, 4_097, INLINE}) {
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.FAILING));
+    for (int length : new int[] {1, 4_095, 4_096, 4_097, INLINE_THRESHOLD}) {
       byte[] content = bytes(length);
       write(content);
       assertArrayEquals(content, read());
       assertEquals(1, lastCommit().size());
       assertEquals(0, lastCommit().get(0).getReceiptsCount());
     }
-    assertEquals(0, onNodes());
+    assertEquals(0, storedChunks());
   }
 
   @Test
-  void anyBytesOfOneAreRead() throws Exception {
-    byte[] content = bytes(INLINE);
+  void readsRangeOfInlineFile() throws Exception {
+    byte[] content = bytes(INLINE_THRESHOLD);
     write(content);
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
       byte[] middle = new byte[5_000];
@@ -101,12 +100,12 @@ final class InlineContentTest {
       assertArrayEquals(Arrays.copyOfRange(content, 4_000, 9_000), middle);
       ContentLocation location = reader.locations(0, content.length).get(0);
       assertEquals(List.of(), location.nodes());
-      assertFalse(location.hole(), "who copies data only must not leave it out");
+      assertFalse(location.hole(), "inline data must not be reported as a hole");
     }
   }
 
   @Test
-  void p4WhatTheServiceGetsIsSealed() throws Exception {
+  void p4InlineDataIsEncrypted() throws Exception {
     byte[] content = new byte[1_000];
     Arrays.fill(content, (byte) 'x');
     write(content);
@@ -115,29 +114,29 @@ final class InlineContentTest {
 
   @Test
   void largerFilesGoToStorageNodes() throws Exception {
-    byte[] content = bytes(INLINE + 1);
+    byte[] content = bytes(INLINE_THRESHOLD + 1);
     write(content);
     assertArrayEquals(content, read());
-    assertEquals(1, onNodes());
+    assertEquals(1, storedChunks());
   }
 
   @Test
-  void aFileThatGrowsGoesOnAtStorageNodes() throws Exception {
-    byte[] content = bytes(2 * INLINE);
+  void growingFileSpillsToStorageNodes() throws Exception {
+    byte[] content = bytes(2 * INLINE_THRESHOLD);
     CreateOptions options = CreateOptions.defaults().overwriting();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
-      for (int at = 0; at < content.length; at += 1_024) {
-        writer.write(content, at, 1_024);
+      for (int offset = 0; offset < content.length; offset += 1_024) {
+        writer.write(content, offset, 1_024);
         writer.sync();
       }
     }
     assertArrayEquals(content, read());
-    assertEquals(INLINE / 1_024, onNodes());
+    assertEquals(INLINE_THRESHOLD / 1_024, storedChunks());
   }
 
   @Test
-  void whatTheServiceDoesNotKeepAfterAllIsStoredElsewhere() throws Exception {
-    cluster.files().keepInline(INLINE, 0);
+  void rejectedInlineDataFallsBackToStorageNodes() throws Exception {
+    cluster.files().enableInline(INLINE_THRESHOLD, 0);
     byte[] content = bytes(5_000);
     write(content);
     assertArrayEquals(content, read());
@@ -145,25 +144,26 @@ final class InlineContentTest {
   }
 
   @Test
-  void piecesOfWhatTurnsOutLargeAreStoredElsewhere() throws Exception {
+  void smallWritesToLargeFileAreNotInlined() throws Exception {
     byte[] head = bytes(100);
     try (FileEditor editor =
         cluster.skerry().files().edit(PATH, CreateOptions.defaults().updating())) {
       editor.write(0, head, 0, head.length);
       editor.write(1_000_000, head, 0, head.length);
     }
-    assertEquals(2, onNodes());
+    assertEquals(2, storedChunks());
     byte[] content = read();
     assertArrayEquals(head, Arrays.copyOf(content, head.length));
     assertArrayEquals(head, Arrays.copyOfRange(content, 1_000_000, content.length));
   }
 
   @Test
-  void damagedBytesAreNeverHandedOut() throws Exception {
+  void corruptInlineDataIsNeverReturned() throws Exception {
     write(bytes(5_000));
-    cluster.files().damageInline();
-    SkerryException refused = assertThrows(SkerryException.class, this::read);
-    assertEquals(ErrorCode.UNAVAILABLE, refused.errorCode());
-    assertTrue(String.valueOf(refused.getMessage()).contains("damaged"), refused.getMessage());
+    cluster.files().corruptInline();
+    SkerryException failure = assertThrows(SkerryException.class, this::read);
+    assertEquals(ErrorCode.UNAVAILABLE, failure.errorCode());
+    assertTrue(
+        String.valueOf(failure.getMessage()).contains("corrupt inline data"), failure.getMessage());
   }
 }

@@ -22,12 +22,12 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Streams that are not read to their end.
+/// Tests memory use and read-ahead of partially consumed streams.
 @Timeout(120)
 final class PausedStreamsTest {
   private static final String PATH = "/demo/file";
 
-  /// @return its chunks
+  /// Writes the test file and returns its chunk count.
   private static int write(FakeCluster cluster) throws SkerryException {
     int before = cluster.storages().get(0).chunks();
     CreateOptions options = CreateOptions.defaults().overwriting().waitingForAllReplicas();
@@ -38,9 +38,9 @@ final class PausedStreamsTest {
   }
 
   @Test
-  void theyLeaveWritersTheMemoryForWholeChunks() throws Exception {
+  void pausedStreamsDoNotStarveWriters() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
-      cluster.files().longChunks();
+      cluster.files().useLargeChunks();
       int chunks = write(cluster);
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
         for (int i = 0; i < 40; i++) {
@@ -52,11 +52,11 @@ final class PausedStreamsTest {
   }
 
   @Test
-  void manyHoldNoMoreThanTheClientMayAndAllGoOn() throws Exception {
+  void manyStreamsProgressWithinMemoryBudget() throws Exception {
     byte[] content = new byte[1_200_000];
     new Random(1).nextBytes(content);
     try (FakeCluster cluster = new FakeCluster()) {
-      cluster.files().longChunks();
+      cluster.files().useLargeChunks();
       FileSystem files = cluster.skerry().files();
       try (FileWriter writer =
           files.create(PATH, CreateOptions.defaults().waitingForAllReplicas())) {
@@ -64,31 +64,32 @@ final class PausedStreamsTest {
       }
       try (FileReader reader = files.open(PATH)) {
         List<InputStream> streams = new ArrayList<>();
-        long held = 0;
+        long buffered = 0;
         for (int i = 0; i < 20; i++) {
           streams.add(reader.stream());
           assertEquals(content[0], (byte) streams.get(i).read());
-          held += streams.get(i).available();
+          buffered += streams.get(i).available();
         }
-        assertTrue(held <= cluster.config().memoryBytes(), held + " bytes");
+        assertTrue(buffered <= cluster.config().memoryBytes(), buffered + " bytes");
         byte[] rest = Arrays.copyOfRange(content, 1, content.length);
         assertArrayEquals(rest, streams.get(19).readAllBytes());
 
-        int whole = streams.get(0).available();
+        int fullRange = streams.get(0).available();
         streams.get(0).close();
         InputStream next = reader.stream();
         assertEquals(content[0], (byte) next.read());
-        assertEquals(whole, next.available(), "what the first one held is free again");
+        assertEquals(
+            fullRange, next.available(), "closing the first stream must release its memory");
       }
     }
   }
 
   @Test
-  void fourFetchAllTheyMayAheadAndLeaveOthersWholeRanges() throws Exception {
+  void fullReadAheadLeavesMemoryForOtherStreams() throws Exception {
     int range = FileRange.MAX_BYTES;
     try (FakeCluster cluster = new FakeCluster();
         Skerry skerry = Skerry.connect(cluster.config().withMemoryBytes(64 << 20))) {
-      cluster.files().longChunks();
+      cluster.files().useLargeChunks();
       try (FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults())) {
         writer.write(new byte[7 * range]);
       }
@@ -98,23 +99,26 @@ final class PausedStreamsTest {
           streams.add(reader.stream());
           assertEquals(2 * range + 1, streams.get(i).readNBytes(2 * range + 1).length);
         }
-        await().until(() -> fetched(skerry) >= 4L * 6 * range);
+        await().until(() -> bytesFetched(skerry) >= 4L * 6 * range);
         for (int i = 4; i < 12; i++) {
           streams.add(reader.stream());
           assertEquals(0, streams.get(i).read());
         }
         assertEquals(range - 1, streams.get(8).available());
-        assertEquals((256 << 10) - 1, streams.get(11).available(), "without memory");
+        assertEquals(
+            (256 << 10) - 1,
+            streams.get(11).available(),
+            "an exhausted budget must reduce the range size");
       }
     }
   }
 
-  private static long fetched(Skerry skerry) {
+  private static long bytesFetched(Skerry skerry) {
     return skerry.statistics().nodes().stream().mapToLong(it -> it.bytesRead()).sum();
   }
 
   @Test
-  void oneThatIsClosedDoesNotLookAsIfTheFileHadEnded() throws Exception {
+  void closedStreamThrowsInsteadOfReportingEof() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       write(cluster);
       FileSystem files = cluster.skerry().files();
@@ -127,7 +131,7 @@ final class PausedStreamsTest {
   }
 
   @Test
-  void whoJumpsGetsLittleMoreThanHeReads() throws Exception {
+  void skippingLimitsReadAhead() throws Exception {
     byte[] content = new byte[3_000_000];
     new Random(1).nextBytes(content);
     try (FakeCluster cluster = new FakeCluster()) {
@@ -142,7 +146,7 @@ final class PausedStreamsTest {
         assertEquals(content[100_011], (byte) stream.read());
         assertEquals(2_000_000, stream.skip(2_000_000));
         assertEquals(content[2_100_012], (byte) stream.read());
-        long fetched = fetched(cluster.skerry());
+        long fetched = bytesFetched(cluster.skerry());
         assertTrue(fetched < 300_000, fetched + " bytes");
 
         assertArrayEquals(

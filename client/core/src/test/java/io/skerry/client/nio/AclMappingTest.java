@@ -24,42 +24,42 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Lists of NFSv4 and of POSIX say the same of everybody, or are refused.
+/// Conversion between NFSv4 and POSIX ACLs either preserves every user's permissions or fails.
 class AclMappingTest {
   private static final List<String> USERS = List.of("alice", "bob", "carol");
   private static final List<String> GROUPS = List.of("staff", "guests", "makers");
-  private static final AclEntryPermission[] RIGHTS = {
+  private static final AclEntryPermission[] PERMISSIONS = {
     AclEntryPermission.EXECUTE, AclEntryPermission.WRITE_DATA, AclEntryPermission.READ_DATA
   };
 
-  private static List<AclEntry> random(Random random) {
-    List<AclEntry> list = new ArrayList<>();
-    list.add(new AclEntry(Tag.OWNER, "", random.nextInt(8)));
-    list.add(new AclEntry(Tag.OWNING_GROUP, "", random.nextInt(8)));
-    list.add(new AclEntry(Tag.OTHER, "", random.nextInt(8)));
+  private static List<AclEntry> randomAcl(Random random) {
+    List<AclEntry> acl = new ArrayList<>();
+    acl.add(new AclEntry(Tag.OWNER, "", random.nextInt(8)));
+    acl.add(new AclEntry(Tag.OWNING_GROUP, "", random.nextInt(8)));
+    acl.add(new AclEntry(Tag.OTHER, "", random.nextInt(8)));
     List.of("bob", "alice").stream()
         .filter(name -> random.nextBoolean())
-        .forEach(name -> list.add(new AclEntry(Tag.USER, name, random.nextInt(8))));
+        .forEach(name -> acl.add(new AclEntry(Tag.USER, name, random.nextInt(8))));
     List.of("guests", "makers").stream()
         .filter(name -> random.nextBoolean())
-        .forEach(name -> list.add(new AclEntry(Tag.GROUP, name, random.nextInt(8))));
-    if (list.size() > 3) {
-      list.add(new AclEntry(Tag.MASK, "", random.nextInt(8)));
+        .forEach(name -> acl.add(new AclEntry(Tag.GROUP, name, random.nextInt(8))));
+    if (acl.size() > 3) {
+      acl.add(new AclEntry(Tag.MASK, "", random.nextInt(8)));
     }
-    return list;
+    return acl;
   }
 
-  private static int right(List<AclEntry> list, Tag tag) {
-    return list.stream()
+  private static int permissionsOf(List<AclEntry> acl, Tag tag) {
+    return acl.stream()
         .filter(entry -> entry.tag() == tag)
         .mapToInt(AclEntry::permissions)
         .findFirst()
         .orElse(0);
   }
 
-  /// The rules of the service for a file of alice's and the group staff.
-  private static FileAcls posix(List<AclEntry> list) {
-    int mode = right(list, Tag.OWNER) << 6 | right(list, Tag.OTHER);
+  /// Returns a POSIX evaluator for a file owned by `alice:staff`.
+  private static FileAcls posix(List<AclEntry> acl) {
+    int mode = permissionsOf(acl, Tag.OWNER) << 6 | permissionsOf(acl, Tag.OTHER);
     FileStatus file =
         new FileStatus(
             "/demo/file",
@@ -81,30 +81,32 @@ class AclMappingTest {
             0,
             true,
             0);
-    return new FileAcls(file, list, List.of());
+    return new FileAcls(file, acl, List.of());
   }
 
-  /// The rules of NFSv4: the first entry that fits and names the permission decides.
-  private static boolean nfs(
-      List<java.nio.file.attribute.AclEntry> list, UserAccount caller, AclEntryPermission wanted) {
-    for (java.nio.file.attribute.AclEntry entry : list) {
-      UserPrincipal who = entry.principal();
-      boolean fits =
-          who.equals(PrincipalLookupService.EVERYONE)
-              || (who.equals(PrincipalLookupService.OWNER) && caller.name().equals("alice"))
-              || (who.equals(PrincipalLookupService.OWNING_GROUP)
+  /// Evaluates an NFSv4 ACL: the first entry that matches the caller and the permission decides.
+  private static boolean nfsAllows(
+      List<java.nio.file.attribute.AclEntry> acl,
+      UserAccount caller,
+      AclEntryPermission requested) {
+    for (java.nio.file.attribute.AclEntry entry : acl) {
+      UserPrincipal principal = entry.principal();
+      boolean matches =
+          principal.equals(PrincipalLookupService.EVERYONE)
+              || (principal.equals(PrincipalLookupService.OWNER) && caller.name().equals("alice"))
+              || (principal.equals(PrincipalLookupService.OWNING_GROUP)
                   && caller.groups().contains("staff"))
-              || who.equals(new PrincipalLookupService.User(caller.name()))
-              || (who instanceof PrincipalLookupService.Group group
+              || principal.equals(new PrincipalLookupService.User(caller.name()))
+              || (principal instanceof PrincipalLookupService.Group group
                   && caller.groups().contains(group.name()));
-      if (fits && entry.permissions().contains(wanted)) {
+      if (matches && entry.permissions().contains(requested)) {
         return entry.type() == AclEntryType.ALLOW;
       }
     }
     return false;
   }
 
-  private static void requireSame(
+  private static void assertEquivalent(
       List<AclEntry> posix, List<java.nio.file.attribute.AclEntry> nfs, long seed) {
     for (int user = 0; user < USERS.size(); user++) {
       for (int member = 0; member < 8; member++) {
@@ -117,47 +119,56 @@ class AclMappingTest {
         UserAccount caller =
             new UserAccount(
                 USERS.get(user), user, "own", 99, groups, "user", Optional.empty(), List.of());
-        for (int right = 0; right < RIGHTS.length; right++) {
-          int bit = right;
+        for (int index = 0; index < PERMISSIONS.length; index++) {
+          int bit = index;
           assertEquals(
               posix(posix).allows(caller, 1 << bit),
-              nfs(nfs, caller, RIGHTS[bit]),
+              nfsAllows(nfs, caller, PERMISSIONS[bit]),
               () ->
-                  "seed " + seed + ": " + caller + ", " + RIGHTS[bit] + ", " + posix + ", " + nfs);
+                  "seed "
+                      + seed
+                      + ": "
+                      + caller
+                      + ", "
+                      + PERMISSIONS[bit]
+                      + ", "
+                      + posix
+                      + ", "
+                      + nfs);
         }
       }
     }
   }
 
   @Test
-  void everyListSaysTheSameAndComesBack() {
-    long first = Long.getLong("seed", System.nanoTime());
-    assertDoesNotThrow(() -> mapAndMapBack(first), "-Dseed=" + first);
+  void posixAclsRoundTrip() {
+    long firstSeed = Long.getLong("seed", System.nanoTime());
+    assertDoesNotThrow(() -> mapAndMapBack(firstSeed), "-Dseed=" + firstSeed);
   }
 
-  private static void mapAndMapBack(long first) throws Exception {
-    for (long seed = first; seed < first + 500; seed++) {
-      List<AclEntry> list = random(new Random(seed));
-      List<java.nio.file.attribute.AclEntry> shown = AclMapping.toNfs(list, false);
-      requireSame(list, shown, seed);
-      List<AclEntry> back = AclMapping.toPosix(shown, false);
-      requireSame(back, shown, seed);
-      assertEquals(shown, AclMapping.toNfs(back, false), "seed " + seed);
+  private static void mapAndMapBack(long firstSeed) throws Exception {
+    for (long seed = firstSeed; seed < firstSeed + 500; seed++) {
+      List<AclEntry> acl = randomAcl(new Random(seed));
+      List<java.nio.file.attribute.AclEntry> nfs = AclMapping.toNfs(acl, false);
+      assertEquivalent(acl, nfs, seed);
+      List<AclEntry> roundTripped = AclMapping.toPosix(nfs, false);
+      assertEquivalent(roundTripped, nfs, seed);
+      assertEquals(nfs, AclMapping.toNfs(roundTripped, false), "seed " + seed);
     }
   }
 
-  /// Lists that nobody has made from one of POSIX: what is taken must say the same.
+  /// Uses arbitrary NFSv4 ACLs, many of which have no POSIX equivalent.
   @Test
-  void whatIsTakenSaysTheSame() {
-    long first = Long.getLong("seed", System.nanoTime());
-    assertDoesNotThrow(() -> takeOrRefuse(first), "-Dseed=" + first);
+  void acceptedNfsAclsAreEquivalent() {
+    long firstSeed = Long.getLong("seed", System.nanoTime());
+    assertDoesNotThrow(() -> convertRandomAcls(firstSeed), "-Dseed=" + firstSeed);
   }
 
-  private static void takeOrRefuse(long first) {
-    int taken = 0;
-    for (long seed = first; seed < first + 5000; seed++) {
+  private static void convertRandomAcls(long firstSeed) {
+    int accepted = 0;
+    for (long seed = firstSeed; seed < firstSeed + 5000; seed++) {
       Random random = new Random(seed);
-      List<java.nio.file.attribute.AclEntry> list = new ArrayList<>();
+      List<java.nio.file.attribute.AclEntry> acl = new ArrayList<>();
       List<UserPrincipal> all =
           List.of(
               PrincipalLookupService.OWNER,
@@ -168,7 +179,7 @@ class AclMappingTest {
       int length = 1 + random.nextInt(6);
       for (int i = 0; i < length; i++) {
         boolean allows = random.nextInt(3) > 0;
-        list.add(
+        acl.add(
             entry(
                 allows ? AclEntryType.ALLOW : AclEntryType.DENY,
                 all.get(random.nextInt(all.size())),
@@ -176,49 +187,52 @@ class AclMappingTest {
                 Set.of()));
       }
       try {
-        List<AclEntry> posix = AclMapping.toPosix(list, false);
-        requireSame(posix, list, seed);
-        taken++;
+        List<AclEntry> posix = AclMapping.toPosix(acl, false);
+        assertEquivalent(posix, acl, seed);
+        accepted++;
       } catch (AclMapping.UnmappableAclException e) {
         assertTrue(String.valueOf(e.getMessage()).length() > 10);
       }
     }
-    assertTrue(taken > 250 && taken < 5000, taken + " of 5000 were taken");
+    assertTrue(accepted > 250 && accepted < 5000, accepted + " of 5000 were accepted");
   }
 
   private static java.nio.file.attribute.AclEntry entry(
       AclEntryType type,
-      UserPrincipal who,
+      UserPrincipal principal,
       Set<AclEntryPermission> permissions,
       Set<AclEntryFlag> flags) {
     return java.nio.file.attribute.AclEntry.newBuilder()
         .setType(type)
-        .setPrincipal(who)
+        .setPrincipal(principal)
         .setPermissions(permissions)
         .setFlags(flags)
         .build();
   }
 
-  private static void refused(String reason, java.nio.file.attribute.AclEntry... entries) {
-    AclMapping.UnmappableAclException refusal =
+  private static void assertRejected(String reason, java.nio.file.attribute.AclEntry... entries) {
+    AclMapping.UnmappableAclException failure =
         assertThrows(
             AclMapping.UnmappableAclException.class,
             () -> AclMapping.toPosix(List.of(entries), false));
-    assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal::toString);
+    assertTrue(String.valueOf(failure.getMessage()).contains(reason), failure::toString);
   }
 
   @Test
-  void whatCannotBeSaidIsRefusedWithItsReason() {
+  void unmappableAclsAreRejectedWithReason() {
     AclEntryType allow = AclEntryType.ALLOW;
     UserPrincipal bob = new PrincipalLookupService.User("bob");
     Set<AclEntryPermission> read = EnumSet.of(AclEntryPermission.READ_DATA);
-    refused("AUDIT", entry(AclEntryType.AUDIT, bob, read, Set.of()));
-    refused("one right", entry(allow, bob, EnumSet.of(AclEntryPermission.APPEND_DATA), Set.of()));
-    refused("DELETE", entry(allow, bob, EnumSet.of(AclEntryPermission.DELETE), Set.of()));
-    refused("WRITE_ACL", entry(allow, bob, EnumSet.of(AclEntryPermission.WRITE_ACL), Set.of()));
-    refused("FILE_INHERIT", entry(allow, bob, read, EnumSet.of(AclEntryFlag.FILE_INHERIT)));
-    refused(
-        "bob may do would depend on being GROUP@",
+    assertRejected("AUDIT", entry(AclEntryType.AUDIT, bob, read, Set.of()));
+    assertRejected(
+        "must be set together",
+        entry(allow, bob, EnumSet.of(AclEntryPermission.APPEND_DATA), Set.of()));
+    assertRejected("DELETE", entry(allow, bob, EnumSet.of(AclEntryPermission.DELETE), Set.of()));
+    assertRejected(
+        "WRITE_ACL", entry(allow, bob, EnumSet.of(AclEntryPermission.WRITE_ACL), Set.of()));
+    assertRejected("FILE_INHERIT", entry(allow, bob, read, EnumSet.of(AclEntryFlag.FILE_INHERIT)));
+    assertRejected(
+        "bob would depend on whether it also matches GROUP@",
         entry(allow, bob, read, Set.of()),
         entry(allow, PrincipalLookupService.OWNER, AclPermissions.denied(7), Set.of()),
         entry(allow, PrincipalLookupService.OWNING_GROUP, AclPermissions.denied(6), Set.of()));

@@ -11,7 +11,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.ByteBuffer;
@@ -36,13 +36,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Channels that are closed while somebody waits for storage nodes that do not answer.
+/// Tests closing and interrupting channels while a read is blocked on unresponsive storage nodes.
 @Timeout(60)
 final class ClosedChannelTest {
   private static final int LENGTH = 100_000;
 
   private FakeCluster cluster;
-  private FileSystem paths;
+  private FileSystem fileSystem;
   private Path file;
 
   @SuppressWarnings("NullAway.Init")
@@ -51,10 +51,9 @@ final class ClosedChannelTest {
   @BeforeEach
   void start() throws Exception {
     cluster = new FakeCluster();
-    paths =
-        FileSystems.newFileSystem(
-            URI.create("skerry://played/"), Map.of("client", cluster.config()));
-    file = paths.getPath("/demo/file");
+    fileSystem =
+        FileSystems.newFileSystem(URI.create("skerry://fake/"), Map.of("client", cluster.config()));
+    file = fileSystem.getPath("/demo/file");
     try (FileWriter writer =
         cluster.skerry().files().create("/demo/file", CreateOptions.defaults())) {
       writer.write(new byte[LENGTH]);
@@ -63,57 +62,58 @@ final class ClosedChannelTest {
 
   @AfterEach
   void stop() throws Exception {
-    paths.close();
+    fileSystem.close();
     cluster.close();
   }
 
-  private interface Reading {
+  private interface ReadAction {
     void run() throws Exception;
   }
 
-  private int readsOfAll() {
+  private int totalReads() {
     return cluster.storages().stream().mapToInt(FakeStorage::reads).sum();
   }
 
-  /// Begins to read, and returns when the request has reached a node that says nothing.
-  private CompletableFuture<Void> waiting(CompletableFuture<Thread> reader, Reading reading) {
-    cluster.storages().forEach(storage -> storage.mood(Mood.SILENT));
-    int before = readsOfAll();
-    CompletableFuture<Void> end = new CompletableFuture<>();
+  /// Starts a read on a new thread and returns once it has reached an unresponsive node.
+  private CompletableFuture<Void> startBlockedRead(
+      CompletableFuture<Thread> reader, ReadAction action) {
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.UNRESPONSIVE));
+    int before = totalReads();
+    CompletableFuture<Void> result = new CompletableFuture<>();
     Thread thread =
         new Thread(
             () -> {
               try {
-                reading.run();
-                end.complete(null);
+                action.run();
+                result.complete(null);
               } catch (Exception e) {
-                end.completeExceptionally(e);
+                result.completeExceptionally(e);
               }
             });
     thread.setDaemon(true);
     reader.complete(thread);
     thread.start();
-    await().until(() -> readsOfAll() > before);
-    return end;
+    await().until(() -> totalReads() > before);
+    return result;
   }
 
-  private static Throwable failure(CompletableFuture<Void> end) {
+  private static Throwable failure(CompletableFuture<Void> result) {
     ExecutionException failed =
-        assertThrows(ExecutionException.class, () -> end.get(4, TimeUnit.SECONDS));
+        assertThrows(ExecutionException.class, () -> result.get(4, TimeUnit.SECONDS));
     return Objects.requireNonNull(failed.getCause());
   }
 
   @Test
-  void closingEndsReadsOfOtherThreads() throws Exception {
+  void closeAbortsBlockedReads() throws Exception {
     for (boolean positional : new boolean[] {true, false}) {
       FileChannel channel = FileChannel.open(file);
       ByteBuffer buffer = ByteBuffer.allocate(LENGTH);
-      CompletableFuture<Void> end =
-          waiting(
+      CompletableFuture<Void> result =
+          startBlockedRead(
               new CompletableFuture<>(),
               () -> assertTrue((positional ? channel.read(buffer, 0) : channel.read(buffer)) > 0));
       channel.close();
-      assertInstanceOf(AsynchronousCloseException.class, failure(end));
+      assertInstanceOf(AsynchronousCloseException.class, failure(result));
       assertFalse(channel.isOpen());
     }
   }
@@ -122,30 +122,29 @@ final class ClosedChannelTest {
   void anInterruptClosesTheChannel() throws Exception {
     FileChannel channel = FileChannel.open(file);
     CompletableFuture<Thread> reader = new CompletableFuture<>();
-    CompletableFuture<Boolean> marked = new CompletableFuture<>();
-    CompletableFuture<Void> end =
-        waiting(
+    CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
+    CompletableFuture<Void> result =
+        startBlockedRead(
             reader,
             () -> {
               try {
                 channel.read(ByteBuffer.allocate(LENGTH));
               } finally {
-                marked.complete(Thread.currentThread().isInterrupted());
+                interrupted.complete(Thread.currentThread().isInterrupted());
               }
             });
     reader.get().interrupt();
-    assertInstanceOf(ClosedByInterruptException.class, failure(end));
-    assertTrue(marked.get());
+    assertInstanceOf(ClosedByInterruptException.class, failure(result));
+    assertTrue(interrupted.get());
     assertFalse(channel.isOpen());
   }
 
   @Test
-  void anInterruptClosesTheChannelThoughTheThreadUsedAnotherOne(@TempDir Path disk)
-      throws Exception {
+  void interruptClosesChannelAfterNestedChannelIo(@TempDir Path disk) throws Exception {
     Path other = Files.write(disk.resolve("other"), new byte[10]);
     FileChannel channel = FileChannel.open(file);
     WritableByteChannel broken =
-        new Nowhere() {
+        new DiscardingChannel() {
           @Override
           public int write(ByteBuffer source) throws IOException {
             assertEquals(10, Files.readAllBytes(other).length);
@@ -162,16 +161,17 @@ final class ClosedChannelTest {
   }
 
   @Test
-  void closingTheFileSystemEndsReads() throws Exception {
+  void closingFileSystemAbortsReads() throws Exception {
     FileChannel channel = FileChannel.open(file);
-    CompletableFuture<Void> end =
-        waiting(new CompletableFuture<>(), () -> channel.transferTo(0, LENGTH, new Nowhere()));
-    paths.close();
-    assertInstanceOf(AsynchronousCloseException.class, failure(end));
+    CompletableFuture<Void> result =
+        startBlockedRead(
+            new CompletableFuture<>(),
+            () -> channel.transferTo(0, LENGTH, new DiscardingChannel()));
+    fileSystem.close();
+    assertInstanceOf(AsynchronousCloseException.class, failure(result));
   }
 
-  /// Takes everything.
-  private static class Nowhere implements WritableByteChannel {
+  private static class DiscardingChannel implements WritableByteChannel {
     @Override
     public int write(ByteBuffer source) throws IOException {
       int count = source.remaining();
@@ -191,7 +191,7 @@ final class ClosedChannelTest {
   @Test
   void readingAsynchronouslyInAClosedFileSystemFails() throws Exception {
     AsynchronousFileChannel channel = AsynchronousFileChannel.open(file);
-    paths.close();
+    fileSystem.close();
     ExecutionException failed =
         assertThrows(
             ExecutionException.class, () -> channel.read(ByteBuffer.allocate(10), 0).get());

@@ -30,9 +30,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Paths, beside those of the JDK's provider for Unix.
+/// Compares Skerry paths with those of the JDK's Unix provider.
 final class SkerryPathTest {
-  private static final URI HERE = URI.create("skerry://unreachable/");
+  private static final URI CLUSTER_URI = URI.create("skerry://unreachable/");
   private static final List<String> PARTS = List.of("a", "b", "a", ".", "..", "", ".x");
 
   private static final List<String> GLOBS =
@@ -55,7 +55,7 @@ final class SkerryPathTest {
             TestAuthority.CLUSTER,
             List.of("127.0.0.1:1"),
             new TestAuthority().identity(Role.USER, "alice"));
-    fileSystem = FileSystems.newFileSystem(HERE, Map.of("client", config));
+    fileSystem = FileSystems.newFileSystem(CLUSTER_URI, Map.of("client", config));
   }
 
   @AfterEach
@@ -71,7 +71,7 @@ final class SkerryPathTest {
     return fileSystem.getPath(text);
   }
 
-  /// What a call answers, or which exception it throws.
+  /// Returns the call's result as a string, or the name of the exception it throws.
   private static String outcome(Callable<?> call) {
     try {
       return String.valueOf(call.call());
@@ -80,7 +80,7 @@ final class SkerryPathTest {
     }
   }
 
-  private static String random(Random random) {
+  private static String randomPath(Random random) {
     StringBuilder text = new StringBuilder(random.nextInt(3) == 0 ? "/" : "");
     for (int i = random.nextInt(5); i > 0; i--) {
       text.append(PARTS.get(random.nextInt(PARTS.size()))).append('/');
@@ -89,43 +89,42 @@ final class SkerryPathTest {
   }
 
   @Test
-  void pathsBehaveAsThoseOfUnix() {
+  void pathsMatchUnixProvider() {
     long seed = Long.getLong("seed", System.nanoTime());
     assertDoesNotThrow(() -> compareAtRandom(new Random(seed)), "-Dseed=" + seed);
   }
 
   private void compareAtRandom(Random random) {
     for (int i = 0; i < 5_000; i++) {
-      String one = random(random);
-      String other = random(random);
-      String where = '"' + one + "\" and \"" + other + '"';
-      compare(where, path(one), path(other), Path.of(one), Path.of(other));
+      String one = randomPath(random);
+      String other = randomPath(random);
+      String context = '"' + one + "\" and \"" + other + '"';
+      compare(context, path(one), path(other), Path.of(one), Path.of(other));
     }
   }
 
-  private static void compare(String where, Path one, Path two, Path oneOfUnix, Path twoOfUnix) {
-    assertEquals(oneOfUnix.toString(), one.toString(), where);
-    assertEquals(outcome(oneOfUnix::normalize), outcome(one::normalize), where);
-    assertEquals(outcome(oneOfUnix::getParent), outcome(one::getParent), where);
-    assertEquals(outcome(oneOfUnix::getFileName), outcome(one::getFileName), where);
-    assertEquals(outcome(oneOfUnix::getRoot), outcome(one::getRoot), where);
-    assertEquals(oneOfUnix.getNameCount(), one.getNameCount(), where);
-    assertEquals(outcome(() -> oneOfUnix.getName(1)), outcome(() -> one.getName(1)), where);
-    assertEquals(outcome(() -> oneOfUnix.subpath(1, 3)), outcome(() -> one.subpath(1, 3)), where);
+  private static void compare(String context, Path one, Path two, Path unixOne, Path unixTwo) {
+    assertEquals(unixOne.toString(), one.toString(), context);
+    assertEquals(outcome(unixOne::normalize), outcome(one::normalize), context);
+    assertEquals(outcome(unixOne::getParent), outcome(one::getParent), context);
+    assertEquals(outcome(unixOne::getFileName), outcome(one::getFileName), context);
+    assertEquals(outcome(unixOne::getRoot), outcome(one::getRoot), context);
+    assertEquals(unixOne.getNameCount(), one.getNameCount(), context);
+    assertEquals(outcome(() -> unixOne.getName(1)), outcome(() -> one.getName(1)), context);
+    assertEquals(outcome(() -> unixOne.subpath(1, 3)), outcome(() -> one.subpath(1, 3)), context);
+    assertEquals(outcome(() -> unixOne.resolve(unixTwo)), outcome(() -> one.resolve(two)), context);
     assertEquals(
-        outcome(() -> oneOfUnix.resolve(twoOfUnix)), outcome(() -> one.resolve(two)), where);
-    assertEquals(
-        outcome(() -> oneOfUnix.resolveSibling(twoOfUnix)),
+        outcome(() -> unixOne.resolveSibling(unixTwo)),
         outcome(() -> one.resolveSibling(two)),
-        where);
+        context);
     assertEquals(
-        outcome(() -> oneOfUnix.relativize(twoOfUnix)), outcome(() -> one.relativize(two)), where);
-    assertEquals(oneOfUnix.startsWith(twoOfUnix), one.startsWith(two), where);
-    assertEquals(oneOfUnix.endsWith(twoOfUnix), one.endsWith(two), where);
-    assertEquals(oneOfUnix.equals(twoOfUnix), one.equals(two), where);
+        outcome(() -> unixOne.relativize(unixTwo)), outcome(() -> one.relativize(two)), context);
+    assertEquals(unixOne.startsWith(unixTwo), one.startsWith(two), context);
+    assertEquals(unixOne.endsWith(unixTwo), one.endsWith(two), context);
+    assertEquals(unixOne.equals(unixTwo), one.equals(two), context);
     assertEquals(
-        Integer.signum(oneOfUnix.compareTo(twoOfUnix)), Integer.signum(one.compareTo(two)), where);
-    assertEquals(names(oneOfUnix), names(one), where);
+        Integer.signum(unixOne.compareTo(unixTwo)), Integer.signum(one.compareTo(two)), context);
+    assertEquals(names(unixOne), names(one), context);
   }
 
   private static List<String> names(Path path) {
@@ -135,20 +134,20 @@ final class SkerryPathTest {
   }
 
   @Test
-  void matchersBehaveAsThoseOfUnix() {
+  void matchersMatchUnixProvider() {
     for (String glob : GLOBS) {
       for (String syntax : List.of("glob:", "regex:.*")) {
         String text = syntax + glob;
         Optional<PathMatcher> unix = matcher(FileSystems.getDefault(), text);
-        Optional<PathMatcher> own = matcher(fileSystem, text);
-        assertEquals(unix.isPresent(), own.isPresent(), text);
-        if (own.isEmpty()) {
+        Optional<PathMatcher> actual = matcher(fileSystem, text);
+        assertEquals(unix.isPresent(), actual.isPresent(), text);
+        if (actual.isEmpty()) {
           continue;
         }
         for (String candidate : CANDIDATES) {
           assertEquals(
               unix.orElseThrow().matches(Path.of(candidate)),
-              own.orElseThrow().matches(path(candidate)),
+              actual.orElseThrow().matches(path(candidate)),
               text + " on " + candidate);
         }
       }
@@ -165,7 +164,7 @@ final class SkerryPathTest {
   }
 
   @Test
-  void everyNameComesBackFromItsUri() {
+  void namesRoundTripThroughUri() {
     for (String name :
         List.of("a b", "ä", "a\u0308", "😀", "%41", "a:b?*[x]\"<>|\\#", "+", ";=@")) {
       Path path = path("/demo/" + name);
@@ -180,7 +179,7 @@ final class SkerryPathTest {
   }
 
   @Test
-  void urisThatNameNoFileAreRefused() {
+  void rejectsInvalidUris() {
     for (String uri :
         List.of(
             "skerry:/demo/x",
@@ -196,7 +195,7 @@ final class SkerryPathTest {
   }
 
   @Test
-  void whatCanBeNoNameIsRefused() {
+  void rejectsInvalidNamesAndForeignPaths() {
     assertThrows(InvalidPathException.class, () -> path("a\0b"));
     assertThrows(InvalidPathException.class, () -> path("\ud800"));
     FileSystemException tooLong =

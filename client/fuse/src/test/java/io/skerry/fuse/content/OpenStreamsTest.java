@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Windows over streams of an array.
+/// Tests read-ahead windows over in-memory streams.
 @Timeout(60)
 final class OpenStreamsTest {
   private static final byte[] FILE = new byte[7 * WINDOW_BYTES + 12_345];
@@ -36,17 +36,17 @@ final class OpenStreamsTest {
   }
 
   private final AtomicLong now = new AtomicLong();
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger openCount = new AtomicInteger();
   private final OpenStreams streams = new OpenStreams(now::get);
-  private Step beforeRead = () -> {};
+  private Hook beforeRead = () -> {};
 
-  private interface Step {
+  private interface Hook {
     void run() throws IOException;
   }
 
-  /// Gives little at a time, as a file in many pieces does.
-  private InputStream from(long position) {
-    open.incrementAndGet();
+  /// Opens a stream that returns short reads, like a file with many extents.
+  private InputStream streamAt(long position) {
+    openCount.incrementAndGet();
     return new FilterInputStream(new ByteArrayInputStream(FILE, (int) position, FILE.length)) {
       private boolean closed;
 
@@ -58,18 +58,18 @@ final class OpenStreamsTest {
 
       @Override
       public void close() {
-        open.addAndGet(closed ? 0 : -1);
+        openCount.addAndGet(closed ? 0 : -1);
         closed = true;
       }
     };
   }
 
-  private StreamWindows begin(long position) {
-    return requireNonNull(streams.tryOpen(this::from, position, FILE.length));
+  private StreamWindows openAt(long position) {
+    return requireNonNull(streams.tryOpen(this::streamAt, position, FILE.length));
   }
 
-  /// How many bytes came; they are the file's.
-  private static int copied(StreamWindows windows, int position, int length)
+  /// Reads a range, verifies the data and returns the number of bytes read.
+  private static int readAndVerify(StreamWindows windows, int position, int length)
       throws InterruptedException {
     byte[] target = new byte[length];
     int count = windows.copy(position, MemorySegment.ofArray(target), Duration.ZERO);
@@ -79,82 +79,85 @@ final class OpenStreamsTest {
   }
 
   @Test
-  void requestsThatOvertakeEachOtherAreServedToTheEnd() throws Exception {
+  void servesOutOfOrderReadsUpToEndOfFile() throws Exception {
     int length = 700_001;
-    StreamWindows windows = begin(WINDOW_BYTES + 5);
+    StreamWindows windows = openAt(WINDOW_BYTES + 5);
     for (int at = WINDOW_BYTES + 5; at < FILE.length; at += 2 * length) {
       for (int position : new int[] {at + length, at}) {
-        int wanted = Math.min(length, FILE.length - position);
-        assertEquals(wanted, copied(windows, position, wanted), "at " + position);
+        int expected = Math.min(length, FILE.length - position);
+        assertEquals(expected, readAndVerify(windows, position, expected), "at " + position);
       }
     }
   }
 
   @Test
-  void whatLiesBeforeTheWindowsIsNotServed() throws Exception {
-    StreamWindows windows = begin(WINDOW_BYTES);
-    assertEquals(0, copied(windows, WINDOW_BYTES - 1, 10), "before the stream began");
-    assertEquals(10, copied(windows, (1 + WINDOWS) * WINDOW_BYTES, 10));
-    assertEquals(0, copied(windows, 2 * WINDOW_BYTES - 1, 10), "its array has a later window");
-    assertEquals(10, copied(windows, 2 * WINDOW_BYTES, 10));
+  void readsBeforeOldestWindowMiss() throws Exception {
+    StreamWindows windows = openAt(WINDOW_BYTES);
+    assertEquals(0, readAndVerify(windows, WINDOW_BYTES - 1, 10), "before the start of the stream");
+    assertEquals(10, readAndVerify(windows, (1 + WINDOWS) * WINDOW_BYTES, 10));
+    assertEquals(
+        0,
+        readAndVerify(windows, 2 * WINDOW_BYTES - 1, 10),
+        "the buffer was reused for a later window");
+    assertEquals(10, readAndVerify(windows, 2 * WINDOW_BYTES, 10));
   }
 
   @Test
-  void aStreamThatFailsEndsAndServesNothingOfHalfAWindow() throws Exception {
-    StreamWindows windows = begin(0);
-    assertEquals(10, copied(windows, 0, 10));
+  void failedStreamClosesAndDiscardsPartialWindow() throws Exception {
+    StreamWindows windows = openAt(0);
+    assertEquals(10, readAndVerify(windows, 0, 10));
     AtomicInteger reads = new AtomicInteger();
     beforeRead =
         () -> {
           if (reads.incrementAndGet() == 2) {
-            throw new IOException("no copy can be read");
+            throw new IOException("read failed");
           }
         };
-    assertEquals(4, copied(windows, WINDOW_BYTES - 4, 10));
-    assertEquals(0, copied(windows, WINDOW_BYTES, 10));
+    assertEquals(4, readAndVerify(windows, WINDOW_BYTES - 4, 10));
+    assertEquals(0, readAndVerify(windows, WINDOW_BYTES, 10));
     assertTrue(windows.isClosed());
-    assertEquals(0, open.get());
+    assertEquals(0, openCount.get());
   }
 
   @Test
-  void streamsAreBoundedAndThoseThatRestMakeWay() throws Exception {
-    StreamWindows busy = begin(0);
-    StreamWindows resting = begin(0);
+  void streamsAreBoundedAndIdleOnesAreEvicted() throws Exception {
+    StreamWindows busy = openAt(0);
+    StreamWindows idle = openAt(0);
     for (int i = 2; i < MAX_STREAMS; i++) {
-      begin(0);
+      openAt(0);
     }
     now.set(IDLE_TIMEOUT_NANOS - 1);
-    assertNull(streams.tryOpen(this::from, 0, FILE.length));
-    assertEquals(10, copied(busy, 0, 10));
+    assertNull(streams.tryOpen(this::streamAt, 0, FILE.length));
+    assertEquals(10, readAndVerify(busy, 0, 10));
 
     now.set(IDLE_TIMEOUT_NANOS);
-    begin(0);
-    assertEquals(2, open.get());
-    assertEquals(0, copied(resting, 0, 10));
-    assertEquals(10, copied(busy, 10, 10));
+    openAt(0);
+    assertEquals(2, openCount.get());
+    assertEquals(0, readAndVerify(idle, 0, 10));
+    assertEquals(10, readAndVerify(busy, 10, 10));
   }
 
   @Test
-  void aStreamThatWaitsDoesNotRestAndIsEndedWithoutWaiting() throws Exception {
-    CompletableFuture<Boolean> waits = new CompletableFuture<>();
-    CompletableFuture<Boolean> answered = new CompletableFuture<>();
+  void blockedStreamIsNotIdleAndClosesImmediately() throws Exception {
+    CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+    CompletableFuture<Boolean> unblock = new CompletableFuture<>();
     beforeRead =
         () -> {
-          waits.complete(true);
-          answered.join();
+          blocked.complete(true);
+          unblock.join();
         };
-    StreamWindows windows = begin(0);
-    FutureTask<Integer> read = new FutureTask<>(() -> copied(windows, 0, 10));
+    StreamWindows windows = openAt(0);
+    FutureTask<Integer> read = new FutureTask<>(() -> readAndVerify(windows, 0, 10));
     Thread.ofPlatform().daemon().start(read);
-    waits.get();
-    assertEquals(0, copied(windows, 10, 10), "others wait no longer than they want to");
+    blocked.get();
+    assertEquals(0, readAndVerify(windows, 10, 10), "a concurrent read honors its timeout");
 
     now.set(IDLE_TIMEOUT_NANOS);
-    begin(0);
+    openAt(0);
     assertFalse(windows.isClosed());
     windows.close();
-    assertEquals(1, open.get());
-    answered.complete(true);
+    assertEquals(1, openCount.get());
+    unblock.complete(true);
     assertEquals(0, read.get());
   }
 }

@@ -10,9 +10,10 @@ import org.junit.jupiter.api.Test;
 final class WriteFailuresTest {
   private final WriteFailures failures = new WriteFailures();
 
-  /// Somebody else may have been told of it, and another have opened the file since.
+  /// This holds even if the error was already reported through another handle and the file has been
+  /// reopened since.
   @Test
-  void whoHadTheFileOpenHearsOfWhatWasLost() throws SkerryException {
+  void failureIsReportedToHandlesOpenedBeforeIt() throws SkerryException {
     int before = failures.count();
     failures.recordFailure(SkerryException.of(ErrorCode.QUOTA_EXCEEDED, "/demo/f"));
     assertThrows(SkerryException.class, failures::requireUsable);
@@ -20,15 +21,15 @@ final class WriteFailuresTest {
     failures.clearStickyError();
     failures.requireUsable();
     failures.requireNoneSince(failures.count());
-    SkerryException told =
+    SkerryException error =
         assertThrows(SkerryException.class, () -> failures.requireNoneSince(before));
-    assertEquals(ErrorCode.QUOTA_EXCEEDED, told.errorCode());
+    assertEquals(ErrorCode.QUOTA_EXCEEDED, error.errorCode());
   }
 
   @Test
-  void whatOnlyAFaultCanThrowCountsToo() {
-    failures.recordFailure(new OutOfMemoryError("no room"));
-    SkerryException told = assertThrows(SkerryException.class, failures::requireUsable);
-    assertEquals(ErrorCode.INTERNAL, told.errorCode());
+  void unexpectedThrowableBecomesInternalError() {
+    failures.recordFailure(new OutOfMemoryError("injected failure"));
+    SkerryException error = assertThrows(SkerryException.class, failures::requireUsable);
+    assertEquals(ErrorCode.INTERNAL, error.errorCode());
   }
 }

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Against the kernel.
+/// Runs against the real kernel.
 @EnabledOnOs(OS.LINUX)
 final class LinuxSchedulerTest {
   private final LinuxScheduler scheduler = new LinuxScheduler();
 
   @Test
-  void thisThreadRunsWhateverItsName() throws IOException {
+  void currentThreadIsRunnableRegardlessOfName() throws IOException {
     Path self = Path.of("/proc/thread-self").toRealPath();
     int thread = Integer.parseInt(String.valueOf(self.getFileName()));
     String name = Files.readString(self.resolve("comm")).strip();
@@ -33,35 +33,35 @@ final class LinuxSchedulerTest {
   }
 
   @Test
-  void javasFirstThreadSleepsAndOneThatIsGoneDoesNotRun() {
+  void sleepingAndExitedThreadsAreNotRunnable() {
     assertFalse(scheduler.isRunnable((int) ProcessHandle.current().pid()));
     assertFalse(scheduler.isRunnable(Integer.MAX_VALUE));
     assertEquals(0, scheduler.cpuTimeNanos(Integer.MAX_VALUE));
   }
 
   @Test
-  void aThreadThatIsHiddenMayBeWaiting(@TempDir Path empty) {
+  void hiddenThreadIsAssumedRunnable(@TempDir Path empty) {
     assertTrue(new LinuxScheduler(empty).isRunnable((int) ProcessHandle.current().pid()));
   }
 
   @Test
-  void threadsAreShownOnlyWithTheirTimesAndOurNumbers(@TempDir Path proc) throws IOException {
+  void threadStatsRequireSchedstatAndSamePidNamespace(@TempDir Path proc) throws IOException {
     assertTrue(scheduler.hasThreadStats());
     LinuxScheduler other = new LinuxScheduler(proc);
     assertFalse(other.hasThreadStats());
-    String own = Long.toString(ProcessHandle.current().pid());
-    Path times = Files.createDirectories(proc.resolve(own, "task", own)).resolve("schedstat");
-    Path self = Files.createSymbolicLink(proc.resolve("self"), Path.of(own));
+    String pid = Long.toString(ProcessHandle.current().pid());
+    Path schedstat = Files.createDirectories(proc.resolve(pid, "task", pid)).resolve("schedstat");
+    Path self = Files.createSymbolicLink(proc.resolve("self"), Path.of(pid));
     assertFalse(other.hasThreadStats());
-    Files.writeString(times, "5 0 1");
+    Files.writeString(schedstat, "5 0 1");
     assertTrue(other.hasThreadStats());
     Files.delete(self);
-    Files.createSymbolicLink(self, Files.createDirectory(proc.resolve('1' + own)));
+    Files.createSymbolicLink(self, Files.createDirectory(proc.resolve('1' + pid)));
     assertFalse(other.hasThreadStats());
   }
 
   @Test
-  void ticksFollowJavasClock() {
+  void tickClockTracksNanoTime() {
     long before = System.nanoTime();
     long ticks = scheduler.tickNanos();
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Who is waited for before a lock is refused.
+/// Tests which pending handle releases are awaited before a lock request is denied.
 @Timeout(60)
 final class ClosingHandlesTest {
   private static final long NODE = 7;
@@ -16,22 +16,22 @@ final class ClosingHandlesTest {
   private final ClosingHandles closing = new ClosingHandles(Duration.ofDays(1));
 
   @Test
-  void aReleaseIsWaitedForThoughMoreDescriptorsAreClosedMeanwhile() throws Exception {
+  void releaseWakesWaiterAfterRepeatedClose() throws Exception {
     closing.onClose(1, NODE);
-    Thread next = Thread.ofPlatform().daemon().start(() -> closing.await(NODE, 2));
-    while (next.isAlive() && next.getState() != Thread.State.TIMED_WAITING) {
+    Thread waiter = Thread.ofPlatform().daemon().start(() -> closing.await(NODE, 2));
+    while (waiter.isAlive() && waiter.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
     }
-    assertEquals(Thread.State.TIMED_WAITING, next.getState());
+    assertEquals(Thread.State.TIMED_WAITING, waiter.getState());
 
     closing.onClose(1, NODE);
     closing.released(1);
 
-    next.join();
+    waiter.join();
   }
 
   @Test
-  void nobodyWaitsForHimselfOrForOtherFiles() {
+  void ignoresOwnHandleAndOtherFiles() {
     closing.onClose(1, NODE);
     assertTrue(closing.hasPending(NODE, 2));
     assertFalse(closing.hasPending(NODE, 1));
@@ -39,9 +39,9 @@ final class ClosingHandlesTest {
   }
 
   @Test
-  void aHandleThatStaysOpenIsNotWaitedForForEver() {
-    ClosingHandles brief = new ClosingHandles(Duration.ofMillis(1));
-    brief.onClose(1, NODE);
-    brief.await(NODE, 2);
+  void waitTimesOutIfHandleStaysOpen() {
+    ClosingHandles shortTimeout = new ClosingHandles(Duration.ofMillis(1));
+    shortTimeout.onClose(1, NODE);
+    shortTimeout.await(NODE, 2);
   }
 }

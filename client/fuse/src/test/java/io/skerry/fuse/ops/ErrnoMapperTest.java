@@ -6,10 +6,10 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.proto.types.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-/// What programs are told, and how the kernel writes types and devices.
+/// Tests errno mapping and the kernel's encoding of device numbers.
 final class ErrnoMapperTest {
   @Test
-  void everyErrorHasItsNumber() {
+  void everyErrorCodeMapsToErrno() {
     for (ErrorCode code : ErrorCode.values()) {
       if (!code.posix().equals("EAGAIN")) {
         assertEquals(code.posix(), ErrnoMapper.errno(code).name());
@@ -20,7 +20,7 @@ final class ErrnoMapperTest {
   }
 
   @Test
-  void numbersOfDevicesComeBack() {
+  void deviceNumbersRoundTrip() {
     for (long device : new long[] {0, 8L << 32 | 1, 0xfffL << 32 | 0xfffff, 259L << 32 | 70_000}) {
       assertEquals(device, Modes.decodeDevice(Modes.encodeDevice(device)));
     }

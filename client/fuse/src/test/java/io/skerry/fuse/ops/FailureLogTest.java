@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// The log has the reasons, and cannot be flooded.
+/// Tests that failures are logged with their reasons and cannot flood the log.
 final class FailureLogTest {
   private static final Operation SYNC = new Operation.Sync(1);
 
@@ -21,11 +21,11 @@ final class FailureLogTest {
   private final FailureLog log = new FailureLog(lines::add, nanos::get);
 
   @Test
-  void eachReasonStandsOnceAndOnlySoManyOfThem() {
+  void unsupportedReasonsAreDeduplicatedAndBounded() {
     log.logUnsupported(SYNC, new FuseException(Errno.EBADF));
-    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "why"));
-    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "why"));
-    assertEquals(List.of("not supported, answered by EINVAL: Sync: why"), lines);
+    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "reason"));
+    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "reason"));
+    assertEquals(List.of("not supported, returned EINVAL: Sync: reason"), lines);
     for (int i = 0; i < 2 * FailureLog.MAX_REASONS; i++) {
       log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "flags " + i));
     }
@@ -33,7 +33,7 @@ final class FailureLogTest {
   }
 
   @Test
-  void whatNoProgramIsToldStandsThereThoughItIsOrdinary() {
+  void ignoredErrorIsLoggedEvenIfRoutine() {
     for (int i = 0; i < 2; i++) {
       log.logIgnored("slower", SkerryException.of(ErrorCode.PERMISSION_DENIED, "/a\nb"));
     }
@@ -41,16 +41,15 @@ final class FailureLogTest {
   }
 
   @Test
-  void whatNoProgramIsToldDoesNotHideTheReasonOfAnError() {
+  void ignoredErrorDoesNotSuppressFailure() {
     log.logIgnored("slower", SkerryException.of(ErrorCode.SESSION_LOST, "/a"));
     log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/b"));
     assertEquals(
-        List.of("slower: /a: Session lost", "failed, answered by EIO: Sync: /b: Session lost"),
-        lines);
+        List.of("slower: /a: Session lost", "failed, returned EIO: Sync: /b: Session lost"), lines);
   }
 
   @Test
-  void anErrorThatGoesOnIsCountedBetweenItsLines() {
+  void repeatedFailuresAreRateLimitedAndCounted() {
     log.logFailure(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
     for (int i = 0; i < 3; i++) {
       log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/a\nb"));
@@ -60,9 +59,9 @@ final class FailureLogTest {
     log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/d"));
     assertEquals(
         List.of(
-            "failed, answered by EIO: Sync: /a?b: Session lost",
-            "failed, answered by EIO: Sync: /c: Lock lost",
-            "failed, answered by EIO: Sync: /d: Session lost (2 more since the last such line)"),
+            "failed, returned EIO: Sync: /a?b: Session lost",
+            "failed, returned EIO: Sync: /c: Lock lost",
+            "failed, returned EIO: Sync: /d: Session lost (2 similar messages suppressed)"),
         lines);
   }
 }

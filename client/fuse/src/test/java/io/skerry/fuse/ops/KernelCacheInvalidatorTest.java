@@ -19,23 +19,23 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// P2: nobody changes an inode while the kernel may still answer for it.
+/// P2: an inode must not change while the kernel can still serve it from its cache.
 final class KernelCacheInvalidatorTest {
-  private static final int NODE = 16;
+  private static final int NODE_OFFSET = 16;
 
-  private final Kernel kernel = new Kernel();
+  private final FakeKernel kernel = new FakeKernel();
   private final NodeTable nodes = new NodeTable(status(10, FileType.DIRECTORY));
-  private final KernelCacheInvalidator keeper =
+  private final KernelCacheInvalidator invalidator =
       new KernelCacheInvalidator(
           nodes,
           new KernelDentryLeases(new LinuxScheduler(), line -> {}),
           new FuseServer(kernel, Duration.ZERO, (header, operation, reply) -> {}, line -> {})
               .kernelCache());
 
-  /// Takes notices; of some it does not know what they are about.
-  private static final class Kernel implements FuseChannel {
-    private final List<Long> told = new ArrayList<>();
-    private int unknown;
+  /// Records notifications and rejects the first `rejections` of them, as for an unknown node.
+  private static final class FakeKernel implements FuseChannel {
+    private final List<Long> notified = new ArrayList<>();
+    private int rejections;
 
     @Override
     public long read(MemorySegment request) {
@@ -43,9 +43,9 @@ final class KernelCacheInvalidatorTest {
     }
 
     @Override
-    public boolean write(MemorySegment notice) {
-      told.add(notice.get(ValueLayout.JAVA_LONG_UNALIGNED, NODE));
-      return --unknown < 0;
+    public boolean write(MemorySegment notification) {
+      notified.add(notification.get(ValueLayout.JAVA_LONG_UNALIGNED, NODE_OFFSET));
+      return --rejections < 0;
     }
 
     @Override
@@ -91,35 +91,35 @@ final class KernelCacheInvalidatorTest {
   }
 
   @Test
-  void theKernelIsToldOnceOfWhatItMayKeep() throws Exception {
+  void invalidatesEachCachedNodeOnce() throws Exception {
     Node file = file("f", 12);
-    Node gone = file("g", 13);
+    Node forgotten = file("g", 13);
     Node other = file("h", 15);
-    List.of(file, gone).forEach(node -> node.grantCaching(System.nanoTime()));
-    nodes.forget(gone.id(), 1);
-    keeper.invalidate("demo", List.of(12L, 13L, 14L, 15L));
-    assertEquals(List.of(file.id()), kernel.told);
+    List.of(file, forgotten).forEach(node -> node.grantCaching(System.nanoTime()));
+    nodes.forget(forgotten.id(), 1);
+    invalidator.invalidate("demo", List.of(12L, 13L, 14L, 15L));
+    assertEquals(List.of(file.id()), kernel.notified);
     other.grantCaching(System.nanoTime());
-    keeper.invalidate("demo", List.of());
-    assertEquals(List.of(file.id(), other.id()), kernel.told);
+    invalidator.invalidate("demo", List.of());
+    assertEquals(List.of(file.id(), other.id()), kernel.notified);
   }
 
   @Test
-  void aNodeThatTheKernelIsJustBeingToldOfIsAwaited() throws Exception {
+  void retriesWhileLookupReplyIsInFlight() throws Exception {
     Node file = file("f", 12);
     file.grantCaching(System.nanoTime() + Duration.ofSeconds(20).toNanos());
-    kernel.unknown = 5;
-    keeper.invalidate("demo", List.of(12L));
-    assertEquals(6, kernel.told.size());
+    kernel.rejections = 5;
+    invalidator.invalidate("demo", List.of(12L));
+    assertEquals(6, kernel.notified.size());
   }
 
   @Test
-  void itIsAwaitedOnlyWhileItMayAnswer() throws Exception {
+  void retriesStopWhenCacheTimeoutExpires() throws Exception {
     Node file = file("f", 12);
-    kernel.unknown = Integer.MAX_VALUE;
-    long began = System.nanoTime();
-    file.grantCaching(began + Duration.ofMillis(50).toNanos());
-    keeper.invalidate("demo", List.of(12L));
-    assertTrue(System.nanoTime() - began >= Duration.ofMillis(50).toNanos());
+    kernel.rejections = Integer.MAX_VALUE;
+    long start = System.nanoTime();
+    file.grantCaching(start + Duration.ofMillis(50).toNanos());
+    invalidator.invalidate("demo", List.of(12L));
+    assertTrue(System.nanoTime() - start >= Duration.ofMillis(50).toNanos());
   }
 }

@@ -16,29 +16,30 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// P2: a name is given back only when the kernel's time for it is over, whenever that has begun.
+/// P2: a recall completes only after the kernel's dentry timeout has expired, however late that
+/// timeout started.
 final class KernelDentryLeasesTest {
   private static final int THREAD = 7;
-  private static final long MARK = -5;
+  private static final long KEY = -5;
 
-  private final Played machine = new Played();
+  private final FakeScheduler scheduler = new FakeScheduler();
   private final List<String> log = new ArrayList<>();
-  private final KernelDentryLeases names = new KernelDentryLeases(machine, log::add);
-  private final List<KernelDentryLeases.Dentry> dropped = new ArrayList<>();
-  private final CompletableFuture<Void> drop = new CompletableFuture<>();
-  private final KernelDentryLeases.Dentry name;
+  private final KernelDentryLeases leases = new KernelDentryLeases(scheduler, log::add);
+  private final List<KernelDentryLeases.Dentry> invalidated = new ArrayList<>();
+  private final CompletableFuture<Void> invalidation = new CompletableFuture<>();
+  private final KernelDentryLeases.Dentry dentry;
 
-  /// Each look at its clock takes a tick.
-  private static final class Played extends LinuxScheduler {
+  /// Each read of the clock advances it by one tick.
+  private static final class FakeScheduler extends LinuxScheduler {
     private long millis;
     private long runsFromMillis = Long.MAX_VALUE;
     private boolean runnable = true;
-    private boolean ended;
-    private long shownFromMillis;
+    private boolean exited;
+    private long statsFromMillis;
 
     @Override
     public boolean hasThreadStats() {
-      return millis >= shownFromMillis;
+      return millis >= statsFromMillis;
     }
 
     @Override
@@ -54,169 +55,170 @@ final class KernelDentryLeasesTest {
 
     @Override
     public boolean hasExited(int thread) {
-      return ended;
+      return exited;
     }
 
     @Override
     public long cpuTimeNanos(int thread) {
-      long ran = 500 + Math.max(0, millis - runsFromMillis);
-      return hasThreadStats() ? TimeUnit.MILLISECONDS.toNanos(ran) : 0;
+      long cpuMillis = 500 + Math.max(0, millis - runsFromMillis);
+      return hasThreadStats() ? TimeUnit.MILLISECONDS.toNanos(cpuMillis) : 0;
     }
   }
 
   KernelDentryLeasesTest() throws FuseException {
     NodeTable nodes = new NodeTable(KernelCacheInvalidatorTest.status(10, FileType.DIRECTORY));
-    name = new KernelDentryLeases.Dentry(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, MARK));
+    dentry = new KernelDentryLeases.Dentry(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, KEY));
   }
 
-  private void lend() {
-    names.grant(THREAD, name).orElseThrow().run();
+  private void grantLease() {
+    leases.grant(THREAD, dentry).orElseThrow().run();
   }
 
-  private void assertLogged(String words) {
-    assertTrue(log.size() == 1 && log.getFirst().contains(words), log::toString);
+  private void assertLogged(String expected) {
+    assertTrue(log.size() == 1 && log.getFirst().contains(expected), log::toString);
   }
 
-  /// Give or take some ticks, but never less.
-  private void assertWaits(long millis, Long... marks) {
-    long began = machine.millis;
-    names.recall(
-        List.of(marks),
+  /// Asserts that recalling `keys` takes at least `millis`, and at most a few ticks more.
+  private void assertRecallTakes(long millis, Long... keys) {
+    long start = scheduler.millis;
+    leases.recall(
+        List.of(keys),
         it -> {
-          dropped.addAll(it);
-          return drop;
+          invalidated.addAll(it);
+          return invalidation;
         });
-    long waited = machine.millis - began;
+    long waited = scheduler.millis - start;
     assertTrue(waited >= millis && waited < millis + 25, waited + " ms");
   }
 
   @Test
-  void onlyWhatItHangsOnWaitsAndCoolsItDown() {
-    lend();
-    assertFalse(name.node().recordWalk(2));
-    assertWaits(0, 4L);
-    assertTrue(name.node().recordWalk(2));
+  void onlyMatchingRecallWaitsAndResetsWalkCount() {
+    grantLease();
+    assertFalse(dentry.node().recordWalk(2));
+    assertRecallTakes(0, 4L);
+    assertTrue(dentry.node().recordWalk(2));
 
-    names.onRequest(THREAD);
-    assertWaits(30, 4L, MARK);
-    assertFalse(name.node().recordWalk(2));
-    assertWaits(0, MARK);
+    leases.onRequest(THREAD);
+    assertRecallTakes(30, 4L, KEY);
+    assertFalse(dentry.node().recordWalk(2));
+    assertRecallTakes(0, KEY);
   }
 
   @Test
-  void itsTimeCountsFromWhenTheThreadIsSeenToSleep() {
-    lend();
-    machine.millis += 500;
-    machine.runnable = false;
+  void timeoutStartsWhenThreadIsSeenSleeping() {
+    grantLease();
+    scheduler.millis += 500;
+    scheduler.runnable = false;
 
-    assertWaits(30);
+    assertRecallTakes(30);
   }
 
   @Test
-  void orToRun() {
-    lend();
-    names.onRequest(THREAD + 1);
-    machine.runsFromMillis = machine.millis + 100;
+  void timeoutStartsWhenThreadIsSeenRunning() {
+    grantLease();
+    leases.onRequest(THREAD + 1);
+    scheduler.runsFromMillis = scheduler.millis + 100;
 
-    assertWaits(130, MARK);
-    assertEquals(List.of(), dropped);
+    assertRecallTakes(130, KEY);
+    assertEquals(List.of(), invalidated);
   }
 
   @Test
-  void itIsTakenByForceFromAThreadThatStarves() {
-    lend();
-    drop.complete(null);
+  void dentryOfStarvedThreadIsInvalidated() {
+    grantLease();
+    invalidation.complete(null);
 
-    assertWaits(230, MARK);
-    assertLogged("was taken");
-    assertEquals(List.of(name), dropped);
+    assertRecallTakes(230, KEY);
+    assertLogged("were invalidated");
+    assertEquals(List.of(dentry), invalidated);
   }
 
   @Test
-  void aNoticeThatHangsIsWaitedForLongerThanALeaseButNotForEver() {
-    lend();
+  void hungInvalidationTimesOutAfterLeaseExpiry() {
+    grantLease();
 
-    assertWaits(1_000, MARK);
-    assertLogged("not been taken");
-    assertEquals(List.of(name), dropped);
+    assertRecallTakes(1_000, KEY);
+    assertLogged("were not invalidated in time");
+    assertEquals(List.of(dentry), invalidated);
   }
 
   @Test
-  void aNoticeThatFailsTakesNothing() {
-    lend();
-    drop.completeExceptionally(new IOException("no memory"));
-    assertWaits(1_000, MARK);
+  void failedInvalidationDoesNotShortenRecall() {
+    grantLease();
+    invalidation.completeExceptionally(new IOException("no memory"));
+    assertRecallTakes(1_000, KEY);
     assertLogged("no memory");
   }
 
   @Test
-  void aTimeThatCouldNotBeReadIsNoSignOfRunning() {
-    lend();
-    machine.shownFromMillis = machine.millis + 50;
-    drop.complete(null);
-    assertWaits(230, MARK);
+  void unreadableCpuTimeDoesNotCountAsProgress() {
+    grantLease();
+    scheduler.statsFromMillis = scheduler.millis + 50;
+    invalidation.complete(null);
+    assertRecallTakes(230, KEY);
   }
 
   @Test
-  void nothingIsLentWhereThreadsAreNotShown() {
-    machine.shownFromMillis = Long.MAX_VALUE;
-    assertEquals(Optional.empty(), new KernelDentryLeases(machine, log::add).grant(THREAD, name));
+  void leasesAreDisabledWithoutThreadStats() {
+    scheduler.statsFromMillis = Long.MAX_VALUE;
+    assertEquals(
+        Optional.empty(), new KernelDentryLeases(scheduler, log::add).grant(THREAD, dentry));
     assertLogged("/proc");
   }
 
-  private long lendListed() {
+  private long grantListingLease() {
     KernelDentryLeases.Dentry other =
-        new KernelDentryLeases.Dentry(1, "b", name.node(), List.of(3L));
-    KernelDentryLeases.AckMarker receipt =
-        names.grantForListing(THREAD, List.of(other, name)).orElseThrow();
-    receipt.sent().run();
-    return receipt.id();
+        new KernelDentryLeases.Dentry(1, "b", dentry.node(), List.of(3L));
+    KernelDentryLeases.AckMarker marker =
+        leases.grantForListing(THREAD, List.of(other, dentry)).orElseThrow();
+    marker.sent().run();
+    return marker.id();
   }
 
   @Test
-  void aListingCountsFromItsReceiptOrTheEndOfItsThread() {
-    names.onMarkerForgotten(lendListed());
-    assertWaits(30, MARK);
-    var _ = lendListed();
-    machine.ended = true;
-    assertWaits(30, MARK);
+  void listingTimeoutStartsAtAckOrThreadExit() {
+    leases.onMarkerForgotten(grantListingLease());
+    assertRecallTakes(30, KEY);
+    var _ = grantListingLease();
+    scheduler.exited = true;
+    assertRecallTakes(30, KEY);
   }
 
   @Test
-  void butNotFromAnOlderReceiptOrBecauseTheThreadSleeps() {
-    long older = lendListed();
-    names.onRequest(THREAD);
-    var _ = lendListed();
-    names.onMarkerForgotten(older);
-    machine.runnable = false;
-    drop.complete(null);
-    assertWaits(230, MARK);
-    assertEquals(List.of(name), dropped);
+  void listingTimeoutIgnoresStaleAckAndSleepingThread() {
+    long older = grantListingLease();
+    leases.onRequest(THREAD);
+    var _ = grantListingLease();
+    leases.onMarkerForgotten(older);
+    scheduler.runnable = false;
+    invalidation.complete(null);
+    assertRecallTakes(230, KEY);
+    assertEquals(List.of(dentry), invalidated);
   }
 
   @Test
-  void whoStillSleepsForHisAnswerHasNotTakenIt() {
-    machine.runnable = false;
-    Runnable sent = names.grant(THREAD, name).orElseThrow();
-    machine.millis += 2_000;
-    assertTrue(names.grant(THREAD + 1, name).isPresent());
-    machine.millis += 100;
+  void timeoutDoesNotStartBeforeReplyIsSent() {
+    scheduler.runnable = false;
+    Runnable sent = leases.grant(THREAD, dentry).orElseThrow();
+    scheduler.millis += 2_000;
+    assertTrue(leases.grant(THREAD + 1, dentry).isPresent());
+    scheduler.millis += 100;
     sent.run();
 
-    assertWaits(30, MARK);
+    assertRecallTakes(30, KEY);
   }
 
   @Test
-  void loansAreBoundedAndThoseOfThreadsThatHaveEndedGo() {
-    assertEquals(Optional.empty(), names.grant(0, name));
+  void leasesAreBoundedAndExpireAfterThreadExit() {
+    assertEquals(Optional.empty(), leases.grant(0, dentry));
     for (int i = 0; i < KernelDentryLeases.MAX_LEASES; i++) {
-      names.grant(100 + i, name).orElseThrow().run();
+      leases.grant(100 + i, dentry).orElseThrow().run();
     }
-    machine.runnable = false;
-    machine.millis += 2_000;
-    assertEquals(Optional.empty(), names.grant(THREAD, name));
+    scheduler.runnable = false;
+    scheduler.millis += 2_000;
+    assertEquals(Optional.empty(), leases.grant(THREAD, dentry));
 
-    machine.millis += 100;
-    assertTrue(names.grant(THREAD, name).isPresent());
+    scheduler.millis += 100;
+    assertTrue(leases.grant(THREAD, dentry).isPresent());
   }
 }

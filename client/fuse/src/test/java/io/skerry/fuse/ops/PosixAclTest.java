@@ -11,10 +11,10 @@ import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Lists as `setfacl` writes them.
+/// Tests decoding of the ACL xattr format that `setfacl` writes.
 final class PosixAclTest {
-  /// What `setfacl -m u:1001:rw` makes of a file of mode 0640.
-  private static final String WRITTEN =
+  /// The result of `setfacl -m u:1001:rw` on a file with mode 0640.
+  private static final String ENCODED_ACL =
       "02000000"
           + "01000600ffffffff"
           + "02000600e9030000"
@@ -27,7 +27,7 @@ final class PosixAclTest {
   }
 
   @Test
-  void entriesAreRead() throws Exception {
+  void decodesEntries() throws Exception {
     assertEquals(
         List.of(
             new AclEntry(Tag.OWNER, "", 6),
@@ -35,12 +35,12 @@ final class PosixAclTest {
             new AclEntry(Tag.OWNING_GROUP, "", 4),
             new AclEntry(Tag.MASK, "", 6),
             new AclEntry(Tag.OTHER, "", 0)),
-        PosixAcl.decode(bytes(WRITTEN)));
+        PosixAcl.decode(bytes(ENCODED_ACL)));
   }
 
   @Test
-  void bytesThatAreNoListAreRefused() {
-    for (String wrong :
+  void rejectsMalformedAcl() {
+    for (String malformed :
         List.of(
             "",
             "0200",
@@ -48,9 +48,9 @@ final class PosixAclTest {
             "0200000001",
             "0200000003000600ffffffff",
             "0200000001000900ffffffff")) {
-      FuseException refused =
-          assertThrows(FuseException.class, () -> PosixAcl.decode(bytes(wrong)), wrong);
-      assertEquals(Errno.EINVAL, refused.errno());
+      FuseException error =
+          assertThrows(FuseException.class, () -> PosixAcl.decode(bytes(malformed)), malformed);
+      assertEquals(Errno.EINVAL, error.errno());
     }
   }
 }

@@ -9,35 +9,35 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 final class RewindableIteratorTest {
-  private static final int KEPT = 8;
+  private static final int CAPACITY = 8;
 
-  private final RewindableIterator<Integer> steps =
-      new RewindableIterator<>(IntStream.range(0, 30).iterator(), KEPT);
+  private final RewindableIterator<Integer> iterator =
+      new RewindableIterator<>(IntStream.range(0, 30).iterator(), CAPACITY);
 
-  private void passes(int from, int to) {
+  private void assertYields(int from, int to) {
     for (int i = from; i < to; i++) {
-      assertEquals(i, steps.peek());
-      steps.next();
+      assertEquals(i, iterator.peek());
+      iterator.next();
     }
   }
 
   @Test
-  void whatWasPassedLastComesAgain() {
-    passes(0, 21);
-    assertTrue(steps.rewindTo(13));
-    passes(13, 17);
-    assertTrue(steps.rewindTo(15));
-    passes(15, 30);
-    assertNull(steps.peek());
-    assertTrue(steps.rewindTo(22));
-    passes(22, 30);
+  void rewindReplaysBufferedElements() {
+    assertYields(0, 21);
+    assertTrue(iterator.rewindTo(13));
+    assertYields(13, 17);
+    assertTrue(iterator.rewindTo(15));
+    assertYields(15, 30);
+    assertNull(iterator.peek());
+    assertTrue(iterator.rewindTo(22));
+    assertYields(22, 30);
   }
 
   @Test
-  void whatLiesFurtherBackIsGone() {
-    passes(0, 20);
-    assertFalse(steps.rewindTo(11));
-    assertFalse(steps.rewindTo(21));
-    passes(20, 30);
+  void rewindOutsideBufferFails() {
+    assertYields(0, 20);
+    assertFalse(iterator.rewindTo(11));
+    assertFalse(iterator.rewindTo(21));
+    assertYields(20, 30);
   }
 }

@@ -14,17 +14,19 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Directory d has the inodes from 1,000,000 d + 1 on.
+/// The children of directory `d` have inode IDs starting at `1_000_000 * d + 1`.
 class AccessPredictorTest {
-  private static final long DIRECTORY = 1_000_000;
+  private static final long IDS_PER_DIRECTORY = 1_000_000;
 
-  private final AccessPredictor<Long> forecast = new AccessPredictor<>();
-  private final List<Long> asked = new ArrayList<>();
+  private final AccessPredictor<Long> predictor = new AccessPredictor<>();
+  private final List<Long> prefetched = new ArrayList<>();
   private FileType type = FileType.REGULAR;
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
 
   private static List<Long> inodes(long directory, int count) {
-    return LongStream.rangeClosed(1, count).mapToObj(i -> directory * DIRECTORY + i).toList();
+    return LongStream.rangeClosed(1, count)
+        .mapToObj(i -> directory * IDS_PER_DIRECTORY + i)
+        .toList();
   }
 
   private static List<Long> shuffled(List<Long> inodes) {
@@ -34,33 +36,35 @@ class AccessPredictorTest {
   }
 
   private void list(List<Long> inodes) {
-    long directory = inodes.getFirst() / DIRECTORY;
-    forecast.onListingStart(directory);
-    inodes.forEach(inode -> forecast.onEntryListed(directory, "n" + inode, inode, type));
+    long directory = inodes.getFirst() / IDS_PER_DIRECTORY;
+    predictor.onListingStart(directory);
+    inodes.forEach(inode -> predictor.onEntryListed(directory, "n" + inode, inode, type));
   }
 
-  /// Answers how many had not been asked for ahead.
+  /// Opens the inodes and returns how many had not been prefetched.
   private int open(List<Long> inodes, long millisEach) {
     int missed = 0;
     for (long inode : inodes) {
-      missed += asked.contains(inode) ? 0 : 1;
+      missed += prefetched.contains(inode) ? 0 : 1;
       now += Duration.ofMillis(millisEach).toNanos();
-      forecast.onOpen(inode / DIRECTORY, inode, type, now).forEach(next -> asked.add(next.inode()));
+      predictor
+          .onOpen(inode / IDS_PER_DIRECTORY, inode, type, now)
+          .forEach(next -> prefetched.add(next.inode()));
     }
     return missed;
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void whoGoesInOrderWaitsForThreeAndNoneIsAskedForTwice(boolean byNumbers) {
+  void sequentialScanMissesThreeFilesAndPrefetchesRestOnce(boolean inodeOrder) {
     List<Long> listed = shuffled(inodes(1, 500));
     list(listed);
-    assertEquals(3, open(byNumbers ? inodes(1, 500) : listed, 10));
-    assertEquals(497, asked.size());
+    assertEquals(3, open(inodeOrder ? inodes(1, 500) : listed, 10));
+    assertEquals(497, prefetched.size());
   }
 
   @Test
-  void inTheNextDirectoryHeWaitsForOne() {
+  void scanOfNextDirectoryMissesOneFile() {
     list(inodes(1, 10));
     list(inodes(2, 10));
     assertEquals(3, open(inodes(1, 10), 10));
@@ -68,35 +72,35 @@ class AccessPredictorTest {
   }
 
   @Test
-  void nothingIsAskedForWhoJumpsRepeatsOrHasNotListed() {
+  void randomRepeatedOrUnlistedOpensDoNotPrefetch() {
     list(inodes(1, 10_000));
     var _ = open(shuffled(inodes(1, 10_000)).subList(0, 500), 10);
     list(inodes(2, 10));
-    var _ = open(Collections.nCopies(10, 2 * DIRECTORY + 1), 10);
+    var _ = open(Collections.nCopies(10, 2 * IDS_PER_DIRECTORY + 1), 10);
     var _ = open(inodes(3, 10), 10);
-    assertEquals(List.of(), asked);
+    assertEquals(List.of(), prefetched);
   }
 
   @ParameterizedTest
   @CsvSource({"1, 32", "300, 7", "1100, 0"})
-  void noMoreAreAskedForThanHeReachesInTime(long millisEach, int ahead) {
+  void prefetchDepthFollowsAccessRate(long millisEach, int depth) {
     list(inodes(1, 500));
     var _ = open(inodes(1, 100), millisEach);
-    asked.removeAll(inodes(1, 100));
-    assertEquals(ahead, asked.size());
+    prefetched.removeAll(inodes(1, 100));
+    assertEquals(depth, prefetched.size());
   }
 
   @Test
-  void fewLargeDirectoriesAreListedAhead() {
+  void prefetchDepthIsSmallForLargeDirectories() {
     type = FileType.DIRECTORY;
     list(inodes(1, 100));
     list(inodes(2, 3_000));
     var _ = open(inodes(1, 50), 1);
-    assertEquals(DIRECTORY + 52, asked.getLast());
+    assertEquals(IDS_PER_DIRECTORY + 52, prefetched.getLast());
   }
 
   @Test
-  void oldListingsMakeWay() {
+  void oldListingsAreEvicted() {
     list(inodes(1, 10));
     list(inodes(2, 2 * AccessPredictor.MAX_ENTRIES));
     assertEquals(10, open(inodes(1, 10), 10));

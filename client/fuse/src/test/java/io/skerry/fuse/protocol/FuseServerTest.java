@@ -17,19 +17,19 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 
-/// The server between a kernel made of two queues and a handler that knows one name.
+/// Tests the server with a fake kernel and a minimal request handler.
 final class FuseServerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
   private static final int MAX_RESPONSE_BYTES = 4_096;
-  private static final int ENDLESS = 6;
+  private static final int OVERSIZED_LINK_NODE = 6;
 
-  private final Kernel kernel = new Kernel();
+  private final FakeKernel kernel = new FakeKernel();
   private final List<String> log = new CopyOnWriteArrayList<>();
-  private final CompletableFuture<StalePages.Range> old = new CompletableFuture<>();
+  private final CompletableFuture<StalePages.Range> staleRange = new CompletableFuture<>();
   private final FuseServer server = new FuseServer(kernel, Duration.ZERO, this::handle, log::add);
 
-  /// What the server reads from and writes to.
-  private static final class Kernel implements FuseChannel {
+  /// A FUSE channel backed by two queues.
+  private static final class FakeKernel implements FuseChannel {
     private final BlockingQueue<MemorySegment> requests = new LinkedBlockingQueue<>();
     private final BlockingQueue<MemorySegment> responses = new LinkedBlockingQueue<>();
 
@@ -65,7 +65,7 @@ final class FuseServerTest {
     @Override
     public void close() {}
 
-    void end(int threads) {
+    void unmount(int threads) {
       for (int i = 0; i < threads; i++) {
         requests.add(MemorySegment.ofArray(new byte[0]));
       }
@@ -74,21 +74,24 @@ final class FuseServerTest {
 
   private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException {
     switch (operation) {
-      case Operation.ReadLink _ -> reply.bytes(new byte[header.node() == ENDLESS ? 4_096 : 1]);
-      case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("no room");
+      case Operation.ReadLink _ ->
+          reply.bytes(new byte[header.node() == OVERSIZED_LINK_NODE ? 4_096 : 1]);
+      case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("injected failure");
       case Operation.Access _ -> throw new IllegalStateException("a bug");
       case Operation.GetAttributes _ ->
-          reply.int64(7).invalidatePagesFirst(header.node(), told -> told.accept(old.join()));
+          reply
+              .int64(7)
+              .invalidatePagesFirst(header.node(), notifier -> notifier.accept(staleRange.join()));
       case Operation.Forget _ -> reply.int64(header.node());
       default -> throw new FuseException(Errno.ENOENT);
     }
   }
 
-  private static Bytes init(int major, int minor) {
-    return new Bytes().int32(major).int32(minor).int32(131_072).int32(-1).int32(-1);
+  private static RequestBuilder init(int major, int minor) {
+    return new RequestBuilder().int32(major).int32(minor).int32(131_072).int32(-1).int32(-1);
   }
 
-  private MemorySegment asked(MemorySegment request) throws InterruptedException {
+  private MemorySegment call(MemorySegment request) throws InterruptedException {
     kernel.requests.add(request);
     return kernel.responses.take();
   }
@@ -100,123 +103,128 @@ final class FuseServerTest {
   private void start() throws IOException, InterruptedException {
     kernel.requests.add(init(7, 40).request(Opcode.INIT.number(), 1, 0));
     server.start(2);
-    MemorySegment agreed = kernel.responses.take();
-    assertEquals(80, agreed.byteSize());
-    assertEquals(7, agreed.get(Layouts.INT, 16));
-    assertEquals(1 << 20, agreed.get(Layouts.INT, 36));
-    assertEquals(1 << 4, agreed.get(Layouts.INT, 48), "of the upper flags, mappings");
+    MemorySegment initReply = kernel.responses.take();
+    assertEquals(80, initReply.byteSize());
+    assertEquals(7, initReply.get(Layouts.INT, 16));
+    assertEquals(1 << 20, initReply.get(Layouts.INT, 36));
+    assertEquals(
+        1 << 4, initReply.get(Layouts.INT, 48), "flags2 must contain only DIRECT_IO_ALLOW_MMAP");
   }
 
   @Test
-  void answersThatWaitForADropTakeNoThreadAndFollowIt() throws Exception {
+  void deferredRepliesFollowInvalidationWithoutBlockingThreads() throws Exception {
     start();
-    for (int unique = 2; unique <= 4; unique++) { // more than there are threads
+    for (int unique = 2; unique <= 4; unique++) { // more requests than threads
       kernel.requests.add(
-          new Bytes().int64(0).int64(0).request(Opcode.GETATTR.number(), unique, 9));
+          new RequestBuilder().int64(0).int64(0).request(Opcode.GETATTR.number(), unique, 9));
     }
-    MemorySegment response = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
+    MemorySegment response = call(new RequestBuilder().request(Opcode.READLINK.number(), 42, 5));
     assertEquals(42, response.get(Layouts.LONG, 8));
-    old.complete(new StalePages.Range(100, 4_096));
-    int notices = 0;
+    staleRange.complete(new StalePages.Range(100, 4_096));
+    int notifications = 0;
     for (int responses = 0; responses < 3; ) {
       MemorySegment next = kernel.responses.take();
       if (next.get(Layouts.LONG, 8) == 0) {
         assertEquals(9, next.get(Layouts.LONG, 16));
         assertEquals(100, next.get(Layouts.LONG, 24));
         assertEquals(3_996, next.get(Layouts.LONG, 32));
-        notices++;
+        notifications++;
       } else {
         assertEquals(7, next.get(Layouts.LONG, 16));
         responses++;
-        assertTrue(responses <= notices);
+        assertTrue(responses <= notifications);
       }
     }
-    kernel.end(2);
+    kernel.unmount(2);
   }
 
   @Test
-  void requestsAreAnsweredUntilItIsUnmounted() throws Exception {
+  void servesRequestsUntilUnmounted() throws Exception {
     start();
-    MemorySegment response = asked(new Bytes().request(Opcode.READLINK.number(), 42, 5));
+    MemorySegment response = call(new RequestBuilder().request(Opcode.READLINK.number(), 42, 5));
     assertEquals(17, response.get(Layouts.INT, 0));
     assertEquals(0, error(response));
     assertEquals(42, response.get(Layouts.LONG, 8));
-    response = asked(new Bytes().text("no").request(Opcode.LOOKUP.number(), 43, 1));
+    response = call(new RequestBuilder().text("no").request(Opcode.LOOKUP.number(), 43, 1));
     assertEquals(Errno.ENOENT.number(), error(response));
     assertEquals(16, response.byteSize());
-    kernel.end(2);
+    kernel.unmount(2);
     assertTrue(server.awaitTermination(TIMEOUT));
   }
 
   @Test
-  void whatIsNotSupportedIsCounted() throws Exception {
+  void countsUnsupportedOpcodes() throws Exception {
     start();
     for (int opcode : new int[] {Opcode.SETUPMAPPING.number(), 63, 100_000, -1}) {
-      assertEquals(Errno.ENOSYS.number(), error(asked(new Bytes().int64(0).request(opcode, 5, 1))));
+      assertEquals(
+          Errno.ENOSYS.number(), error(call(new RequestBuilder().int64(0).request(opcode, 5, 1))));
     }
     assertEquals(
-        Errno.ENOTTY.number(), error(asked(new Bytes().request(Opcode.IOCTL.number(), 6, 1))));
+        Errno.ENOTTY.number(),
+        error(call(new RequestBuilder().request(Opcode.IOCTL.number(), 6, 1))));
     String line = server.statistics().toString();
     assertTrue(line.contains("SETUPMAPPING=1"), line);
     assertTrue(line.contains("other opcodes=2"), line);
-    kernel.end(2);
+    kernel.unmount(2);
   }
 
   @Test
   void malformedRequestsAndBugsAreErrors() throws Exception {
     start();
     assertEquals(
-        Errno.EINVAL.number(), error(asked(new Bytes().request(Opcode.LOOKUP.number(), 7, 1))));
-    MemorySegment longer = new Bytes().int32(99).request(Opcode.READLINK.number(), 8, 1);
+        Errno.EINVAL.number(),
+        error(call(new RequestBuilder().request(Opcode.LOOKUP.number(), 7, 1))));
+    MemorySegment longer = new RequestBuilder().int32(99).request(Opcode.READLINK.number(), 8, 1);
     longer.set(Layouts.INT, 0, 40);
-    assertEquals(Errno.EINVAL.number(), error(asked(longer)));
+    assertEquals(Errno.EINVAL.number(), error(call(longer)));
     kernel.requests.add(MemorySegment.ofArray(new byte[7]));
     assertEquals(
         Errno.EIO.number(),
-        error(asked(new Bytes().int64(4).request(Opcode.ACCESS.number(), 9, 1))));
+        error(call(new RequestBuilder().int64(4).request(Opcode.ACCESS.number(), 9, 1))));
     assertTrue(log.stream().anyMatch(line -> line.contains("a bug")), log.toString());
-    kernel.end(2);
+    kernel.unmount(2);
     assertTrue(server.awaitTermination(TIMEOUT));
     String line = server.statistics().toString();
     assertTrue(line.contains("3 malformed, 1 internal"), line);
   }
 
-  /// More of each than there are threads.
+  /// Triggers each failure more often than there are handler threads.
   @Test
-  void noAnswerAndNoErrorEndsAThread() throws Exception {
+  void threadsSurviveRejectedRepliesAndErrors() throws Exception {
     start();
     for (int i = 0; i < 3; i++) {
-      MemorySegment refused = asked(new Bytes().request(Opcode.READLINK.number(), 12, ENDLESS));
-      assertEquals(Errno.EIO.number(), error(refused));
-      assertEquals(12, refused.get(Layouts.LONG, 8));
+      MemorySegment failure =
+          call(new RequestBuilder().request(Opcode.READLINK.number(), 12, OVERSIZED_LINK_NODE));
+      assertEquals(Errno.EIO.number(), error(failure));
+      assertEquals(12, failure.get(Layouts.LONG, 8));
       assertEquals(
           Errno.EIO.number(),
-          error(asked(new Bytes().text("d").request(Opcode.RMDIR.number(), 13, 1))));
+          error(call(new RequestBuilder().text("d").request(Opcode.RMDIR.number(), 13, 1))));
     }
-    assertEquals(0, error(asked(new Bytes().request(Opcode.READLINK.number(), 14, 5))));
-    kernel.end(2);
+    assertEquals(0, error(call(new RequestBuilder().request(Opcode.READLINK.number(), 14, 5))));
+    kernel.unmount(2);
     assertTrue(server.awaitTermination(TIMEOUT));
   }
 
   @Test
-  void whatIsForgottenGetsNoAnswer() throws Exception {
+  void forgetAndInterruptGetNoReply() throws Exception {
     start();
-    kernel.requests.add(new Bytes().int64(1).request(Opcode.FORGET.number(), 10, 5));
-    kernel.requests.add(new Bytes().int64(1).request(Opcode.INTERRUPT.number(), 11, 0));
-    kernel.end(2);
+    kernel.requests.add(new RequestBuilder().int64(1).request(Opcode.FORGET.number(), 10, 5));
+    kernel.requests.add(new RequestBuilder().int64(1).request(Opcode.INTERRUPT.number(), 11, 0));
+    kernel.unmount(2);
     assertTrue(server.awaitTermination(TIMEOUT));
     assertTrue(kernel.responses.isEmpty());
   }
 
   @Test
-  void aKernelThatIsTooOldIsRefused() {
+  void rejectsOldKernel() {
     kernel.requests.add(init(7, 19).request(Opcode.INIT.number(), 1, 0));
-    IOException refused = assertThrows(IOException.class, () -> server.start(1));
-    assertTrue(refused.toString().contains("7.31 is needed"), refused.toString());
+    IOException failure = assertThrows(IOException.class, () -> server.start(1));
+    assertTrue(failure.toString().contains("7.31 or later is required"), failure.toString());
   }
 
   @Test
-  void aNewerKernelHearsOurVersionFirst() throws Exception {
+  void renegotiatesWithNewerMajorVersion() throws Exception {
     kernel.requests.add(init(8, 0).request(Opcode.INIT.number(), 1, 0));
     kernel.requests.add(init(7, 31).request(Opcode.INIT.number(), 2, 0));
     server.start(1);
@@ -225,7 +233,7 @@ final class FuseServerTest {
     minors.add(kernel.responses.take().get(Layouts.INT, 20));
     assertEquals(List.of(36, 31), minors);
     assertFalse(server.awaitTermination(Duration.ZERO));
-    kernel.end(1);
+    kernel.unmount(1);
     assertTrue(server.awaitTermination(TIMEOUT));
   }
 }

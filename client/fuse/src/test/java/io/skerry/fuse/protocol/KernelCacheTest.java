@@ -14,20 +14,20 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// P2: the kernel keeps only what was not taken back while it was on its way.
+/// P2: the kernel may cache a reply only if no invalidation raced with it.
 final class KernelCacheTest {
   private static final int ENTRY_NANOS = 48;
   private static final int ATTRIBUTE_NANOS = 52;
-  private static final int KNOWN_NANOS = 24;
+  private static final int GETATTR_NANOS = 24;
   private static final NodeAttributes FILE =
       new NodeAttributes(
           77, 5, 5, 0100644, 1, 1, 1, 0, Instant.EPOCH, Instant.EPOCH, Instant.EPOCH);
 
   private final Sink sink = new Sink();
-  private final KernelCache memory = new KernelCache(sink, () -> sink.now);
+  private final KernelCache cache = new KernelCache(sink, () -> sink.now);
   private final Reply reply = new Reply(MemorySegment.ofArray(new byte[4096]), Duration.ZERO);
 
-  /// Remembers what is written.
+  /// Records all writes.
   private static final class Sink implements FuseChannel {
     private final List<MemorySegment> written = new ArrayList<>();
     private long now = System.nanoTime();
@@ -57,93 +57,94 @@ final class KernelCacheTest {
     @Override
     public void close() {}
 
-    int nanos(int at) {
-      return written.get(written.size() - 1).get(Layouts.INT, at);
+    int nanos(int offset) {
+      return written.get(written.size() - 1).get(Layouts.INT, offset);
     }
   }
 
-  private static long later() {
+  private static long inOneMinute() {
     return System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
   }
 
   @Test
-  void attributesAreKeptForWhatIsLeftOfTheirTime() throws IOException {
-    reply.clear(memory.generation());
-    long until = later();
-    reply.cacheAttributes(9, until);
+  void attributesAreCachedForRemainingLease() throws IOException {
+    reply.clear(cache.generation());
+    long deadline = inOneMinute();
+    reply.cacheAttributes(9, deadline);
     reply.entry(9, FILE);
-    sink.now = until - 200;
-    memory.send(sink, reply, 5, 0);
+    sink.now = deadline - 200;
+    cache.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ENTRY_NANOS));
     assertEquals(200, sink.nanos(ATTRIBUTE_NANOS));
 
-    reply.clear(memory.generation());
-    reply.cacheAttributes(9, later());
+    reply.clear(cache.generation());
+    reply.cacheAttributes(9, inOneMinute());
     reply.attributesWithTimeout(FILE);
-    memory.send(sink, reply, 6, 0);
-    assertTrue(sink.nanos(KNOWN_NANOS) > 0);
+    cache.send(sink, reply, 6, 0);
+    assertTrue(sink.nanos(GETATTR_NANOS) > 0);
 
-    reply.clear(memory.generation());
+    reply.clear(cache.generation());
     reply.attributesWithTimeout(FILE);
-    memory.send(sink, reply, 7, 0);
-    assertEquals(0, sink.nanos(KNOWN_NANOS), "the next answer says nothing of it");
+    cache.send(sink, reply, 7, 0);
+    assertEquals(0, sink.nanos(GETATTR_NANOS), "the timeout must not leak into the next reply");
   }
 
   @Test
-  void anAnswerThatATakingBackHasOvertakenAllowsNothing() throws IOException {
-    reply.clear(memory.generation());
-    reply.cacheAttributes(9, later());
+  void concurrentInvalidationDisablesAttributeCaching() throws IOException {
+    reply.clear(cache.generation());
+    reply.cacheAttributes(9, inOneMinute());
     reply.entry(9, FILE);
-    memory.advanceGeneration();
-    memory.send(sink, reply, 5, 0);
+    cache.advanceGeneration();
+    cache.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ATTRIBUTE_NANOS));
 
-    reply.clear(memory.generation());
+    reply.clear(cache.generation());
     reply.cacheAttributes(9, System.nanoTime() - 1);
     reply.attributesWithTimeout(FILE);
     assertFalse(reply.isCacheable());
   }
 
   @Test
-  void aNameIsKeptUnlessItsAnswerWasOvertaken() throws IOException {
-    List<Integer> told = new ArrayList<>();
-    for (boolean overtaken : List.of(false, true)) {
-      reply.clear(memory.generation());
+  void concurrentInvalidationDisablesDentryCaching() throws IOException {
+    List<Integer> timeouts = new ArrayList<>();
+    for (boolean invalidated : List.of(false, true)) {
+      reply.clear(cache.generation());
       reply
           .entry(9, FILE)
-          .cacheDentries(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
-      if (overtaken) {
-        memory.advanceGeneration();
+          .cacheDentries(
+              Duration.ofNanos(77), inOneMinute(), () -> timeouts.add(sink.nanos(ENTRY_NANOS)));
+      if (invalidated) {
+        cache.advanceGeneration();
       }
-      memory.send(sink, reply, 5, 0);
+      cache.send(sink, reply, 5, 0);
     }
 
-    assertEquals(List.of(77, 0), told);
+    assertEquals(List.of(77, 0), timeouts);
   }
 
   @Test
-  void anAnswerThatHasOutlivedItsLeaseAllowsNothing() throws IOException {
-    reply.cacheAttributes(9, later());
-    reply.entry(9, FILE).cacheDentries(Duration.ofNanos(77), later(), () -> {});
-    sink.now = later();
-    memory.send(sink, reply, 5, 0);
+  void expiredLeaseDisablesCaching() throws IOException {
+    reply.cacheAttributes(9, inOneMinute());
+    reply.entry(9, FILE).cacheDentries(Duration.ofNanos(77), inOneMinute(), () -> {});
+    sink.now = inOneMinute();
+    cache.send(sink, reply, 5, 0);
     assertEquals(1, sink.written.size());
     assertEquals(0, sink.nanos(ENTRY_NANOS));
     assertEquals(0, sink.nanos(ATTRIBUTE_NANOS));
   }
 
   @Test
-  void attributesThatWereLongOnTheirWayAreTakenBack() throws IOException {
-    reply.cacheAttributes(9, later());
+  void slowSendInvalidatesAttributes() throws IOException {
+    reply.cacheAttributes(9, inOneMinute());
     reply.attributesWithTimeout(FILE);
     sink.writeNanos = TimeUnit.MILLISECONDS.toNanos(150);
-    memory.send(sink, reply, 5, 0);
+    cache.send(sink, reply, 5, 0);
     assertEquals(2, sink.written.size());
     assertEquals(9, sink.written.getLast().get(Layouts.LONG, 16));
   }
 
   @Test
-  void entriesOfAListingAreKeptWithTheirAttributesUnlessOvertaken() throws IOException {
+  void listingEntriesAreCachedUnlessInvalidated() throws IOException {
     Reply.DirectoryEntry entry = new Reply.DirectoryEntry(77, "f", 8);
     for (int nanos : List.of(77, 0)) {
       reply.clear(0);
@@ -151,36 +152,36 @@ final class KernelCacheTest {
         reply.leasedEntry(9, FILE);
         reply.directoryEntry(entry, i, 4096);
       }
-      reply.cacheDentries(Duration.ofNanos(77), later(), () -> {});
-      memory.send(sink, reply, 5, 0);
-      for (int at : List.of(0, entry.bytesWithNode())) {
-        assertEquals(nanos, sink.nanos(at + ENTRY_NANOS));
-        assertEquals(nanos, sink.nanos(at + ATTRIBUTE_NANOS));
+      reply.cacheDentries(Duration.ofNanos(77), inOneMinute(), () -> {});
+      cache.send(sink, reply, 5, 0);
+      for (int offset : List.of(0, entry.bytesWithNode())) {
+        assertEquals(nanos, sink.nanos(offset + ENTRY_NANOS));
+        assertEquals(nanos, sink.nanos(offset + ATTRIBUTE_NANOS));
       }
-      memory.advanceGeneration();
+      cache.advanceGeneration();
     }
   }
 
   @Test
-  void aNameIsDroppedByItsBytes() {
-    memory.invalidateDentry(9, "ö").join();
+  void dentryInvalidationEncodesNameAsUtf8() {
+    cache.invalidateDentry(9, "ö").join();
 
-    MemorySegment notice = sink.written.getFirst();
-    assertEquals(35, notice.get(Layouts.INT, 0));
-    assertEquals(3, notice.get(Layouts.INT, 4));
-    assertEquals(9, notice.get(Layouts.LONG, 16));
-    assertEquals(2, notice.get(Layouts.INT, 24));
-    assertEquals("ö", notice.getString(32));
+    MemorySegment notification = sink.written.getFirst();
+    assertEquals(35, notification.get(Layouts.INT, 0));
+    assertEquals(3, notification.get(Layouts.INT, 4));
+    assertEquals(9, notification.get(Layouts.LONG, 16));
+    assertEquals(2, notification.get(Layouts.INT, 24));
+    assertEquals("ö", notification.getString(32));
   }
 
   @Test
-  void theKernelIsToldOfANodeWithoutItsPages() throws IOException {
-    assertTrue(memory.invalidateAttributes(9));
-    MemorySegment notice = sink.written.get(0);
-    assertEquals(40, notice.byteSize());
-    assertEquals(2, notice.get(Layouts.INT, 4));
-    assertEquals(0, notice.get(Layouts.LONG, 8));
-    assertEquals(9, notice.get(Layouts.LONG, 16));
-    assertEquals(-1, notice.get(Layouts.LONG, 24));
+  void attributeInvalidationPreservesPages() throws IOException {
+    assertTrue(cache.invalidateAttributes(9));
+    MemorySegment notification = sink.written.get(0);
+    assertEquals(40, notification.byteSize());
+    assertEquals(2, notification.get(Layouts.INT, 4));
+    assertEquals(0, notification.get(Layouts.LONG, 8));
+    assertEquals(9, notification.get(Layouts.LONG, 16));
+    assertEquals(-1, notification.get(Layouts.LONG, 24));
   }
 }

@@ -19,13 +19,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/// Requests as linux/fuse.h lays them out.
+/// Tests request decoding against the layouts in linux/fuse.h.
 final class OperationDecoderTest {
-  private static Operation decoded(Opcode opcode, Bytes body) throws FuseException {
+  private static Operation decode(Opcode opcode, RequestBuilder body) throws FuseException {
     return OperationDecoder.decode(opcode, body.body()).orElseThrow();
   }
 
-  private static void refused(Errno errno, Opcode opcode, Bytes body) {
+  private static void assertRejected(Errno errno, Opcode opcode, RequestBuilder body) {
     FuseException failure =
         assertThrows(FuseException.class, () -> OperationDecoder.decode(opcode, body.body()));
     assertEquals(errno, failure.errno());
@@ -34,15 +34,21 @@ final class OperationDecoderTest {
   @Test
   void namesAreUtf8() throws Exception {
     assertEquals(
-        new Operation.Lookup("grün 日本"), decoded(Opcode.LOOKUP, new Bytes().text("grün 日本")));
-    refused(Errno.EILSEQ, Opcode.LOOKUP, new Bytes().raw(new byte[] {(byte) 0xff, 'a', 0}));
-    refused(Errno.EINVAL, Opcode.LOOKUP, new Bytes().raw(new byte[] {'a', 'b'}));
+        new Operation.Lookup("grün 日本"),
+        decode(Opcode.LOOKUP, new RequestBuilder().text("grün 日本")));
+    assertRejected(
+        Errno.EILSEQ, Opcode.LOOKUP, new RequestBuilder().raw(new byte[] {(byte) 0xff, 'a', 0}));
+    assertRejected(Errno.EINVAL, Opcode.LOOKUP, new RequestBuilder().raw(new byte[] {'a', 'b'}));
   }
 
   @Test
-  void attributesAreSetAsFarAsTheyAreValid() throws Exception {
-    Bytes body =
-        new Bytes().int32(1 | 1 << 3 | 1 << 5 | 1 << 4 | 1 << 7).int32(0).int64(0).int64(4096);
+  void setattrHonorsValidMask() throws Exception {
+    RequestBuilder body =
+        new RequestBuilder()
+            .int32(1 | 1 << 3 | 1 << 5 | 1 << 4 | 1 << 7)
+            .int32(0)
+            .int64(0)
+            .int64(4096);
     body.int64(9).int64(11).int64(-5).int64(13).int32(14).int32(999_999_999).int32(15);
     body.int32(0640).int32(0).int32(1001).int32(1002).int32(0);
     assertEquals(
@@ -54,91 +60,113 @@ final class OperationDecoderTest {
             OptionalLong.of(4096),
             Optional.of(new TimeChange(Optional.empty())),
             Optional.of(new TimeChange(Optional.of(Instant.ofEpochSecond(-5, 999_999_999))))),
-        decoded(Opcode.SETATTR, body));
+        decode(Opcode.SETATTR, body));
   }
 
   @Test
-  void onlyDataAndHolesAreLookedFor() throws Exception {
+  void lseekAcceptsOnlySeekDataAndSeekHole() throws Exception {
     assertEquals(
         new Operation.Seek(5, 100, true),
-        decoded(Opcode.LSEEK, new Bytes().int64(5).int64(100).int32(4).int32(0)));
+        decode(Opcode.LSEEK, new RequestBuilder().int64(5).int64(100).int32(4).int32(0)));
     assertEquals(
         new Operation.Seek(5, 0, false),
-        decoded(Opcode.LSEEK, new Bytes().int64(5).int64(0).int32(3).int32(0)));
-    refused(Errno.EINVAL, Opcode.LSEEK, new Bytes().int64(5).int64(0).int32(2).int32(0));
+        decode(Opcode.LSEEK, new RequestBuilder().int64(5).int64(0).int32(3).int32(0)));
+    assertRejected(
+        Errno.EINVAL, Opcode.LSEEK, new RequestBuilder().int64(5).int64(0).int32(2).int32(0));
   }
 
   @Test
-  void copiesNameBothFiles() throws Exception {
-    Bytes body = new Bytes().int64(5).int64(100).int64(77).int64(6).int64(200).int64(1 << 20);
+  void decodesCopyFileRange() throws Exception {
+    RequestBuilder body =
+        new RequestBuilder().int64(5).int64(100).int64(77).int64(6).int64(200).int64(1 << 20);
     assertEquals(
         new Operation.CopyRange(5, 100, 6, 200, 1 << 20),
-        decoded(Opcode.COPY_FILE_RANGE_64, body.int64(0)));
+        decode(Opcode.COPY_FILE_RANGE_64, body.int64(0)));
   }
 
   @Test
-  void renamesComeInTwoForms() throws Exception {
+  void decodesRenameAndRename2() throws Exception {
     assertEquals(
         new Operation.Rename("a", 7, "b", 0),
-        decoded(Opcode.RENAME, new Bytes().int64(7).text("a").text("b")));
+        decode(Opcode.RENAME, new RequestBuilder().int64(7).text("a").text("b")));
     assertEquals(
         new Operation.Rename("a", 7, "b", 2),
-        decoded(Opcode.RENAME2, new Bytes().int64(7).int32(2).int32(0).text("a").text("b")));
+        decode(
+            Opcode.RENAME2, new RequestBuilder().int64(7).int32(2).int32(0).text("a").text("b")));
   }
 
   @Test
-  void writtenBytesLieInTheRequest() throws Exception {
-    Bytes head = new Bytes().int64(3).int64(1 << 20).int32(5).int32(0).int64(0).int32(02001);
+  void writePayloadMustFitInRequest() throws Exception {
+    RequestBuilder head =
+        new RequestBuilder().int64(3).int64(1 << 20).int32(5).int32(0).int64(0).int32(02001);
     Operation.Write write =
         assertInstanceOf(
             Operation.Write.class,
-            decoded(Opcode.WRITE, head.int32(0).raw(new byte[] {1, 2, 3, 4, 5})));
+            decode(Opcode.WRITE, head.int32(0).raw(new byte[] {1, 2, 3, 4, 5})));
     assertEquals(1 << 20, write.offset());
     assertEquals(true, write.append());
     assertArrayEquals(new byte[] {1, 2, 3, 4, 5}, write.data().toArray(ValueLayout.JAVA_BYTE));
-    refused(
+    assertRejected(
         Errno.EINVAL,
         Opcode.WRITE,
-        new Bytes().int64(3).int64(0).int32(5).int32(0).int64(0).int64(0).raw(new byte[4]));
-    refused(
+        new RequestBuilder()
+            .int64(3)
+            .int64(0)
+            .int32(5)
+            .int32(0)
+            .int64(0)
+            .int64(0)
+            .raw(new byte[4]));
+    assertRejected(
         Errno.EINVAL,
         Opcode.WRITE,
-        new Bytes().int64(3).int64(0).int32(-1).int32(0).int64(0).int64(0).raw(new byte[4]));
+        new RequestBuilder()
+            .int64(3)
+            .int64(0)
+            .int32(-1)
+            .int32(0)
+            .int64(0)
+            .int64(0)
+            .raw(new byte[4]));
   }
 
   @Test
-  void pagesThatAreWrittenBackAreNotAppended() throws Exception {
-    Bytes body = new Bytes().int64(3).int64(8).int32(0).int32(1).int64(0).int32(02001).int32(0);
-    Operation.Write write = assertInstanceOf(Operation.Write.class, decoded(Opcode.WRITE, body));
+  void writebackIgnoresAppendFlag() throws Exception {
+    RequestBuilder body =
+        new RequestBuilder().int64(3).int64(8).int32(0).int32(1).int64(0).int32(02001).int32(0);
+    Operation.Write write = assertInstanceOf(Operation.Write.class, decode(Opcode.WRITE, body));
     assertEquals(false, write.append());
   }
 
   @Test
-  void manyNodesAreForgottenAtOnce() throws Exception {
+  void decodesBatchForget() throws Exception {
     assertEquals(
         new Operation.BatchForget(List.of(new ForgetEntry(2, 1), new ForgetEntry(9, 4))),
-        decoded(
+        decode(
             Opcode.BATCH_FORGET,
-            new Bytes().int32(2).int32(0).int64(2).int64(1).int64(9).int64(4)));
-    refused(Errno.EINVAL, Opcode.BATCH_FORGET, new Bytes().int32(3).int32(0).int64(2).int64(1));
-    refused(Errno.EINVAL, Opcode.BATCH_FORGET, new Bytes().int32(-3).int32(0));
+            new RequestBuilder().int32(2).int32(0).int64(2).int64(1).int64(9).int64(4)));
+    assertRejected(
+        Errno.EINVAL,
+        Opcode.BATCH_FORGET,
+        new RequestBuilder().int32(3).int32(0).int64(2).int64(1));
+    assertRejected(Errno.EINVAL, Opcode.BATCH_FORGET, new RequestBuilder().int32(-3).int32(0));
   }
 
   @Test
-  void whatIsNotSupportedIsNoOperation() throws Exception {
+  void unsupportedOpcodeDecodesToEmpty() throws Exception {
     assertEquals(
         Optional.empty(),
         OperationDecoder.decode(Opcode.TMPFILE, MemorySegment.ofArray(new byte[0])));
   }
 
   @Test
-  void noBytesBreakIt(TestReporter reporter) {
+  void randomInputThrowsOnlyFuseException(TestReporter reporter) {
     long seed = Long.getLong("seed", System.nanoTime());
     reporter.publishEntry("seed", String.valueOf(seed));
-    assertDoesNotThrow(() -> decodeNoise(new Random(seed)), "-Dseed=" + seed);
+    assertDoesNotThrow(() -> decodeRandomBytes(new Random(seed)), "-Dseed=" + seed);
   }
 
-  private static void decodeNoise(Random random) {
+  private static void decodeRandomBytes(Random random) {
     List<Opcode> opcodes = List.of(Opcode.values());
     for (int i = 0; i < 200_000; i++) {
       byte[] body = new byte[random.nextInt(120)];
@@ -147,7 +175,7 @@ final class OperationDecoderTest {
       try {
         OperationDecoder.decode(opcode, MemorySegment.ofArray(body));
       } catch (FuseException e) {
-        // The answer that malformed requests get; anything else fails the test.
+        // Expected for malformed requests. Any other exception fails the test.
       }
     }
   }

@@ -16,11 +16,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What lending names relies on, asked of Linux itself. It keeps all that it is told here.
+/// Verifies the Linux behavior that dentry leases rely on. Cache timeouts are long enough that
+/// nothing expires during the test.
 @Tag("e2e")
 final class RealKernelTest {
-  private static final long RECEIPT = Long.MIN_VALUE | 7;
-  private static final int SECONDS = 60;
+  private static final long ACK_MARKER = Long.MIN_VALUE | 7;
+  private static final int TIMEOUT_SECONDS = 60;
 
   private final AtomicInteger lookups = new AtomicInteger();
   private final CompletableFuture<Long> forgotten = new CompletableFuture<>();
@@ -37,7 +38,7 @@ final class RealKernelTest {
       case Operation.ReadDirectory read when read.offset() == 0 -> {
         reply.leasedEntry(2, directory(2));
         reply.directoryEntry(new Reply.DirectoryEntry(2, "a", 4), 1, read.size());
-        reply.ackMarker(RECEIPT);
+        reply.ackMarker(ACK_MARKER);
         reply.directoryEntry(new Reply.DirectoryEntry(3, "b", 4), 2, read.size());
       }
       case Operation.ReadDirectory _, Operation.ReleaseDirectory _ -> {}
@@ -52,31 +53,32 @@ final class RealKernelTest {
 
   private static void run(String script, Path dir) throws Exception {
     Process process = new ProcessBuilder("sh", "-c", script, dir.toString()).start();
-    assertTrue(process.waitFor(SECONDS, TimeUnit.SECONDS));
+    assertTrue(process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS));
     assertEquals(0, process.exitValue(), script);
   }
 
   @Test
-  void aListingIsAcknowledgedAndItsNamesAreKeptUntilTheyAreDropped(@TempDir Path dir)
+  void kernelAcknowledgesListingAndCachesDentriesUntilInvalidated(@TempDir Path dir)
       throws Exception {
     String probe = "test -c /dev/fuse && : <>/dev/fuse && command -v fusermount3";
     assumeTrue(
         new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0,
         "needs fusermount3, and read and write access to /dev/fuse");
-    MountPoint point = new MountPoint(dir);
+    MountPoint mountPoint = new MountPoint(dir);
     FuseServer server =
-        new FuseServer(point.mount("test", Set.of()), Duration.ofHours(1), this::handle, _ -> {});
+        new FuseServer(
+            mountPoint.mount("test", Set.of()), Duration.ofHours(1), this::handle, _ -> {});
     try {
       server.start(2);
       run("test \"$(ls -m \"$0\")\" = 'a, b' && test -d \"$0/a\"", dir);
-      assertEquals(RECEIPT, forgotten.get(SECONDS, TimeUnit.SECONDS));
+      assertEquals(ACK_MARKER, forgotten.get(TIMEOUT_SECONDS, TimeUnit.SECONDS));
       assertEquals(0, lookups.get());
-      server.kernelCache().invalidateDentry(1, "a").get(SECONDS, TimeUnit.SECONDS);
+      server.kernelCache().invalidateDentry(1, "a").get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
       run("test -d \"$0/a\"", dir);
       assertEquals(1, lookups.get());
     } finally {
-      point.unmount(/* lazily= */ true);
-      server.awaitTermination(Duration.ofSeconds(SECONDS));
+      mountPoint.unmount(/* lazily= */ true);
+      server.awaitTermination(Duration.ofSeconds(TIMEOUT_SECONDS));
       server.close();
     }
   }

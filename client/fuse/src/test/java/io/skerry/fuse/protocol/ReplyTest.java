@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/// Answers as linux/fuse.h lays them out.
+/// Tests reply encoding against the layouts in linux/fuse.h.
 final class ReplyTest {
   private static final NodeAttributes FILE =
       new NodeAttributes(
@@ -30,7 +30,7 @@ final class ReplyTest {
       new Reply(MemorySegment.ofArray(new byte[4096]), Duration.ofMillis(2_500));
 
   @Test
-  void anEntryHasItsNodeItsTimeAndItsAttributes() {
+  void entryEncodesNodeTimeoutAndAttributes() {
     reply.clear(0);
     reply.entry(9, FILE);
     MemorySegment out = reply.finish(5, 0);
@@ -48,7 +48,7 @@ final class ReplyTest {
   }
 
   @Test
-  void attributesAloneAndRoomHaveTheirLengths() {
+  void getattrAndStatfsRepliesHaveExpectedSizes() {
     reply.clear(0);
     reply.attributesWithTimeout(FILE);
     assertEquals(16 + 104, reply.finish(5, 0).byteSize());
@@ -58,7 +58,7 @@ final class ReplyTest {
   }
 
   @Test
-  void anErrorDropsWhatWasWritten() {
+  void errorDiscardsBody() {
     reply.clear(0);
     reply.int64(1).int64(2);
     MemorySegment out = reply.finish(6, Errno.EIO.number());
@@ -67,7 +67,7 @@ final class ReplyTest {
   }
 
   @Test
-  void entriesOfDirectoriesArePaddedAndEndWithTheRoom() {
+  void directoryEntriesArePaddedAndRespectSizeLimit() {
     reply.clear(0);
     assertTrue(reply.directoryEntry(new DirectoryEntry(3, "abc", 8), 1, 80));
     assertTrue(reply.directoryEntry(new DirectoryEntry(4, "12345678", 4), 2, 80));

@@ -8,24 +8,24 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 final class RequestInterruptsTest {
-  private final RequestInterrupts signals = new RequestInterrupts();
+  private final RequestInterrupts interrupts = new RequestInterrupts();
 
   @Test
-  void onlyWhatHearsThemIsBrokenOff() {
-    signals.interrupt();
-    assertFalse(Thread.currentThread().isInterrupted(), "a commit would be");
-    assertThrows(InterruptedException.class, () -> signals.runInterruptibly(() -> 1));
+  void affectsOnlyInterruptibleCalls() {
+    interrupts.interrupt();
+    assertFalse(Thread.currentThread().isInterrupted(), "an interrupt here could abort a commit");
+    assertThrows(InterruptedException.class, () -> interrupts.runInterruptibly(() -> 1));
   }
 
   @Test
-  void whoWaitsIsInterrupted() {
+  void interruptsBlockedCall() {
     CountDownLatch never = new CountDownLatch(1);
     assertThrows(
         InterruptedException.class,
         () ->
-            signals.runInterruptibly(
+            interrupts.runInterruptibly(
                 () -> {
-                  signals.interrupt();
+                  interrupts.interrupt();
                   never.await();
                   return 1;
                 }));
@@ -33,14 +33,14 @@ final class RequestInterruptsTest {
   }
 
   @Test
-  void oneThatComesTooLateLeavesNoTrace() throws InterruptedException {
-    int got =
-        signals.runInterruptibly(
+  void lateInterruptIsCleared() throws InterruptedException {
+    int result =
+        interrupts.runInterruptibly(
             () -> {
-              signals.interrupt();
+              interrupts.interrupt();
               return 1;
             });
-    assertEquals(1, got);
+    assertEquals(1, result);
     assertFalse(Thread.currentThread().isInterrupted());
   }
 }

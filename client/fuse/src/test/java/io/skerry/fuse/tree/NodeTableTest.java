@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// /demo/top is mounted; it has a directory a with a file f in it, and a file g.
+/// The mount root is /demo/top. It contains the files `a/f` and `g`.
 final class NodeTableTest {
   private final NodeTable nodes = new NodeTable(status("/demo/top", 10, FileType.DIRECTORY));
   private final Node root;
@@ -55,17 +55,17 @@ final class NodeTableTest {
         0);
   }
 
-  private static String by(long inode) throws SkerryException {
+  private static String inodePath(long inode) throws SkerryException {
     return InodePath.of("/demo", inode);
   }
 
-  private void stale(Node node) {
+  private void assertStale(Node node) {
     FuseException failure = assertThrows(FuseException.class, () -> nodes.path(node));
     assertEquals(Errno.ESTALE, failure.errno());
   }
 
   @Test
-  void numberedNamesInNumberedDirectoriesHaveHashesOfTheirOwn() {
+  void sequentialNamesRarelyHaveHashCollisions() {
     long hashes =
         IntStream.range(0, 16_000)
             .map(number -> new Node.Link(2 + number % 16, "part-" + number / 16).hashCode())
@@ -76,61 +76,61 @@ final class NodeTableTest {
   }
 
   @Test
-  void aDirectoryIsReachedByItsNumberAndAFileByItsNameThere() throws Exception {
-    assertEquals(by(10), nodes.path(root));
-    assertEquals(by(11) + "/f", nodes.path(f));
-    assertEquals(by(11) + "/new", nodes.path(a, "new"));
+  void directoriesResolveByInodeAndFilesByName() throws Exception {
+    assertEquals(inodePath(10), nodes.path(root));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(11) + "/new", nodes.path(a, "new"));
     assertThrows(FuseException.class, () -> nodes.node(999));
   }
 
   @Test
-  void aRenamedDirectoryKeepsAllBelow() throws Exception {
+  void directoryRenamePreservesChildren() throws Exception {
     nodes.recordRename(root, "a", root, "b");
-    assertEquals(by(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
   }
 
   @Test
-  void whatIsReplacedHasNoNameAnyMore() throws Exception {
+  void replacedOrRemovedNodeIsStale() throws Exception {
     nodes.recordRename(a, "f", root, "g");
-    assertEquals(by(10) + "/g", nodes.path(f));
-    stale(g);
+    assertEquals(inodePath(10) + "/g", nodes.path(f));
+    assertStale(g);
     nodes.recordRemoval(root, "g");
-    stale(f);
+    assertStale(f);
   }
 
   @Test
-  void exchangedNamesChangeWhatTheyStandFor() throws Exception {
+  void exchangeSwapsNames() throws Exception {
     nodes.recordExchange(root, "a", root, "g");
-    assertEquals(by(11) + "/f", nodes.path(f));
-    assertEquals(by(10) + "/a", nodes.path(g));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(10) + "/a", nodes.path(g));
   }
 
   @Test
-  void aFileOfTwoNamesIsOneNode() throws Exception {
+  void hardLinksShareOneNode() throws Exception {
     assertEquals(f, nodes.recordLookup(root, "h", status("h", 12, FileType.REGULAR)));
-    assertEquals(by(10) + "/h", nodes.path(f));
+    assertEquals(inodePath(10) + "/h", nodes.path(f));
     nodes.recordRemoval(root, "h");
-    assertEquals(by(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
   }
 
   @Test
-  void aDirectoryThatSomebodyMovedKeepsAllBelow() throws Exception {
+  void remoteDirectoryRenamePreservesChildren() throws Exception {
     nodes.recordLookup(root, "elsewhere", status("elsewhere", 11, FileType.DIRECTORY));
-    assertEquals(by(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
   }
 
   @Test
-  void aNameThatStandsForAnotherFileIsAnotherNode() throws Exception {
+  void reusedNameGetsNewNode() throws Exception {
     Node other = nodes.recordLookup(root, "g", status("g", 14, FileType.REGULAR));
     assertNotEquals(g.id(), other.id());
-    assertEquals(by(10) + "/g", nodes.path(other));
-    stale(g);
+    assertEquals(inodePath(10) + "/g", nodes.path(other));
+    assertStale(g);
   }
 
   @Test
-  void nodesGoWhenTheKernelHasForgottenThemAndAllBelow() throws Exception {
+  void nodeIsEvictedAfterItAndItsChildrenAreForgotten() throws Exception {
     nodes.forget(a.id(), 1);
-    assertEquals(by(11) + "/f", nodes.path(f));
+    assertEquals(inodePath(11) + "/f", nodes.path(f));
     nodes.forget(f.id(), 5);
     nodes.forget(g.id(), 1);
     assertEquals(1, nodes.size());
@@ -139,10 +139,10 @@ final class NodeTableTest {
   }
 
   @Test
-  void whatIsOpenStays() throws Exception {
+  void pinnedNodeIsNotEvicted() throws Exception {
     nodes.pin(g);
     nodes.forget(g.id(), 1);
-    assertEquals(by(10) + "/g", nodes.path(g));
+    assertEquals(inodePath(10) + "/g", nodes.path(g));
     nodes.unpin(g);
     assertThrows(FuseException.class, () -> nodes.node(g.id()));
   }

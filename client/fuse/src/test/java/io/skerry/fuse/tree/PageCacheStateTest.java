@@ -13,11 +13,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Orders of events that a busy kernel brings about now and then.
+/// Tests interleavings of page cache events that occur occasionally under load.
 @Timeout(60)
 final class PageCacheStateTest {
-  private static final int ONE = 11;
-  private static final int OTHER = 12;
+  private static final int THREAD = 11;
+  private static final int OTHER_THREAD = 12;
   private static final int PAGE = 4_096;
   private static final int SIZE = PAGE + 100;
 
@@ -38,14 +38,14 @@ final class PageCacheStateTest {
     return new Range(index * PAGE, (index + 1) * PAGE);
   }
 
-  private boolean kept() {
-    return pages.invalidateOnOpen(ONE).isEmpty();
+  private boolean openKeepsCache() {
+    return pages.invalidateOnOpen(THREAD).isEmpty();
   }
 
-  private static List<Range> drops(StalePages old) {
-    List<Range> told = new ArrayList<>();
-    old.invalidate(told::add);
-    return told;
+  private static List<Range> invalidatedRanges(StalePages stale) {
+    List<Range> invalidated = new ArrayList<>();
+    stale.invalidate(invalidated::add);
+    return invalidated;
   }
 
   private static void awaitWaiting(Thread thread) {
@@ -55,110 +55,110 @@ final class PageCacheStateTest {
   }
 
   @Test
-  void ownWritesAndCommitsLeaveThePagesGood() {
-    read(0, OTHER);
-    pages.recordWrite(new Range(0, 10), ONE);
-    assertTrue(kept());
+  void localWritesAndCommitsKeepPagesValid() {
+    read(0, OTHER_THREAD);
+    pages.recordWrite(new Range(0, 10), THREAD);
+    assertTrue(openKeepsCache());
     pages.recordCommit(6);
     pages.switchVersion(6);
-    assertTrue(kept());
+    assertTrue(openKeepsCache());
     assertEquals(6, pages.version());
-    assertEquals(List.of(), drops(pages::invalidateStale));
+    assertEquals(List.of(), invalidatedRanges(pages::invalidateStale));
 
     pages.recordCommit(8);
     pages.switchVersion(8);
     assertEquals(0, pages.version());
-    assertFalse(kept(), "somebody has committed in between");
+    assertFalse(openKeepsCache(), "another client committed in between");
   }
 
   @Test
-  void whoComesBeforeAnOpenHasDroppedThemDropsThemToo() {
-    read(0, ONE);
+  void pagesStayStaleUntilAnInvalidationCompletes() {
+    read(0, THREAD);
     pages.switchVersion(6);
-    Runnable first = pages.invalidateOnOpen(ONE).orElseThrow();
-    assertFalse(kept());
-    assertEquals(List.of(Range.ALL), drops(pages::invalidateStale));
-    assertTrue(kept());
+    Runnable first = pages.invalidateOnOpen(THREAD).orElseThrow();
+    assertFalse(openKeepsCache());
+    assertEquals(List.of(Range.ALL), invalidatedRanges(pages::invalidateStale));
+    assertTrue(openKeepsCache());
     first.run();
-    assertTrue(kept());
+    assertTrue(openKeepsCache());
   }
 
   @Test
-  void aDropDoesNotCountForAChangeAfterItsBeginning() {
-    read(1, ONE);
+  void invalidationDoesNotCoverLaterChange() {
+    read(1, THREAD);
     pages.switchVersion(6);
-    Runnable early = pages.invalidateOnOpen(ONE).orElseThrow();
-    read(1, ONE);
+    Runnable early = pages.invalidateOnOpen(THREAD).orElseThrow();
+    read(1, THREAD);
     pages.switchVersion(7);
     early.run();
     assertTrue(pages.hasStaleEof());
-    assertFalse(kept());
+    assertFalse(openKeepsCache());
   }
 
   @Test
-  void aPageThatAnotherThreadHasReadBetweenADropAndAWriteMayLackThat() {
-    read(0, ONE);
+  void concurrentReadBetweenInvalidationAndWriteMakesPageStale() {
+    read(0, THREAD);
     pages.switchVersion(6);
-    pages.invalidateOnOpen(OTHER).orElseThrow().run();
-    read(0, OTHER);
-    pages.recordWrite(new Range(0, 10), ONE);
-    pages.invalidateOnOpen(ONE).orElseThrow().run();
+    pages.invalidateOnOpen(OTHER_THREAD).orElseThrow().run();
+    read(0, OTHER_THREAD);
+    pages.recordWrite(new Range(0, 10), THREAD);
+    pages.invalidateOnOpen(THREAD).orElseThrow().run();
 
-    read(0, ONE);
-    pages.recordWrite(new Range(0, 10), ONE);
-    assertTrue(kept(), "he has read it himself");
-    read(0, OTHER);
-    pages.recordWrite(new Range(0, 10), ONE);
-    assertTrue(kept(), "nothing was dropped since the write before");
+    read(0, THREAD);
+    pages.recordWrite(new Range(0, 10), THREAD);
+    assertTrue(openKeepsCache(), "the writing thread read the page itself");
+    read(0, OTHER_THREAD);
+    pages.recordWrite(new Range(0, 10), THREAD);
+    assertTrue(openKeepsCache(), "no invalidation since the previous write");
   }
 
   @Test
-  void theEndIsDroppedOnceIfItWasReadBeforeAChange() {
-    read(0, ONE);
+  void staleEofPageIsInvalidatedOnce() {
+    read(0, THREAD);
     pages.switchVersion(6);
     assertFalse(pages.hasStaleEof());
-    read(1, ONE);
-    assertEquals(List.of(), drops(pages::invalidateEof));
+    read(1, THREAD);
+    assertEquals(List.of(), invalidatedRanges(pages::invalidateEof));
     pages.markStale();
-    assertTrue(pages.isEofThread(ONE));
-    assertFalse(pages.isEofThread(OTHER));
-    assertEquals(List.of(new Range(SIZE, 2 * PAGE)), drops(pages::invalidateEof));
-    assertEquals(List.of(), drops(pages::invalidateEof));
-    assertFalse(kept(), "the first page is still there");
+    assertTrue(pages.isEofThread(THREAD));
+    assertFalse(pages.isEofThread(OTHER_THREAD));
+    assertEquals(List.of(new Range(SIZE, 2 * PAGE)), invalidatedRanges(pages::invalidateEof));
+    assertEquals(List.of(), invalidatedRanges(pages::invalidateEof));
+    assertFalse(openKeepsCache(), "the first page is still stale");
   }
 
   @Test
-  void anEndThatTheKernelAsksForAgainHasBeenDropped() {
-    read(1, ONE);
+  void rereadingEofPageClearsStaleness() {
+    read(1, THREAD);
     pages.switchVersion(6);
-    read(0, ONE);
+    read(0, THREAD);
     assertTrue(pages.hasStaleEof());
-    read(1, OTHER);
+    read(1, OTHER_THREAD);
     assertFalse(pages.hasStaleEof());
   }
 
   @Test
-  void aLockAfterAChangeMakesVoidOldSizesOnce() {
-    assertEquals(List.of(), drops(pages::invalidateStale));
+  void lockAfterChangeInvalidatesSizeOnce() {
+    assertEquals(List.of(), invalidatedRanges(pages::invalidateStale));
     pages.switchVersion(6);
-    assertEquals(List.of(Range.NONE), drops(pages::invalidateStale));
-    assertEquals(List.of(), drops(pages::invalidateStale));
+    assertEquals(List.of(Range.NONE), invalidatedRanges(pages::invalidateStale));
+    assertEquals(List.of(), invalidatedRanges(pages::invalidateStale));
   }
 
   @Test
-  void dropsWaitForReadsAndThoseThatAreNeedlessByThenAreLeftOut() throws Exception {
-    read(1, ONE);
-    PageCacheState.Fill fill = pages.beginFill(page(1), ONE);
+  void invalidationsWaitForReadsAndRedundantOnesAreSkipped() throws Exception {
+    read(1, THREAD);
+    PageCacheState.Fill fill = pages.beginFill(page(1), THREAD);
     pages.switchVersion(6);
-    List<Range> told = new CopyOnWriteArrayList<>();
-    Thread lock = Thread.ofPlatform().start(() -> pages.invalidateStale(told::add));
+    List<Range> invalidated = new CopyOnWriteArrayList<>();
+    Thread lock = Thread.ofPlatform().start(() -> pages.invalidateStale(invalidated::add));
     awaitWaiting(lock);
-    Thread look = Thread.ofPlatform().start(() -> pages.invalidateEof(told::add));
-    awaitWaiting(look);
-    assertEquals(List.of(), told);
+    Thread stat = Thread.ofPlatform().start(() -> pages.invalidateEof(invalidated::add));
+    awaitWaiting(stat);
+    assertEquals(List.of(), invalidated);
     fill.close();
     lock.join();
-    look.join();
-    assertEquals(List.of(Range.ALL), told);
+    stat.join();
+    assertEquals(List.of(Range.ALL), invalidated);
   }
 }

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractAppendTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Adding to files.
+/// Hadoop's append contract tests.
 final class AppendIT extends AbstractContractAppendTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

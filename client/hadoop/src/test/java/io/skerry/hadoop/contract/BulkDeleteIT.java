@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractBulkDeleteTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Deleting many at once.
+/// Hadoop's bulk delete contract tests.
 final class BulkDeleteIT extends AbstractContractBulkDeleteTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractConcatTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Joining files.
+/// Hadoop's concat contract tests.
 final class ConcatIT extends AbstractContractConcatTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

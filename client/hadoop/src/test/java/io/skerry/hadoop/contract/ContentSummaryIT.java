@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractContentSummaryTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Counting trees.
+/// Hadoop's content summary contract tests.
 final class ContentSummaryIT extends AbstractContractContentSummaryTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

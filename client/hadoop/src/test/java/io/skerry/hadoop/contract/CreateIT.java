@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractCreateTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Making and replacing files.
+/// Hadoop's create and overwrite contract tests.
 final class CreateIT extends AbstractContractCreateTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

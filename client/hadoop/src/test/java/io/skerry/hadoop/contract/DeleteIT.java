@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractDeleteTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Deleting.
+/// Hadoop's delete contract tests.
 final class DeleteIT extends AbstractContractDeleteTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractEtagTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Names of versions.
+/// Hadoop's etag contract tests.
 final class EtagIT extends AbstractContractEtagTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

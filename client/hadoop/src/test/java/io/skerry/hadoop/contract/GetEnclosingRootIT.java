@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractGetEnclosingRoot;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// The root that a path belongs to.
+/// Hadoop's `getEnclosingRoot` contract tests.
 final class GetEnclosingRootIT extends AbstractContractGetEnclosingRoot {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

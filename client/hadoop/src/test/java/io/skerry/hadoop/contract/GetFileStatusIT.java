@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractGetFileStatusTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Statuses and listings.
+/// Hadoop's file status and listing contract tests.
 final class GetFileStatusIT extends AbstractContractGetFileStatusTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -11,33 +11,37 @@ import org.apache.hadoop.fs.permission.AclEntryScope;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 
-/// Access control lists by Hadoop's interface.
-record HadoopAcls(HadoopDoor adapter) implements AclAdapter {
+/// Implements the contract's ACL operations with the Hadoop API.
+record HadoopAcls(HadoopAdapter adapter) implements AclAdapter {
   @Override
-  public void setUsers(String path, Scope scope, Map<String, Integer> rights)
+  public void setUsers(String path, Scope scope, Map<String, Integer> permissions)
       throws AdapterException {
     List<String> entries = new ArrayList<>(List.of("user::rwx", "group::---", "other::---"));
-    rights.forEach(
-        (user, his) ->
+    permissions.forEach(
+        (user, bits) ->
             entries.add(
-                "user:" + user + ':' + new FsPermission(his.shortValue()).getOtherAction().SYMBOL));
+                "user:"
+                    + user
+                    + ':'
+                    + new FsPermission(bits.shortValue()).getOtherAction().SYMBOL));
     String prefix = scope == Scope.DEFAULT ? "default:" : "";
-    List<AclEntry> list =
+    List<AclEntry> acl =
         entries.stream().map(entry -> AclEntry.parseAclEntry(prefix + entry, true)).toList();
-    HadoopDoor.doing(() -> adapter.files().setAcl(adapter.at(path), list));
+    HadoopAdapter.execute(() -> adapter.files().setAcl(adapter.resolve(path), acl));
   }
 
   @Override
   public Map<String, Integer> users(String path, Scope scope) throws AdapterException {
-    AclEntryScope wanted = scope == Scope.DEFAULT ? AclEntryScope.DEFAULT : AclEntryScope.ACCESS;
-    return HadoopDoor.call(() -> adapter.files().getAclStatus(adapter.at(path)))
+    AclEntryScope hadoopScope =
+        scope == Scope.DEFAULT ? AclEntryScope.DEFAULT : AclEntryScope.ACCESS;
+    return HadoopAdapter.call(() -> adapter.files().getAclStatus(adapter.resolve(path)))
         .getEntries()
         .stream()
-        .filter(entry -> entry.getScope() == wanted && entry.getName() != null)
-        .collect(Collectors.toMap(AclEntry::getName, HadoopAcls::rights));
+        .filter(entry -> entry.getScope() == hadoopScope && entry.getName() != null)
+        .collect(Collectors.toMap(AclEntry::getName, HadoopAcls::permissionBits));
   }
 
-  private static int rights(AclEntry entry) {
+  private static int permissionBits(AclEntry entry) {
     return new FsPermission(FsAction.NONE, FsAction.NONE, entry.getPermission()).toShort();
   }
 }

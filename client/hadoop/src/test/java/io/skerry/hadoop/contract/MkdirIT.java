@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractMkdirTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Making directories.
+/// Hadoop's mkdir contract tests.
 final class MkdirIT extends AbstractContractMkdirTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractMultipartUploaderTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Files made of parts.
+/// Hadoop's multipart upload contract tests.
 final class MultipartUploaderIT extends AbstractContractMultipartUploaderTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractOpenTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Opening files for reading, by the builder, too.
+/// Hadoop's `open` and `openFile` contract tests.
 final class OpenIT extends AbstractContractOpenTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

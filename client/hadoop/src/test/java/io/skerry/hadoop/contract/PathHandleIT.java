@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractPathHandleTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Files by handle: changed, moved, both or neither.
+/// Hadoop's path handle contract tests.
 final class PathHandleIT extends AbstractContractPathHandleTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractRenameTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Renaming, with the rules of HDFS.
+/// Hadoop's rename contract tests, with HDFS semantics.
 final class RenameIT extends AbstractContractRenameTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

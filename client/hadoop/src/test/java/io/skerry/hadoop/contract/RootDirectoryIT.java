@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractRootDirectoryTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// What holds at "/", which these tests empty.
+/// Hadoop's root directory contract tests. They delete everything under the root.
 final class RootDirectoryIT extends AbstractContractRootDirectoryTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

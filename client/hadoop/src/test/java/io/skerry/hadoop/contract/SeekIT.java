@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractSeekTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Reading here and there.
+/// Hadoop's seek contract tests.
 final class SeekIT extends AbstractContractSeekTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

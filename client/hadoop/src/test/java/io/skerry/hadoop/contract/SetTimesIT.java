@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractSetTimesTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Setting times.
+/// Hadoop's `setTimes` contract tests.
 final class SetTimesIT extends AbstractContractSetTimesTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -7,7 +7,7 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Binds Hadoop's contract tests to the cluster of the tests, and to nothing else.
+/// Binds Hadoop's contract tests to the test cluster and rejects any other file system.
 final class SkerryContract extends AbstractFSContract {
   private final Path testPath;
 
@@ -17,23 +17,23 @@ final class SkerryContract extends AbstractFSContract {
     addConfResource("contract/skerry.xml");
   }
 
-  /// Tests in a folder of a namespace of the whole cluster.
+  /// Returns a contract for tests that stay within one directory.
   static SkerryContract inCluster() {
     return new SkerryContract(
-        TestCluster.configuration(TestCluster.WHOLE), new Path("/demo/contract"));
+        TestCluster.configuration(TestCluster.CLUSTER_URI), new Path("/demo/contract"));
   }
 
-  /// Tests that may empty "/".
+  /// Returns a contract for tests that may wipe the root directory.
   static SkerryContract inScratch() {
     return new SkerryContract(
-        TestCluster.configuration(TestCluster.SCRATCH), new Path("/contract"));
+        TestCluster.configuration(TestCluster.SCRATCH_URI), new Path("/contract"));
   }
 
   @Override
   public FileSystem getTestFileSystem() throws IOException {
     FileSystem files = FileSystem.get(getConf());
     if (!files.getUri().getScheme().equals(getScheme())) {
-      throw new IOException("the tests would run on " + files.getUri());
+      throw new IOException("refusing to run contract tests on " + files.getUri());
     }
     return files;
   }

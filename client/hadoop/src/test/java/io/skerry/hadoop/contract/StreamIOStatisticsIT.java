@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractStreamIOStatisticsTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// What streams count.
+/// Hadoop's stream statistics contract tests.
 final class StreamIOStatisticsIT extends AbstractContractStreamIOStatisticsTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

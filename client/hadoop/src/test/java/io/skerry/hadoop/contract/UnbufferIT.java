@@ -4,7 +4,7 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.contract.AbstractContractUnbufferTest;
 import org.apache.hadoop.fs.contract.AbstractFSContract;
 
-/// Giving memory back.
+/// Hadoop's unbuffer contract tests.
 final class UnbufferIT extends AbstractContractUnbufferTest {
   @Override
   protected AbstractFSContract createContract(Configuration unused) {

@@ -6,7 +6,7 @@ import org.apache.hadoop.fs.contract.AbstractFSContract;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// Reading many ranges at once, into buffers of both kinds.
+/// Hadoop's vectored read contract tests, with heap and direct buffers.
 @ParameterizedClass(name = "buffers-{0}")
 @MethodSource("params")
 final class VectoredReadIT extends AbstractContractVectoredReadTest {

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// What passes the relay in front of node s1, and what waits.
+/// Tests which traffic the proxy in front of node s1 forwards or delays during a partition.
 class FaultProxyTest {
   private static final int TIMEOUT_MILLIS = 10_000;
-  private static final int SILENCE_MILLIS = 300;
+  private static final int NO_DATA_MILLIS = 300;
   private static final Map<String, Long> THIS_IS_M1 = Map.of("m1", ProcessHandle.current().pid());
 
-  private final Partitions cuts = new Partitions();
+  private final Partitions partitions = new Partitions();
   private ServerSocket echo = unbound();
   private int port;
 
@@ -52,23 +52,23 @@ class FaultProxyTest {
     while (!echo.isClosed()) {
       try {
         Socket caller = echo.accept();
-        Thread.ofVirtual().start(() -> answer(caller));
+        Thread.ofVirtual().start(() -> echoBack(caller));
       } catch (IOException e) {
-        return; // the test is over
+        return; // the test closed the socket
       }
     }
   }
 
-  private static void answer(Socket caller) {
+  private static void echoBack(Socket caller) {
     try (caller) {
       caller.getInputStream().transferTo(caller.getOutputStream());
     } catch (IOException e) {
-      // the caller has gone
+      // The client disconnected.
     }
   }
 
-  private FaultProxy relay(Map<String, Long> processes) throws IOException {
-    return cuts.proxy("s1", port, echo.getLocalPort(), () -> processes);
+  private FaultProxy startProxy(Map<String, Long> processes) throws IOException {
+    return partitions.proxy("s1", port, echo.getLocalPort(), () -> processes);
   }
 
   private Socket connect() throws IOException {
@@ -77,76 +77,76 @@ class FaultProxyTest {
     return socket;
   }
 
-  private static int echoed(Socket socket, int value) throws IOException {
+  private static int roundTrip(Socket socket, int value) throws IOException {
     socket.getOutputStream().write(value);
     return socket.getInputStream().read();
   }
 
-  private static void assertSilent(Socket socket) throws IOException {
-    socket.setSoTimeout(SILENCE_MILLIS);
+  private static void assertNoData(Socket socket) throws IOException {
+    socket.setSoTimeout(NO_DATA_MILLIS);
     assertThrows(SocketTimeoutException.class, () -> socket.getInputStream().read());
     socket.setSoTimeout(TIMEOUT_MILLIS);
   }
 
   @Test
-  void bytesWaitWhileTheCalledNodeIsCutOffAndArriveAfterwards() throws IOException {
-    try (FaultProxy relay = relay(THIS_IS_M1);
+  void trafficToIsolatedNodeIsDelayedUntilPartitionHeals() throws IOException {
+    try (FaultProxy proxy = startProxy(THIS_IS_M1);
         Socket socket = connect()) {
-      assertEquals("127.0.0.1:" + port, relay.address());
-      assertEquals(1, echoed(socket, 1));
+      assertEquals("127.0.0.1:" + port, proxy.address());
+      assertEquals(1, roundTrip(socket, 1));
 
-      cuts.setIsolated(Set.of("s1"));
+      partitions.setIsolated(Set.of("s1"));
       socket.getOutputStream().write(2);
-      assertSilent(socket);
+      assertNoData(socket);
 
-      cuts.setIsolated(Set.of());
+      partitions.setIsolated(Set.of());
       assertEquals(2, socket.getInputStream().read());
     }
   }
 
   @Test
-  void newConnectionsOfANodeThatIsCutOffWait() throws IOException {
-    cuts.setIsolated(Set.of("m1"));
-    try (FaultProxy relay = relay(THIS_IS_M1);
+  void newConnectionsFromIsolatedNodeStall() throws IOException {
+    partitions.setIsolated(Set.of("m1"));
+    try (FaultProxy proxy = startProxy(THIS_IS_M1);
         Socket socket = connect()) {
       socket.getOutputStream().write(3);
-      assertSilent(socket);
+      assertNoData(socket);
 
-      cuts.setIsolated(Set.of("s2"));
-      assertEquals(3, socket.getInputStream().read(), relay.address());
+      partitions.setIsolated(Set.of("s2"));
+      assertEquals(3, socket.getInputStream().read(), proxy.address());
     }
   }
 
   @Test
-  void clientsReachANodeThatIsCutOff() throws IOException {
-    cuts.setIsolated(Set.of("s1"));
-    try (FaultProxy relay = relay(Map.of());
+  void clientsCanReachIsolatedNode() throws IOException {
+    partitions.setIsolated(Set.of("s1"));
+    try (FaultProxy proxy = startProxy(Map.of());
         Socket socket = connect()) {
-      assertEquals(4, echoed(socket, 4), relay.address());
+      assertEquals(4, roundTrip(socket, 4), proxy.address());
     }
   }
 
   @Test
-  void theEndOfAServerEndsTheConnection() throws IOException {
-    try (FaultProxy relay = relay(THIS_IS_M1);
+  void serverCloseIsPropagated() throws IOException {
+    try (FaultProxy proxy = startProxy(THIS_IS_M1);
         Socket socket = connect()) {
-      assertEquals(5, echoed(socket, 5), relay.address());
+      assertEquals(5, roundTrip(socket, 5), proxy.address());
       socket.shutdownOutput();
       assertEquals(-1, socket.getInputStream().read());
     }
   }
 
   @Test
-  void anotherProcessIsToldApartFromThisOne() throws Exception {
+  void identifiesProcessThatOwnsSocket() throws Exception {
     try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      int called = server.getLocalPort();
-      String connect = "exec 3<>/dev/tcp/127.0.0.1/" + called + "; read -r line <&3";
+      int serverPort = server.getLocalPort();
+      String connect = "exec 3<>/dev/tcp/127.0.0.1/" + serverPort + "; read -r line <&3";
       Process other = new ProcessBuilder("bash", "-c", connect).start();
       try (Socket accepted = server.accept()) {
         Map<String, Long> processes =
             Map.of("m1", ProcessHandle.current().pid(), "m2", other.pid());
         Optional<SocketOwners.Caller> caller =
-            SocketOwners.of(accepted.getPort(), called, processes);
+            SocketOwners.of(accepted.getPort(), serverPort, processes);
         assertEquals(Optional.of(new SocketOwners.Caller(Optional.of("m2"))), caller);
       } finally {
         other.destroyForcibly().waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -11,7 +11,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.EncodeTask;
@@ -30,16 +30,17 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P6: a chunk in three copies becomes nine fragments, and no single node decides what these hold.
+/// P6: a chunk with three replicas is encoded into nine shards, and a single faulty node cannot
+/// corrupt them.
 @Timeout(60)
 final class P6ErasureCodingTaskTest {
   private static final String PATH = "/demo/file";
-  private static final ErasureScheme CODING = new ErasureScheme(6, 3);
+  private static final ErasureScheme SCHEME = new ErasureScheme(6, 3);
   private static final int FIRST_SHARD = 1_000;
 
-  /// Fragment n lies on node n + 1.
+  /// Shard n is stored on node n + 1.
   private static final List<ChunkGrant> SHARDS =
-      IntStream.range(0, CODING.shards())
+      IntStream.range(0, SCHEME.shards())
           .mapToObj(
               n -> grant(ChunkId.newBuilder().setHigh(1).setLow(FIRST_SHARD + n).build(), n + 1))
           .toList();
@@ -49,12 +50,12 @@ final class P6ErasureCodingTaskTest {
 
   P6ErasureCodingTaskTest() throws Exception {
     new Random(1).nextBytes(content);
-    cluster.files().longChunks();
+    cluster.files().useLargeChunks();
     CreateOptions options = CreateOptions.defaults().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
       writer.write(content);
     }
-    while (cluster.storages().size() < CODING.shards()) {
+    while (cluster.storages().size() < SCHEME.shards()) {
       cluster.addStorage();
     }
   }
@@ -70,12 +71,14 @@ final class P6ErasureCodingTaskTest {
     return grant.build();
   }
 
-  private void mood(Mood mood, int... nodes) {
-    IntStream.of(nodes).forEach(node -> cluster.storages().get(node - 1).mood(mood));
+  private void setBehavior(Behavior behavior, int... nodes) {
+    IntStream.of(nodes).forEach(node -> cluster.storages().get(node - 1).setBehavior(behavior));
   }
 
-  /// @param members that have the copies; of 1, 2 and 3 the lower ones are asked first
-  private void code(int... members) throws SkerryException {
+  /// Runs an erasure coding task for the file's chunk.
+  ///
+  /// @param members the nodes that store replicas; nodes 1, 2 and 3 are tried in that order
+  private void encode(int... members) throws SkerryException {
     NewChunk chunk = cluster.files().commits().get(0).getChunks(0);
     EncodeTask.Builder task =
         EncodeTask.newBuilder()
@@ -83,15 +86,15 @@ final class P6ErasureCodingTaskTest {
             .setLength(chunk.getLength())
             .setChecksum(chunk.getReceipts(0).getChecksum())
             .setBlockBytes(FakeFiles.BLOCK_BYTES)
-            .setDataShards(CODING.data())
-            .setParityShards(CODING.parity())
+            .setDataShards(SCHEME.data())
+            .setParityShards(SCHEME.parity())
             .addAllWriteGrants(SHARDS)
             .addAllReadGrants(SHARDS);
     for (NodeAddress node : cluster.files().nodes()) {
       task.addNodes(
           node.toBuilder().setUp(node.getNode() == 1).setSite(node.getNode() == 3 ? "far" : ""));
     }
-    cluster.tasks().give(task.build());
+    cluster.tasks().setTask(task.build());
     assertEquals(WorkerTasks.Result.ENCODED, new WorkerTasks(cluster.skerry()).runNext(1).result());
   }
 
@@ -112,36 +115,36 @@ final class P6ErasureCodingTaskTest {
   private FileReader openShards() throws IOException {
     cluster
         .files()
-        .answerOpens(
+        .rewriteOpenReplies(
             reply -> {
               reply
                   .addErasureCodedChunksBuilder()
                   .setChunk(reply.getGrantsBuilder(0).clearMembers().getChunk())
                   .setFirstShard(SHARDS.get(0).getChunk())
-                  .setDataShards(CODING.data())
-                  .setParityShards(CODING.parity());
+                  .setDataShards(SCHEME.data())
+                  .setParityShards(SCHEME.parity());
               return reply.addAllGrants(SHARDS);
             });
     return cluster.skerry().files().open(PATH);
   }
 
   @Test
-  void theOnlyCopyBecomesNineFragmentsOfWhichThreeMayBeLost() throws IOException {
-    code(2);
+  void encodedChunkSurvivesLossOfThreeShards() throws IOException {
+    encode(2);
 
     assertArrayEquals(content, readShards());
-    mood(Mood.FAILING, 1, 4, 6);
+    setBehavior(Behavior.FAILING, 1, 4, 6);
     assertArrayEquals(content, readShards());
-    mood(Mood.WELL, 4);
-    mood(Mood.FAILING, 7);
+    setBehavior(Behavior.HEALTHY, 4);
+    setBehavior(Behavior.FAILING, 7);
     assertArrayEquals(content, readShards());
   }
 
   @Test
-  void fragmentsThatHangGetSpareOnesBesideThem() throws IOException {
-    code(2);
-    mood(Mood.FAILING, 1);
-    mood(Mood.SILENT, 7, 8);
+  void hungShardReadsAreHedged() throws IOException {
+    encode(2);
+    setBehavior(Behavior.FAILING, 1);
+    setBehavior(Behavior.UNRESPONSIVE, 7, 8);
 
     assertArrayEquals(Arrays.copyOf(content, 10), readShards(10));
 
@@ -149,33 +152,34 @@ final class P6ErasureCodingTaskTest {
   }
 
   @Test
-  void aSlowFragmentIsStillTakenWhenItsSparesFail() throws IOException {
-    code(2);
-    mood(Mood.FAILING, 1, 8, 9);
-    mood(Mood.SLOW, 2);
+  void slowShardIsUsedIfHedgedReadsFail() throws IOException {
+    encode(2);
+    setBehavior(Behavior.FAILING, 1, 8, 9);
+    setBehavior(Behavior.SLOW, 2);
 
     assertArrayEquals(Arrays.copyOf(content, 10), readShards(10));
   }
 
   @ParameterizedTest
   @ValueSource(ints = {1, 2, 3})
-  void aForgeryWithTheRightChecksumIsOutvoted(int forger) throws IOException {
-    cluster.storages().get(forger - 1).forge();
+  void forgedReplicaWithValidChecksumIsOutvoted(int faultyNode) throws IOException {
+    cluster.storages().get(faultyNode - 1).forge();
 
-    code(1, 2, 3);
+    encode(1, 2, 3);
 
     assertArrayEquals(content, readShards());
   }
 
   @Test
-  void copiesStayUnlessTwoAgree() {
+  void encodingRequiresTwoMatchingReplicas() {
     cluster.storages().get(0).forge();
 
-    String differ = String.valueOf(assertThrows(SkerryException.class, () -> code(1, 2)));
-    String alone = String.valueOf(assertThrows(SkerryException.class, () -> code(1, 4)));
+    String mismatchError = String.valueOf(assertThrows(SkerryException.class, () -> encode(1, 2)));
+    String singleReplicaError =
+        String.valueOf(assertThrows(SkerryException.class, () -> encode(1, 4)));
 
-    assertTrue(differ.contains("s1") && differ.contains("s2"), differ);
-    assertTrue(alone.contains("stays in copies"), alone);
-    assertEquals(0, cluster.tasks().coded());
+    assertTrue(mismatchError.contains("s1") && mismatchError.contains("s2"), mismatchError);
+    assertTrue(singleReplicaError.contains("cannot erasure-code chunk"), singleReplicaError);
+    assertEquals(0, cluster.tasks().shardCommits());
   }
 }

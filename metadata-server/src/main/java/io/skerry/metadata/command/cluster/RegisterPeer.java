@@ -66,7 +66,7 @@ public record RegisterPeer(
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
           ("Metadata server %s is registered at %s, not %s, and its address cannot change; restore"
-               + " the address, or remove the server and join a new one")
+                  + " the address, or remove the server and join a new one")
               .formatted(name, existing.address(), address));
     }
   }
@@ -79,7 +79,7 @@ public record RegisterPeer(
             other.isMember()
                 ? "Address %s is in use by metadata server %s".formatted(address, other.name())
                 : ("Address %s belonged to removed metadata server %s and cannot be reused; choose"
-                       + " another port")
+                        + " another port")
                     .formatted(address, other.name()));
       }
     }

@@ -57,7 +57,7 @@ public record RemoveNode(int node, boolean lost, List<Integer> unneeded) impleme
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           ("Node %s is down and still needed in %d placement groups; start it, or use --lost if it"
-               + " is permanently lost")
+                  + " is permanently lost")
               .formatted(existing.name(), groups));
     }
   }

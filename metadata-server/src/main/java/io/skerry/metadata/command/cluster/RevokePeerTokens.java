@@ -22,7 +22,7 @@ public record RevokePeerTokens(String name) implements Command {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s"
-               + " and join a new server")
+                  + " and join a new server")
               .formatted(name, name));
     }
     unused.forEach(token -> state.delete(token.key()));

@@ -64,8 +64,8 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
             ("Node %s cannot be drained: %d shards need as many other storage nodes, but there are"
-                 + " only %d; add a node, or change the erasure scheme and see skerry namespace"
-                 + " transcode --help")
+                    + " only %d; add a node, or change the erasure scheme and see skerry namespace"
+                    + " transcode --help")
                 .formatted(node.name(), stripe.size(), others));
       }
     }

@@ -41,7 +41,7 @@ public record StartNodeMaintenance(int node, Duration duration, long nowMillis) 
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
             ("Without node %s, some chunks would have only %d of %d replicas available; wait until"
-                 + " skerry health is ok and service one node at a time")
+                    + " skerry health is ok and service one node at a time")
                 .formatted(existing.name(), available, group.replicas()));
       }
     }

@@ -111,7 +111,7 @@ final class MasterKeyRotation {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
             ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run:"
-                 + " skerry node remove %1$s --lost")
+                    + " skerry node remove %1$s --lost")
                 .formatted(server.name()));
       }
       String problem = availableKeys(server).problem();

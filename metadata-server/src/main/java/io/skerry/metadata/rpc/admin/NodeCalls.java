@@ -181,9 +181,9 @@ final class NodeCalls {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
           ("%d chunks would lose their last replica if node %s were removed; restart the node, or"
-               + " delete the affected files and release the backups that retain them (list them"
-               + " with: skerry fsck --data); replicas on nodes that skerry health reports as"
-               + " inconsistent count only once those are repaired")
+                  + " delete the affected files and release the backups that retain them (list them"
+                  + " with: skerry fsck --data); replicas on nodes that skerry health reports as"
+                  + " inconsistent count only once those are repaired")
               .formatted(lost, node.name()));
     }
   }

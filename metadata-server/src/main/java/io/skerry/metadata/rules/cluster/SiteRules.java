@@ -80,7 +80,7 @@ public final class SiteRules {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           ("A site constraint (%s) cannot be combined with inline files, because metadata may be"
-               + " stored at any site")
+                  + " stored at any site")
               .formatted(policy.sites()));
     }
     Optional<SiteErasureCoding> layout =

@@ -63,7 +63,7 @@ public record VoterLiveness(List<String> up, List<String> voting) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           ("The limit of %d voting metadata servers has been reached; remove one first, or add this"
-               + " one as a learner: skerry join --learner")
+                  + " one as a learner: skerry join --learner")
               .formatted(MAX_VOTERS));
     }
   }

@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.batch;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.rules.permission.Caller;
@@ -15,12 +15,12 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// A token with a scope has sessions of its own.
+/// P5: the sessions of a scoped access token are isolated from those of its user.
 class P5ScopedSessionTest {
   private static final Caller TOKEN =
       new Caller(ALICE.principal(), ALICE.uid(), ALICE.gid(), ALICE.groups(), false, "/demo");
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
   private Outcome mkdir(Caller caller, long session, long number) {
     MakeDirectory command =
@@ -30,16 +30,17 @@ class P5ScopedSessionTest {
   }
 
   @Test
-  void itNeitherEndsNorUsesThoseOfItsUser() {
-    long hers = fixture.session(ALICE);
-    long own = fixture.session(TOKEN);
+  void scopedTokenCannotUseOrEndUserSession() {
+    long userSession = fixture.openSession(ALICE);
+    long tokenSession = fixture.openSession(TOKEN);
 
-    fixture.rejected(ErrorCode.NOT_PERMITTED, new EndSession(TOKEN, hers, fixture.nowMillis()));
-    Outcome foreign = mkdir(TOKEN, hers, 1L << 60);
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new EndSession(TOKEN, userSession, fixture.nowMillis()));
+    Outcome outcome = mkdir(TOKEN, userSession, 1L << 60);
 
-    assertEquals(ErrorCode.SESSION_LOST, assertInstanceOf(Outcome.Rejected.class, foreign).code());
-    assertInstanceOf(Outcome.Done.class, mkdir(ALICE, hers, 1));
-    assertInstanceOf(Outcome.Done.class, mkdir(TOKEN, own, 1));
-    fixture.done(new EndSession(TOKEN, own, fixture.nowMillis()));
+    assertEquals(ErrorCode.SESSION_LOST, assertInstanceOf(Outcome.Rejected.class, outcome).code());
+    assertInstanceOf(Outcome.Done.class, mkdir(ALICE, userSession, 1));
+    assertInstanceOf(Outcome.Done.class, mkdir(TOKEN, tokenSession, 1));
+    fixture.runOk(new EndSession(TOKEN, tokenSession, fixture.nowMillis()));
   }
 }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.erasure;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.backup.ImportBackups;
 import io.skerry.metadata.command.cluster.SetNodeAdminState;
 import io.skerry.metadata.command.fs.Unlink;
@@ -40,40 +40,41 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Chunks that lie in fragments: copies go only when every fragment is there, and everything goes
-/// with the file.
+/// Tests erasure-coded chunks: replicas are deleted only while all shards are available, and shards
+/// are deleted with the file.
 class CommitErasureCodingTest {
   private static final Caller WORKER = new Caller("worker/w1", 0, 0, List.of(), true);
-  private static final ErasureScheme CODING = new ErasureScheme(2, 1);
+  private static final ErasureScheme SCHEME = new ErasureScheme(2, 1);
   private static final int LENGTH = 5 << 20;
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private long worker;
   private Chunk chunk;
 
   @BeforeEach
   void writeFile() {
-    fixture.done(fixture.stripe(11, List.of(1, 2, 4)));
-    Inode file = fixture.file(ALICE, "f", 0640);
-    long session = fixture.session(ALICE);
-    ChunkId id = fixture.chunks(ALICE, session, 1).get(0);
-    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, id, 0, LENGTH, 3)));
+    fixture.runOk(fixture.stripe(11, List.of(1, 2, 4)));
+    Inode file = fixture.createFile(ALICE, "f", 0640);
+    long session = fixture.openSession(ALICE);
+    ChunkId id = fixture.allocateChunks(ALICE, session, 1).get(0);
+    fixture.runOk(
+        fixture.commit(ALICE, session, file, fixture.writtenChunk(session, id, 0, LENGTH, 3)));
     chunk = row(id).orElseThrow();
-    worker = fixture.session(WORKER);
+    worker = fixture.openSession(WORKER);
   }
 
   private Optional<Chunk> row(ChunkId id) {
     return fixture.store().get(Chunk.key(id));
   }
 
-  private List<ChunkId> places() {
-    AllocationRequest demand = new AllocationRequest(worker, 1, 7, List.of(), 0);
-    return fixture.done(new AllocateStripe(WORKER, NAMESPACE, CODING, demand)).chunks();
+  private List<ChunkId> allocateShards() {
+    AllocationRequest allocation = new AllocationRequest(worker, 1, 7, List.of(), 0);
+    return fixture.runOk(new AllocateStripe(WORKER, NAMESPACE, SCHEME, allocation)).chunks();
   }
 
-  private List<ChunkId> code() {
-    List<ChunkId> shards = places();
-    fixture.done(fixture.coded(WORKER, worker, chunk, CODING, shards));
+  private List<ChunkId> encode() {
+    List<ChunkId> shards = allocateShards();
+    fixture.runOk(fixture.commitShards(WORKER, worker, chunk, SCHEME, shards));
     return shards;
   }
 
@@ -82,27 +83,27 @@ class CommitErasureCodingTest {
   }
 
   @Test
-  void copiesGoOnceEveryFragmentIsOnANodeThatIsUp() {
-    List<ChunkId> shards = code();
+  void replicasAreDeletedOnlyWhileAllShardsAreAvailable() {
+    List<ChunkId> shards = encode();
     assertEquals(shards, row(chunk.id()).orElseThrow().shardSet().orElseThrow().shards());
     assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
     assertEquals(List.of(chunk.id()), deletes(2).stream().map(Garbage::chunk).toList());
 
     Node four = fixture.store().get(Node.key(4)).orElseThrow();
     change(new Change.Put(four.withState(false, four.address(), four.space())));
-    assertEquals(List.of(), deletes(2), "a fragment is not to be had");
+    assertEquals(List.of(), deletes(2), "a shard is unavailable");
     change(new Change.Put(four));
     change(new Change.Put(new MissingReplica(4, 13, shards.get(2), true)));
-    assertEquals(List.of(), deletes(2), "a fragment is damaged");
+    assertEquals(List.of(), deletes(2), "a shard is corrupt");
   }
 
   @Test
-  void aStripeThatWasClosedMeanwhileTakesNoFragments() {
-    List<ChunkId> shards = places();
-    Command commit = fixture.coded(WORKER, worker, chunk, CODING, shards);
-    fixture.done(new ReconcileStripes());
+  void commitToClosedStripeIsRejected() {
+    List<ChunkId> shards = allocateShards();
+    Command commit = fixture.commitShards(WORKER, worker, chunk, SCHEME, shards);
+    fixture.runOk(new ReconcileStripes());
 
-    fixture.rejected(ErrorCode.STALE_EPOCH, commit);
+    fixture.assertRejected(ErrorCode.STALE_EPOCH, commit);
   }
 
   private void change(Change change) {
@@ -110,8 +111,8 @@ class CommitErasureCodingTest {
   }
 
   @Test
-  void aFragmentIsMadeOfOthersWhenItsNodeIsGone() {
-    List<ChunkId> shards = code();
+  void missingShardIsRebuiltFromOtherShards() {
+    List<ChunkId> shards = encode();
     change(new Change.Put(new MissingReplica(4, 13, shards.get(2), true)));
     NodeTasks.Fetch fetch = new NodeTasks().fetches(fixture.store(), 4).get(0);
     assertEquals(List.of(), fetch.sources());
@@ -124,15 +125,17 @@ class CommitErasureCodingTest {
     Node one = fixture.store().get(Node.key(1)).orElseThrow();
     change(new Change.Put(one.withState(false, one.address(), one.space())));
     assertEquals(
-        Optional.empty(), new NodeTasks().fetches(fixture.store(), 4).get(0).rebuild(), "too few");
+        Optional.empty(),
+        new NodeTasks().fetches(fixture.store(), 4).get(0).rebuild(),
+        "too few shards to rebuild");
   }
 
   @Test
-  void fragmentsGoWithTheFile() {
-    List<ChunkId> shards = code();
+  void shardsAreDeletedWithFile() {
+    List<ChunkId> shards = encode();
     PlacementGroup last = fixture.store().get(PlacementGroup.key(13)).orElseThrow();
-    change(new Change.Put(last.withMembers(List.of()))); // its node was lost
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    change(new Change.Put(last.withMembers(List.of()))); // simulates node loss
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
     for (int i = 0; i < 10; i++) {
       fixture.run(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
     }
@@ -143,87 +146,92 @@ class CommitErasureCodingTest {
   }
 
   @Test
-  void copiesStayAsLongAsABackupMayKnowThem() {
-    backups(new Backup(3, 5, 1 << 30, "admin", true));
-    code();
-    Chunk both = row(chunk.id()).orElseThrow();
-    assertEquals(chunk.pg(), both.pg());
+  void replicasAreRetainedWhileBackupMayReferenceThem() {
+    importBackups(new Backup(3, 5, 1 << 30, "admin", true));
+    encode();
+    Chunk encoded = row(chunk.id()).orElseThrow();
+    assertEquals(chunk.pg(), encoded.pg());
     assertEquals(List.of(), fixture.store().all(Garbage.class));
-    assertEquals(0, dropped());
+    assertEquals(0, dropReplicas());
 
-    backups(new Backup(4, 6, 1 << 30, "admin", true)); // this one knows the fragments
-    assertEquals(1, dropped());
+    importBackups(new Backup(4, 6, 1 << 30, "admin", true)); // This backup references the shards.
+    assertEquals(1, dropReplicas());
     assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
   }
 
   @Test
-  void copiesThatWereKeptStayAndAreReadWhileFragmentsAreMissing() throws Exception {
-    backups(new Backup(3, 5, 1 << 30, "admin", true));
-    List<ChunkId> shards = code();
-    assertTrue(opened().chunks().getFirst().hasNoReplicas(), "the copies may go unannounced");
+  void retainedReplicasServeReadsWhileShardsAreMissing() throws Exception {
+    importBackups(new Backup(3, 5, 1 << 30, "admin", true));
+    List<ChunkId> shards = encode();
+    assertTrue(
+        open().chunks().getFirst().hasNoReplicas(),
+        "readers must not rely on replicas that can be deleted at any time");
     change(new Change.Put(new MissingReplica(4, 13, shards.get(2), true)));
     change(new Change.Put(new MissingReplica(2, 12, shards.get(1), true)));
-    backups();
-    assertEquals(0, dropped());
-    assertEquals(List.of(chunk.pg()), opened().chunks().stream().map(Chunk::pg).toList());
+    importBackups();
+    assertEquals(0, dropReplicas());
+    assertEquals(List.of(chunk.pg()), open().chunks().stream().map(Chunk::pg).toList());
   }
 
   @Test
-  void whoHasTheFileOpenLearnsThatItLiesElsewhere() throws Exception {
-    long before = opened().layout();
-    code();
-    assertNotEquals(before, opened().layout());
+  void encodingChangesLayoutVersion() throws Exception {
+    long before = open().layout();
+    encode();
+    assertNotEquals(before, open().layout());
   }
 
-  private OpenForRead.Content opened() throws RejectedException {
+  private OpenForRead.Content open() throws RejectedException {
     return new OpenForRead(ALICE, at("f"), 0, 10, 0).execute(fixture.store());
   }
 
   @Test
-  void aRestoredClusterLeavesTheCopiesThatAnEarlierBackupKnows() {
-    backups(new Backup(3, 5, 1 << 30, "admin", true));
-    code();
-    Chunk both = row(chunk.id()).orElseThrow();
-    change(new Change.Put(both.withShards(both.shardSet().orElseThrow(), /* copies= */ false)));
-    ClusterIdentity was = fixture.store().get(ClusterIdentity.singletonKey()).orElseThrow();
+  void restoredClusterRetainsOldReplicasUntilFinalized() {
+    importBackups(new Backup(3, 5, 1 << 30, "admin", true));
+    encode();
+    Chunk encoded = row(chunk.id()).orElseThrow();
+    change(
+        new Change.Put(encoded.withShards(encoded.shardSet().orElseThrow(), /* copies= */ false)));
+    ClusterIdentity original = fixture.store().get(ClusterIdentity.singletonKey()).orElseThrow();
     ClusterIdentity restored =
-        new ClusterIdentity(was.cluster(), was.incarnation() + 1, was.formatLevel(), 1);
-    ReconcileReplicas found =
+        new ClusterIdentity(
+            original.cluster(), original.incarnation() + 1, original.formatLevel(), 1);
+    ReconcileReplicas reconcile =
         new ReconcileReplicas(fixture.nowMillis(), 2, chunk.pg(), List.of(), List.of(chunk.id()));
     change(new Change.Put(restored.withOrphanPolicy(ClusterIdentity.OrphanPolicy.RETAIN)));
-    assertEquals(List.of(0L, 0L), fixture.done(found).ids());
+    assertEquals(List.of(0L, 0L), fixture.runOk(reconcile).ids());
     change(new Change.Put(restored.withOrphanPolicy(ClusterIdentity.OrphanPolicy.DELETE)));
-    assertEquals(List.of(0L, 1L), fixture.done(found).ids());
+    assertEquals(List.of(0L, 1L), fixture.runOk(reconcile).ids());
   }
 
   @Test
-  void aDrainNeedsAsManyOtherNodesAsFragments() {
-    fixture.done(fixture.stripe(21, List.of(1, 2, 3, 4)));
-    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(1, Node.AdminState.DRAINING));
+  void drainRequiresOneRemainingNodePerShard() {
+    fixture.runOk(fixture.stripe(21, List.of(1, 2, 3, 4)));
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new SetNodeAdminState(1, Node.AdminState.DRAINING));
   }
 
-  private long dropped() {
-    return fixture.done(new DropReplicas(fixture.nowMillis(), List.of(chunk.id()))).ids().get(0);
+  private long dropReplicas() {
+    return fixture.runOk(new DropReplicas(fixture.nowMillis(), List.of(chunk.id()))).ids().get(0);
   }
 
-  private void backups(Backup... backups) {
+  private void importBackups(Backup... backups) {
     long version = fixture.store().get(MapVersion.singletonKey()).orElseThrow().version();
-    fixture.done(new ImportBackups(1, version, List.of(backups)));
+    fixture.runOk(new ImportBackups(1, version, List.of(backups)));
   }
 
   @Test
-  void onlyOneOfEachFragmentIsTaken() {
-    List<ChunkId> shards = places();
-    CommitErasureCoding right = fixture.coded(WORKER, worker, chunk, CODING, shards);
-    fixture.rejected(
-        ErrorCode.NOT_ENOUGH_REPLICAS, with(right, worker, right.receipts().subList(0, 2)));
-    fixture.rejected(
-        ErrorCode.NOT_ENOUGH_REPLICAS, with(right, worker, right.receipts().reversed()));
-    fixture.rejected(
-        ErrorCode.NOT_ALLOCATED, with(right, fixture.session(WORKER), right.receipts()));
-    fixture.done(right);
-    fixture.rejected(ErrorCode.STALE, right);
+  void commitRequiresOneReceiptPerShardInOrder() {
+    List<ChunkId> shards = allocateShards();
+    CommitErasureCoding valid = fixture.commitShards(WORKER, worker, chunk, SCHEME, shards);
+    fixture.assertRejected(
+        ErrorCode.NOT_ENOUGH_REPLICAS, with(valid, worker, valid.receipts().subList(0, 2)));
+    fixture.assertRejected(
+        ErrorCode.NOT_ENOUGH_REPLICAS, with(valid, worker, valid.receipts().reversed()));
+    fixture.assertRejected(
+        ErrorCode.NOT_ALLOCATED, with(valid, fixture.openSession(WORKER), valid.receipts()));
+    fixture.runOk(valid);
+    fixture.assertRejected(ErrorCode.STALE, valid);
   }
 
   private static CommitErasureCoding with(

@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.replication.ConfirmTasks;
 import io.skerry.metadata.model.Allocation;
@@ -35,13 +35,13 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CommitFileTest {
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(ALICE);
-  private final Inode file = fixture.file(ALICE, "f", 0644);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(ALICE);
+  private final Inode file = fixture.createFile(ALICE, "f", 0644);
 
   private NewChunk chunk(long offset, int length, int replicas) {
-    ChunkId id = fixture.chunks(ALICE, session, 1).get(0);
-    return fixture.written(session, id, offset, length, replicas);
+    ChunkId id = fixture.allocateChunks(ALICE, session, 1).get(0);
+    return fixture.writtenChunk(session, id, offset, length, replicas);
   }
 
   private List<String> extents() {
@@ -51,9 +51,9 @@ class CommitFileTest {
   }
 
   @Test
-  void newBytesTrimAndSplitWhatTheyCover() {
-    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
-    fixture.done(fixture.commit(ALICE, session, file, chunk(40, 20, 3)));
+  void overwriteTrimsAndSplitsExtents() {
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(40, 20, 3)));
 
     assertEquals(List.of("0+40@1:0", "40+20@2:0", "60+40@1:60"), extents());
     assertEquals(80, fixture.store().all(Chunk.class).get(0).liveBytes());
@@ -62,97 +62,104 @@ class CommitFileTest {
   }
 
   @Test
-  void aChunkWithoutLiveBytesBecomesGarbageAfterTheGrace() {
-    fixture.done(fixture.commit(ALICE, session, file, chunk(10, 100, 2)));
-    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 110, 3)));
+  void unreferencedChunkBecomesGarbageAfterGracePeriod() {
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(10, 100, 2)));
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(0, 110, 3)));
 
     Garbage garbage = fixture.store().all(Garbage.class).get(0);
     assertEquals(1, garbage.chunk().low());
     assertEquals(3, garbage.nodes().size());
     assertEquals(fixture.nowMillis() + 60_000, garbage.notBeforeMillis());
-    assertEquals(List.of(), fixture.store().all(MissingReplica.class), "debts go with their chunk");
+    assertEquals(
+        List.of(),
+        fixture.store().all(MissingReplica.class),
+        "missing-replica rows are deleted with their chunk");
     assertEquals(1, fixture.store().all(FileKey.class).get(0).chunks());
   }
 
   @Test
-  void replaceIsTheWholeContent() {
-    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3), chunk(100, 50, 3)));
-    fixture.done(Scene.replacing(fixture.commit(ALICE, session, file, chunk(0, 7, 3))));
+  void replaceDiscardsAllExistingData() {
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(0, 100, 3), chunk(100, 50, 3)));
+    fixture.runOk(MetadataFixture.replacing(fixture.commit(ALICE, session, file, chunk(0, 7, 3))));
 
     assertEquals(List.of("0+7@3:0"), extents());
     assertEquals(7, fixture.stat("f").size());
-    fixture.done(Scene.replacing(fixture.commit(ALICE, session, file)));
+    fixture.runOk(MetadataFixture.replacing(fixture.commit(ALICE, session, file)));
     assertEquals(0, fixture.stat("f").size());
   }
 
   @Test
-  void p1TooFewReceiptsAreRefusedAndMissingCopiesAreDebts() {
+  void p1CommitRequiresMinReplicasAndRecordsMissingOnes() {
     NewChunk one = chunk(0, 10, 1);
-    fixture.rejected(ErrorCode.NOT_ENOUGH_REPLICAS, fixture.commit(ALICE, session, file, one));
-    NewChunk two = fixture.written(session, one.chunk(), 0, 10, 2);
-    fixture.done(fixture.commit(ALICE, session, file, two));
+    fixture.assertRejected(
+        ErrorCode.NOT_ENOUGH_REPLICAS, fixture.commit(ALICE, session, file, one));
+    NewChunk two = fixture.writtenChunk(session, one.chunk(), 0, 10, 2);
+    fixture.runOk(fixture.commit(ALICE, session, file, two));
 
     assertEquals(1, fixture.store().all(MissingReplica.class).size());
   }
 
   @Test
-  void p1ReceiptsMustBeOfDifferentMembersAndAgree() {
+  void p1ReceiptsMustComeFromDistinctMembersAndAgree() {
     NewChunk good = chunk(0, 10, 2);
     ChunkReceipt first = good.receipts().get(0);
     ChunkReceipt other =
         new ChunkReceipt(
             first.incarnation(), first.pg(), first.epoch(), 2, good.chunk(), 10, 12345);
-    ChunkReceipt foreign =
+    ChunkReceipt nonMember =
         new ChunkReceipt(
             first.incarnation(), first.pg(), first.epoch(), 9, good.chunk(), 10, first.checksum());
     for (List<ChunkReceipt> bad :
-        List.of(List.of(first, first), List.of(first, other), List.of(first, foreign))) {
-      fixture.rejected(
+        List.of(List.of(first, first), List.of(first, other), List.of(first, nonMember))) {
+      fixture.assertRejected(
           ErrorCode.NOT_ENOUGH_REPLICAS,
           fixture.commit(ALICE, session, file, new NewChunk(0, good.chunk(), 10, bad)));
     }
   }
 
   @Test
-  void p1AReceiptThatDoesNotFitIsADebtAndSpoilsNoOthers() {
-    for (int lie = 0; lie < 4; lie++) {
-      NewChunk good = chunk(10L * lie, 10, 3);
-      ChunkReceipt real = good.receipts().get(0);
-      List<ChunkReceipt> shown = new ArrayList<>(good.receipts());
-      shown.set(
+  void p1InvalidReceiptCountsAsMissingReplica() {
+    for (int fault = 0; fault < 4; fault++) {
+      NewChunk good = chunk(10L * fault, 10, 3);
+      ChunkReceipt valid = good.receipts().get(0);
+      List<ChunkReceipt> receipts = new ArrayList<>(good.receipts());
+      receipts.set(
           0,
           new ChunkReceipt(
-              real.incarnation(),
-              real.pg() + (lie == 0 ? 1 : 0),
-              real.epoch() + (lie == 1 ? 1 : 0),
-              lie == 2 ? 9 : real.node(),
-              real.chunk(),
-              lie == 3 ? 11 : 10,
+              valid.incarnation(),
+              valid.pg() + (fault == 0 ? 1 : 0),
+              valid.epoch() + (fault == 1 ? 1 : 0),
+              fault == 2 ? 9 : valid.node(),
+              valid.chunk(),
+              fault == 3 ? 11 : 10,
               12345));
-      NewChunk chunk = new NewChunk(good.offset(), good.chunk(), 10, shown);
+      NewChunk chunk = new NewChunk(good.offset(), good.chunk(), 10, receipts);
 
-      fixture.done(fixture.commit(ALICE, session, file, chunk));
+      fixture.runOk(fixture.commit(ALICE, session, file, chunk));
 
-      assertEquals(lie + 1, fixture.store().all(MissingReplica.class).size());
+      assertEquals(fault + 1, fixture.store().all(MissingReplica.class).size());
       assertEquals(
-          real.checksum(), fixture.store().get(Chunk.key(real.chunk())).orElseThrow().checksum());
+          valid.checksum(), fixture.store().get(Chunk.key(valid.chunk())).orElseThrow().checksum());
     }
   }
 
   @Test
-  void receiptsOfMembersOutliveAChangeOfTheirGroup() {
+  void receiptsSurviveMembershipChange() {
     NewChunk old = chunk(0, 10, 3);
-    moved(PlacementGroup.State.LEAVING, PlacementGroup.State.BACKFILLING);
+    replaceFirstMembers(PlacementGroup.State.LEAVING, PlacementGroup.State.BACKFILLING);
 
-    fixture.done(fixture.commit(ALICE, session, file, old));
+    fixture.runOk(fixture.commit(ALICE, session, file, old));
 
-    assertEquals(1, fixture.store().all(MissingReplica.class).size(), "the new member has none");
+    assertEquals(
+        1, fixture.store().all(MissingReplica.class).size(), "the new member has no replica");
   }
 
   @Test
-  void theOwnersTimesComeWithTheCommit() {
+  void commitAppliesModeAndTimestamps() {
     CommitFile plain = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
-    fixture.done(Scene.at(plain, new CommitFile.Attributes(OptionalInt.of(0751), 7, 8)));
+    fixture.runOk(
+        MetadataFixture.withAttributes(
+            plain, new CommitFile.Attributes(OptionalInt.of(0751), 7, 8)));
 
     assertEquals(0751, fixture.stat("f").ownership().mode());
     assertEquals(7, fixture.stat("f").times().atimeNanos());
@@ -160,49 +167,50 @@ class CommitFileTest {
     assertEquals(plain.nowNanos(), fixture.stat("f").times().ctimeNanos());
 
     CommitFile later = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
-    fixture.done(later);
+    fixture.runOk(later);
     assertEquals(7, fixture.stat("f").times().atimeNanos());
     assertEquals(later.nowNanos(), fixture.stat("f").times().mtimeNanos());
   }
 
   @Test
-  void receiptsOfWhoHasLeftDoNotCount() {
+  void receiptsFromSurplusMembersAreIgnored() {
     NewChunk old = chunk(0, 10, 2);
-    moved(PlacementGroup.State.SURPLUS, PlacementGroup.State.FULL);
+    replaceFirstMembers(PlacementGroup.State.SURPLUS, PlacementGroup.State.FULL);
 
-    fixture.rejected(ErrorCode.STALE_EPOCH, fixture.commit(ALICE, session, file, old));
+    fixture.assertRejected(ErrorCode.STALE_EPOCH, fixture.commit(ALICE, session, file, old));
   }
 
-  /// In every placement group the first member goes and the node that was none comes.
-  private void moved(PlacementGroup.State going, PlacementGroup.State coming) {
-    ImportClusterMap now = Scene.adoption(2);
+  /// In every placement group, changes the state of the first member and adds the remaining node.
+  private void replaceFirstMembers(
+      PlacementGroup.State oldMemberState, PlacementGroup.State newMemberState) {
+    ImportClusterMap map = MetadataFixture.clusterMapImport(2);
     List<PlacementGroup> groups = new ArrayList<>();
-    for (PlacementGroup group : now.placementGroups()) {
+    for (PlacementGroup group : map.placementGroups()) {
       List<PlacementGroup.Member> members = new ArrayList<>(group.members());
       int fourth = IntStream.rangeClosed(1, 4).filter(n -> !group.nodes().contains(n)).sum();
-      members.set(0, new PlacementGroup.Member(members.get(0).node(), going, 2));
-      members.add(new PlacementGroup.Member(fourth, coming, 2));
+      members.set(0, new PlacementGroup.Member(members.get(0).node(), oldMemberState, 2));
+      members.add(new PlacementGroup.Member(fourth, newMemberState, 2));
       groups.add(new PlacementGroup(group.id(), 2, group.replicas(), members));
     }
-    fixture.done(
-        new ImportClusterMap(5, 1, now.cluster(), 2, now.nodes(), groups, now.namespaces()));
+    fixture.runOk(
+        new ImportClusterMap(5, 1, map.cluster(), 2, map.nodes(), groups, map.namespaces()));
   }
 
   @Test
-  void aChunkIsCommittedOnce() {
+  void chunkCannotBeCommittedTwice() {
     NewChunk chunk = chunk(0, 10, 3);
-    fixture.done(fixture.commit(ALICE, session, file, chunk));
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk));
 
-    fixture.rejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, session, file, chunk));
+    fixture.assertRejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, session, file, chunk));
   }
 
   @Test
-  void chunksOfAnotherSessionAreRefused() {
-    long other = fixture.session(ALICE);
+  void chunksOfAnotherSessionAreRejected() {
+    long other = fixture.openSession(ALICE);
     NewChunk chunk = chunk(0, 10, 3);
 
-    fixture.rejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, other, file, chunk));
-    fixture.rejected(ErrorCode.SESSION_LOST, fixture.commit(BOB, session, file, chunk));
+    fixture.assertRejected(ErrorCode.NOT_ALLOCATED, fixture.commit(ALICE, other, file, chunk));
+    fixture.assertRejected(ErrorCode.SESSION_LOST, fixture.commit(BOB, session, file, chunk));
   }
 
   @Test
@@ -220,89 +228,95 @@ class CommitFileTest {
             CommitFile.WriteMode.REPLACE,
             CommitFile.Attributes.NONE,
             1);
-    fixture.done(commit);
+    fixture.runOk(commit);
 
-    fixture.rejected(ErrorCode.VERSION_CONFLICT, late);
+    fixture.assertRejected(ErrorCode.VERSION_CONFLICT, late);
   }
 
   @Test
-  void p5OnlyWhoOpenedForWritingCommits() {
-    long bobs = fixture.session(BOB);
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobs, file));
-    AllocationRequest demand = new AllocationRequest(bobs, 1, 7, List.of(), 0);
-    OpenForWrite open = new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, demand);
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, open);
+  void p5CommitRequiresOpenForWrite() {
+    long bobSession = fixture.openSession(BOB);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobSession, file));
+    AllocationRequest allocation = new AllocationRequest(bobSession, 1, 7, List.of(), 0);
+    OpenForWrite open =
+        new OpenForWrite(fixture.tick(), BOB, at("f"), MetadataFixture.KEY, allocation);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, open);
     chmod(0666);
-    ChunkId chunk = fixture.done(open).chunks().get(0);
+    ChunkId chunk = fixture.runOk(open).chunks().get(0);
     chmod(0600);
 
-    fixture.done(fixture.commit(BOB, bobs, file, fixture.written(bobs, chunk, 0, 5, 3)));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, open);
+    fixture.runOk(
+        fixture.commit(BOB, bobSession, file, fixture.writtenChunk(bobSession, chunk, 0, 5, 3)));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, open);
   }
 
   @Test
-  void p6OnlyWhatTheSessionHoldsStillBecomesGarbageWhenItIsReleased() {
-    List<ChunkId> own = fixture.chunks(ALICE, session, 2);
-    ChunkId bobs = fixture.chunks(BOB, fixture.session(BOB), 1).getFirst();
-    fixture.done(
-        fixture.commit(ALICE, session, file, fixture.written(session, own.get(0), 0, 5, 3)));
+  void p6ReleaseDiscardsOnlyUncommittedChunksOfSession() {
+    List<ChunkId> aliceChunks = fixture.allocateChunks(ALICE, session, 2);
+    ChunkId bobChunk = fixture.allocateChunks(BOB, fixture.openSession(BOB), 1).getFirst();
+    fixture.runOk(
+        fixture.commit(
+            ALICE, session, file, fixture.writtenChunk(session, aliceChunks.get(0), 0, 5, 3)));
     CommitFile late =
-        fixture.commit(ALICE, session, file, fixture.written(session, own.get(1), 5, 5, 3));
-    List<ChunkId> all = List.of(own.get(0), own.get(1), bobs);
-    List<Long> keys = fixture.fileKeys(ALICE, session, 1);
+        fixture.commit(
+            ALICE, session, file, fixture.writtenChunk(session, aliceChunks.get(1), 5, 5, 3));
+    List<ChunkId> all = List.of(aliceChunks.get(0), aliceChunks.get(1), bobChunk);
+    List<Long> keys = fixture.allocateFileKeys(ALICE, session, 1);
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.SESSION_LOST, new ReleaseAllocations(0, BOB, session, NAMESPACE, all, keys));
-    fixture.done(new ReleaseAllocations(0, ALICE, session, NAMESPACE, all, keys));
+    fixture.runOk(new ReleaseAllocations(0, ALICE, session, NAMESPACE, all, keys));
 
     assertEquals(
-        List.of(own.get(1)),
+        List.of(aliceChunks.get(1)),
         fixture.store().all(Garbage.class).stream().map(Garbage::chunk).toList());
     assertEquals(
-        List.of(bobs),
+        List.of(bobChunk),
         fixture.store().all(Allocation.class).stream().map(Allocation::chunk).toList());
-    fixture.rejected(ErrorCode.NOT_ALLOCATED, late);
+    fixture.assertRejected(ErrorCode.NOT_ALLOCATED, late);
   }
 
   @Test
-  void p5TheRightToWriteEndsWithTheLastOpen() {
-    long bobs = fixture.session(BOB);
-    CloseForWrite close = new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id()));
+  void p5WriteAccessEndsWithLastClose() {
+    long bobSession = fixture.openSession(BOB);
+    CloseForWrite close = new CloseForWrite(BOB, bobSession, NAMESPACE, List.of(file.id()));
     chmod(0666);
-    assertFalse(counted(ALICE, session));
-    assertTrue(counted(BOB, bobs));
-    assertTrue(counted(BOB, bobs));
-    fixture.rejected(ErrorCode.SESSION_LOST, new CloseForWrite(ALICE, bobs, NAMESPACE, List.of()));
+    assertFalse(openRequiresClose(ALICE, session));
+    assertTrue(openRequiresClose(BOB, bobSession));
+    assertTrue(openRequiresClose(BOB, bobSession));
+    fixture.assertRejected(
+        ErrorCode.SESSION_LOST, new CloseForWrite(ALICE, bobSession, NAMESPACE, List.of()));
 
-    fixture.done(close);
-    fixture.done(fixture.commit(BOB, bobs, file));
-    fixture.done(close);
+    fixture.runOk(close);
+    fixture.runOk(fixture.commit(BOB, bobSession, file));
+    fixture.runOk(close);
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobs, file));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, bobSession, file));
     assertEquals(List.of(), fixture.store().all(Allocation.class));
   }
 
   @Test
-  void anOpenWithoutAValidCountKeepsItsRight() {
-    long bobs = fixture.session(BOB);
+  void handleWithoutOpenCountSurvivesClose() {
+    long bobSession = fixture.openSession(BOB);
     chmod(0666);
-    fixture.done(
+    fixture.runOk(
         state -> {
-          state.put(Allocation.handle(bobs, NAMESPACE, file.id()));
+          state.put(Allocation.handle(bobSession, NAMESPACE, file.id()));
           return Outcome.done(0L);
         });
-    assertTrue(counted(BOB, bobs));
+    assertTrue(openRequiresClose(BOB, bobSession));
 
-    fixture.done(new CloseForWrite(BOB, bobs, NAMESPACE, List.of(file.id())));
+    fixture.runOk(new CloseForWrite(BOB, bobSession, NAMESPACE, List.of(file.id())));
 
-    fixture.done(fixture.commit(BOB, bobs, file));
+    fixture.runOk(fixture.commit(BOB, bobSession, file));
   }
 
-  /// Opens the file for writing.
-  private boolean counted(Caller caller, long own) {
-    AllocationRequest none = new AllocationRequest(own, 0, 7, List.of(), 0);
-    OpenForWrite open = new OpenForWrite(fixture.tick(), caller, at("f"), Scene.KEY, none);
-    return fixture.done(open).ids().get(2) == 1;
+  /// Opens the file for writing and returns whether the open requires a matching close.
+  private boolean openRequiresClose(Caller caller, long callerSession) {
+    AllocationRequest none = new AllocationRequest(callerSession, 0, 7, List.of(), 0);
+    OpenForWrite open =
+        new OpenForWrite(fixture.tick(), caller, at("f"), MetadataFixture.KEY, none);
+    return fixture.runOk(open).ids().get(2) == 1;
   }
 
   private void chmod(int mode) {
@@ -315,59 +329,60 @@ class CommitFileTest {
             OptionalLong.empty(),
             false,
             false);
-    fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), change));
+    fixture.runOk(new SetAttributes(fixture.tick(), ALICE, at("f"), change));
   }
 
   @Test
-  void truncateCutsAndGrowsWithAHole() {
-    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 30));
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 500));
+  void truncateShrinksAndExtendsWithHole() {
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 30));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 500));
 
     assertEquals(List.of("0+30@1:0"), extents());
     assertEquals(500, fixture.stat("f").size());
-    fixture.rejected(ErrorCode.FILE_TOO_LARGE, new Truncate(fixture.tick(), ALICE, at("f"), -1));
+    fixture.assertRejected(
+        ErrorCode.FILE_TOO_LARGE, new Truncate(fixture.tick(), ALICE, at("f"), -1));
   }
 
   @Test
-  void theKeyLivesAsLongAsFileOrChunks() {
-    fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+  void fileKeyIsDeletedWithFileAndChunks() {
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
 
     assertEquals(List.of(), fixture.store().all(FileKey.class));
     assertEquals(1, fixture.store().all(Garbage.class).size());
     assertTrue(fixture.store().all(Extent.class).isEmpty());
-    fixture.rejected(ErrorCode.STALE, fixture.commit(ALICE, session, file));
+    fixture.assertRejected(ErrorCode.STALE, fixture.commit(ALICE, session, file));
   }
 
   @Test
-  void aConfirmedCopyClearsItsDebtAndConfirmedDeletionsTheGarbage() {
+  void confirmedTasksClearMissingReplicaAndGarbageRows() {
     NewChunk chunk = chunk(0, 100, 2);
-    fixture.done(fixture.commit(ALICE, session, file, chunk));
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk));
     MissingReplica missingReplica = fixture.store().all(MissingReplica.class).get(0);
-    ChunkReceipt like = chunk.receipts().get(0);
+    ChunkReceipt template = chunk.receipts().get(0);
     ChunkReceipt wrong =
         new ChunkReceipt(
-            like.incarnation(),
-            like.pg(),
-            like.epoch(),
+            template.incarnation(),
+            template.pg(),
+            template.epoch(),
             missingReplica.node(),
-            like.chunk(),
+            template.chunk(),
             100,
             0);
-    ChunkReceipt right =
+    ChunkReceipt correct =
         new ChunkReceipt(
-            like.incarnation(),
-            like.pg(),
-            like.epoch(),
+            template.incarnation(),
+            template.pg(),
+            template.epoch(),
             missingReplica.node(),
-            like.chunk(),
+            template.chunk(),
             100,
-            like.checksum());
+            template.checksum());
 
     assertEquals(0, confirm(missingReplica.node(), List.of(), List.of(wrong)));
-    assertEquals(1, confirm(missingReplica.node(), List.of(), List.of(right)));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    assertEquals(1, confirm(missingReplica.node(), List.of(), List.of(correct)));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
     for (int node : fixture.store().all(Garbage.class).get(0).nodes()) {
       assertEquals(1, confirm(node, List.of(chunk.chunk()), List.of()));
       assertEquals(0, confirm(node, List.of(chunk.chunk()), List.of()));
@@ -376,23 +391,24 @@ class CommitFileTest {
   }
 
   private long confirm(int node, List<ChunkId> deleted, List<ChunkReceipt> fetched) {
-    return fixture.done(new ConfirmTasks(node, deleted, fetched)).ids().get(0);
+    return fixture.runOk(new ConfirmTasks(node, deleted, fetched)).ids().get(0);
   }
 
   @Test
-  void aVersionStaysWhileBytesAreOnlyAddedBehindIt() {
-    Inode file = fixture.file(ALICE, "log", 0644);
-    long writer = fixture.session(ALICE);
+  void appendsExtendEarlierVersionsButOverwritesDoNot() {
+    Inode file = fixture.createFile(ALICE, "log", 0644);
+    long writer = fixture.openSession(ALICE);
     List<Long> versions = new ArrayList<>();
     for (long offset : new long[] {0, 10, 30, 39}) {
-      ChunkId id = fixture.chunks(ALICE, writer, 1).getFirst();
-      fixture.done(fixture.commit(ALICE, writer, file, fixture.written(writer, id, offset, 10, 3)));
-      Inode now = fixture.stat("log");
+      ChunkId id = fixture.allocateChunks(ALICE, writer, 1).getFirst();
+      fixture.runOk(
+          fixture.commit(ALICE, writer, file, fixture.writtenChunk(writer, id, offset, 10, 3)));
+      Inode current = fixture.stat("log");
       assertEquals(
           offset == 39 ? 0 : versions.size(),
-          versions.stream().filter(now::extendsVersion).count());
-      assertFalse(now.extendsVersion(now.version() + 1));
-      versions.add(now.version());
+          versions.stream().filter(current::extendsVersion).count());
+      assertFalse(current.extendsVersion(current.version() + 1));
+      versions.add(current.version());
     }
   }
 }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
@@ -37,18 +37,18 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// A file that somebody has open outlives its last name.
+/// Tests that an open file stays usable after its last link is removed.
 class OpenUnlinkedTest {
   private static final int ROWS = 100;
 
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(ALICE);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(ALICE);
   private final Set<InodeId> open = new HashSet<>();
   private final Map<InodeId, Long> opened = new HashMap<>();
 
   @BeforeEach
-  void hold() {
-    fixture.holds(
+  void installLeases() {
+    fixture.setLeases(
         new OpenFileLeases() {
           @Override
           public long ttlMillis() {
@@ -67,17 +67,18 @@ class OpenUnlinkedTest {
         });
   }
 
-  /// A file of one chunk.
+  /// Creates a file with one chunk.
   private Inode file(String path) {
-    Inode file = fixture.file(ALICE, path, 0644);
+    Inode file = fixture.createFile(ALICE, path, 0644);
     write(file, 0);
     return fixture.stat(path);
   }
 
   private void write(Inode file, long offset) {
     NewChunk chunk =
-        fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), offset, 10, 3);
-    fixture.done(fixture.commit(ALICE, session, file, chunk));
+        fixture.writtenChunk(
+            session, fixture.allocateChunks(ALICE, session, 1).get(0), offset, 10, 3);
+    fixture.runOk(fixture.commit(ALICE, session, file, chunk));
   }
 
   private Inode row(Inode file) {
@@ -85,16 +86,16 @@ class OpenUnlinkedTest {
   }
 
   private void unlink(String path) {
-    fixture.done(new Unlink(fixture.tick(), ALICE, at(path)));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at(path)));
   }
 
-  private static FileTarget number(Inode file) {
+  private static FileTarget byId(Inode file) {
     return new FileTarget(NAMESPACE, file.id(), List.of());
   }
 
   private long purge() {
     return fixture
-        .done(new PurgeStep(fixture.tick(), ROWS, PurgeStep.Start.BEGINNING))
+        .runOk(new PurgeStep(fixture.tick(), ROWS, PurgeStep.Start.BEGINNING))
         .ids()
         .get(0);
   }
@@ -111,7 +112,7 @@ class OpenUnlinkedTest {
   }
 
   @Test
-  void anOpenFileIsWrittenCutAndReadAfterItsLastNameIsGone() throws RejectedException {
+  void unlinkedOpenFileSupportsWriteTruncateAndRead() throws RejectedException {
     Inode file = file("f");
     open.add(file.id());
     unlink("f");
@@ -120,8 +121,8 @@ class OpenUnlinkedTest {
 
     write(file, 10);
     assertEquals(20, row(file).size());
-    fixture.done(new Truncate(fixture.tick(), ALICE, number(file), 15));
-    OpenForRead read = new OpenForRead(ALICE, number(file), 0, 10, 0);
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, byId(file), 15));
+    OpenForRead read = new OpenForRead(ALICE, byId(file), 0, 10, 0);
     OpenForRead.Content content = read.execute(fixture.store());
     assertEquals(15, content.inode().size());
     assertEquals(2, content.extents().size());
@@ -129,65 +130,71 @@ class OpenUnlinkedTest {
   }
 
   @Test
-  void nobodyGetsItANameAgainNorReadsItByANumber() {
+  void unlinkedFileCannotBeRelinkedOrReadByIdWithoutLease() {
     Inode file = file("f");
     open.add(file.id());
     unlink("f");
 
-    fixture.rejected(
-        ErrorCode.NOT_FOUND, new MakeLink(fixture.tick(), ALICE, number(file), at("again")));
-    OpenForRead bobs = new OpenForRead(BOB, number(file), 0, 10, 0);
-    RejectedException refused =
-        assertThrows(RejectedException.class, () -> bobs.execute(fixture.store()));
-    assertEquals(ErrorCode.PERMISSION_DENIED, refused.code());
+    fixture.assertRejected(
+        ErrorCode.NOT_FOUND, new MakeLink(fixture.tick(), ALICE, byId(file), at("again")));
+    OpenForRead bobRead = new OpenForRead(BOB, byId(file), 0, 10, 0);
+    RejectedException error =
+        assertThrows(RejectedException.class, () -> bobRead.execute(fixture.store()));
+    assertEquals(ErrorCode.PERMISSION_DENIED, error.code());
   }
 
-  private static FileTarget opened(Inode file, FileTarget.OpenProof opened) {
-    return new FileTarget(NAMESPACE, file.id(), List.of(), false, opened);
+  private static FileTarget withProof(Inode file, FileTarget.OpenProof proof) {
+    return new FileTarget(NAMESPACE, file.id(), List.of(), false, proof);
   }
 
   @Test
-  void whoHasItOpenReachesItByItsNumber() throws RejectedException {
+  void leaseAllowsAccessByInodeId() throws RejectedException {
     Inode file = file("f");
     open.add(file.id());
     unlink("f");
 
-    FileTarget held = opened(file, FileTarget.OpenProof.LEASED);
-    assertEquals(0, new Lookup(BOB, held).execute(fixture.store()).links());
-    assertEquals(10, new OpenForRead(BOB, held, 0, 10, 0).execute(fixture.store()).inode().size());
-    rejectedQuery(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, number(file), 0, 10, 0));
-    fixture.rejected(
-        ErrorCode.NOT_PERMITTED, new SetAttributes(fixture.tick(), BOB, held, mode(0777)));
-    fixture.done(new SetAttributes(fixture.tick(), ALICE, held, mode(0600)));
-    rejectedQuery(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, held, 0, 10, 0));
+    FileTarget leased = withProof(file, FileTarget.OpenProof.LEASED);
+    assertEquals(0, new Lookup(BOB, leased).execute(fixture.store()).links());
+    assertEquals(
+        10, new OpenForRead(BOB, leased, 0, 10, 0).execute(fixture.store()).inode().size());
+    assertQueryRejected(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, byId(file), 0, 10, 0));
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new SetAttributes(fixture.tick(), BOB, leased, mode(0777)));
+    fixture.runOk(new SetAttributes(fixture.tick(), ALICE, leased, mode(0600)));
+    assertQueryRejected(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, leased, 0, 10, 0));
   }
 
   @Test
-  void contentBehindAClosedDoorIsReadUntilTheHandleExpires() throws RejectedException {
-    fixture.directory(ALICE, "closed", 0700);
+  void fileInInaccessibleDirectoryIsReadableUntilHandleExpires() throws RejectedException {
+    fixture.mkdir(ALICE, "closed", 0700);
     Inode file = file("closed/f");
-    OpenForRead held = new OpenForRead(BOB, opened(file, FileTarget.OpenProof.LEASED), 0, 10, 0);
-    rejectedQuery(ErrorCode.CAPABILITY_REFUSED, held);
-    OpenForRead lately = new OpenForRead(BOB, opened(file, FileTarget.OpenProof.RECENT), 0, 10, 0);
-    assertEquals(10, lately.execute(fixture.store()).inode().size());
+    OpenForRead leased =
+        new OpenForRead(BOB, withProof(file, FileTarget.OpenProof.LEASED), 0, 10, 0);
+    assertQueryRejected(ErrorCode.CAPABILITY_REFUSED, leased);
+    OpenForRead recent =
+        new OpenForRead(BOB, withProof(file, FileTarget.OpenProof.RECENT), 0, 10, 0);
+    assertEquals(10, recent.execute(fixture.store()).inode().size());
   }
 
   @Test
-  void whoHasItOpenForWritingCutsItWhateverItsModeIsNow() {
-    Inode file = fixture.file(ALICE, "f", 0666);
-    long bobs = fixture.session(BOB);
-    FileTarget held = opened(file, FileTarget.OpenProof.LEASED_FOR_WRITE);
-    FileTarget read = opened(file, FileTarget.OpenProof.RECENT);
-    AllocationRequest none = new AllocationRequest(bobs, 0, 1, List.of(), 0);
-    fixture.done(new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, none));
-    fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), mode(0400)));
+  void writeHandleAllowsTruncateRegardlessOfMode() {
+    Inode file = fixture.createFile(ALICE, "f", 0666);
+    long bobSession = fixture.openSession(BOB);
+    FileTarget leased = withProof(file, FileTarget.OpenProof.LEASED_FOR_WRITE);
+    FileTarget read = withProof(file, FileTarget.OpenProof.RECENT);
+    AllocationRequest none = new AllocationRequest(bobSession, 0, 1, List.of(), 0);
+    fixture.runOk(new OpenForWrite(fixture.tick(), BOB, at("f"), MetadataFixture.KEY, none));
+    fixture.runOk(new SetAttributes(fixture.tick(), ALICE, at("f"), mode(0400)));
 
-    fixture.done(new Truncate(fixture.tick(), BOB, held, 5, bobs));
-    fixture.done(new Truncate(fixture.tick(), ALICE, held, 6, session));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, held, 5));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), ALICE, at("f"), 5));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, read, 5, bobs));
-    fixture.rejected(
+    fixture.runOk(new Truncate(fixture.tick(), BOB, leased, 5, bobSession));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, leased, 6, session));
+    fixture.assertRejected(
+        ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, leased, 5));
+    fixture.assertRejected(
+        ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), ALICE, at("f"), 5));
+    fixture.assertRejected(
+        ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), BOB, read, 5, bobSession));
+    fixture.assertRejected(
         ErrorCode.PERMISSION_DENIED, new Truncate(fixture.tick(), ALICE, read, 5, session));
   }
 
@@ -202,14 +209,14 @@ class OpenUnlinkedTest {
         false);
   }
 
-  private void rejectedQuery(ErrorCode expected, OpenForRead query) {
-    RejectedException refused =
+  private void assertQueryRejected(ErrorCode expected, OpenForRead query) {
+    RejectedException error =
         assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
-    assertEquals(expected, refused.code());
+    assertEquals(expected, error.code());
   }
 
   @Test
-  void itIsPurgedWhenNobodyHasItOpen() {
+  void fileIsPurgedAfterLastClose() {
     Inode file = file("f");
     Inode other = file("g");
     open.add(file.id());
@@ -219,7 +226,7 @@ class OpenUnlinkedTest {
     assertEquals(0, purge());
     assertEquals(2, fixture.store().all(DetachedInode.class).size());
 
-    open.remove(other.id()); // which stands behind one that is held
+    open.remove(other.id()); // queued behind a file that is still open
     assertEquals(0, purge());
     assertEquals(1, fixture.store().all(DetachedInode.class).size());
     assertEquals(1, fixture.store().all(Garbage.class).size());
@@ -232,22 +239,22 @@ class OpenUnlinkedTest {
   }
 
   @Test
-  void whatIsReplacedByARenameStaysLikewise() {
+  void openFileSurvivesReplacingRename() {
     Inode file = file("f");
-    Inode fresh = file("fresh");
+    Inode replacement = file("fresh");
     open.add(file.id());
-    fixture.done(
+    fixture.runOk(
         new Rename(fixture.tick(), ALICE, at("fresh"), at("f"), Rename.RenameMode.REPLACE));
 
-    assertEquals(fresh.id(), fixture.stat("f").id());
+    assertEquals(replacement.id(), fixture.stat("f").id());
     write(file, 10);
     assertEquals(20, row(file).size());
     assertEquals(10, fixture.stat("f").size());
   }
 
   @Test
-  void onceItsPurgeHasBegunNothingIsWrittenToIt() {
-    Inode file = fixture.file(ALICE, "long", 0644);
+  void writesAreRejectedOncePurgeHasStarted() {
+    Inode file = fixture.createFile(ALICE, "long", 0644);
     for (int i = 0; i < 2 * ROWS; i++) {
       write(file, 10L * i);
     }
@@ -256,10 +263,11 @@ class OpenUnlinkedTest {
     open.clear();
     assertEquals(1, purge());
 
-    open.add(file.id()); // by somebody who was away for too long
-    NewChunk late = fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), 0, 10, 3);
-    fixture.rejected(ErrorCode.STALE, fixture.commit(ALICE, session, file, late));
-    fixture.rejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, number(file), 5));
+    open.add(file.id()); // by a client whose lease had expired
+    NewChunk late =
+        fixture.writtenChunk(session, fixture.allocateChunks(ALICE, session, 1).get(0), 0, 10, 3);
+    fixture.assertRejected(ErrorCode.STALE, fixture.commit(ALICE, session, file, late));
+    fixture.assertRejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, byId(file), 5));
     open.clear();
     while (purge() != 0) {
       assertEquals(1, fixture.store().all(DetachedInode.class).size());
@@ -268,25 +276,25 @@ class OpenUnlinkedTest {
   }
 
   @Test
-  void whatNobodyHasOpenGoesAtOnce() {
+  void closedFileIsDeletedImmediately() {
     Inode file = file("f");
     unlink("f");
 
     assertNothingLeft();
     Garbage garbage = fixture.store().all(Garbage.class).get(0);
     assertEquals(fixture.nowMillis() + 7_000, garbage.notBeforeMillis());
-    fixture.rejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, number(file), 5));
+    fixture.assertRejected(ErrorCode.STALE, new Truncate(fixture.tick(), ALICE, byId(file), 5));
   }
 
   @Test
-  void anOpenForWritingIsHeldFromItsVeryCommand() {
-    Inode made = fixture.file(ALICE, "f", 0666);
-    assertEquals(0L, opened.remove(made.id()));
+  void openForWriteRecordsLease() {
+    Inode created = fixture.createFile(ALICE, "f", 0666);
+    assertEquals(0L, opened.remove(created.id()));
 
-    long bobs = fixture.session(BOB);
-    AllocationRequest demand = new AllocationRequest(bobs, 1, 1, List.of(), 0);
-    fixture.done(new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, demand));
+    long bobSession = fixture.openSession(BOB);
+    AllocationRequest allocation = new AllocationRequest(bobSession, 1, 1, List.of(), 0);
+    fixture.runOk(new OpenForWrite(fixture.tick(), BOB, at("f"), MetadataFixture.KEY, allocation));
 
-    assertEquals(bobs, opened.get(made.id()));
+    assertEquals(bobSession, opened.get(created.id()));
   }
 }

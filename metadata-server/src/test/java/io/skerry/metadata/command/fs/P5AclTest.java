@@ -1,13 +1,13 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Acl.Entry;
 import io.skerry.metadata.model.Acl.Tag;
@@ -26,14 +26,14 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
-/// P5: access control lists grant and limit as POSIX 1003.1e has it.
+/// P5: ACLs follow POSIX 1003.1e.
 class P5AclTest {
   private static final Caller CAROL = new Caller("user/carol", 1002, 1002, List.of(), false);
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
-  private static List<Entry> list(int owner, int group, int other, Entry... more) {
-    List<Entry> entries = new ArrayList<>(List.of(more));
+  private static List<Entry> acl(int owner, int group, int other, Entry... extraEntries) {
+    List<Entry> entries = new ArrayList<>(List.of(extraEntries));
     entries.add(new Entry(Tag.OWNER, 0, owner));
     entries.add(new Entry(Tag.OWNING_GROUP, 0, group));
     entries.add(new Entry(Tag.OTHER, 0, other));
@@ -41,39 +41,40 @@ class P5AclTest {
   }
 
   private void set(String path, List<Entry> entries) {
-    fixture.done(new SetAcl(fixture.tick(), ALICE, at(path), false, entries));
+    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at(path), false, entries));
   }
 
   private void setDefault(String path, List<Entry> entries) {
-    fixture.done(new SetAcl(fixture.tick(), ALICE, at(path), true, entries));
+    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at(path), true, entries));
   }
 
-  private boolean may(Caller caller, String path, int bits) {
+  private boolean isAllowed(Caller caller, String path, int bits) {
     return Permissions.isAllowed(fixture.store(), caller, fixture.stat(path), bits);
   }
 
   private void chmod(String path, int mode) {
-    OptionalInt same = OptionalInt.empty();
-    OptionalLong no = OptionalLong.empty();
-    fixture.done(
+    OptionalInt unchanged = OptionalInt.empty();
+    OptionalLong noTime = OptionalLong.empty();
+    fixture.runOk(
         new SetAttributes(
             fixture.tick(),
             ALICE,
             at(path),
-            new AttributeChange(OptionalInt.of(mode), same, same, no, no, false, false)));
+            new AttributeChange(
+                OptionalInt.of(mode), unchanged, unchanged, noTime, noTime, false, false)));
   }
 
   @Test
-  void aNamedUserHasTheNamedRightsWithinTheMask() throws RejectedException {
-    fixture.file(ALICE, "f", 0600);
-    set("f", list(6, 0, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 6)));
+  void namedUserPermissionsAreLimitedByMask() throws RejectedException {
+    fixture.createFile(ALICE, "f", 0600);
+    set("f", acl(6, 0, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 6)));
 
-    assertTrue(may(BOB, "f", Permissions.READ | Permissions.WRITE));
-    assertFalse(may(BOB, "f", Permissions.EXECUTE));
-    assertFalse(may(CAROL, "f", Permissions.READ));
+    assertTrue(isAllowed(BOB, "f", Permissions.READ | Permissions.WRITE));
+    assertFalse(isAllowed(BOB, "f", Permissions.EXECUTE));
+    assertFalse(isAllowed(CAROL, "f", Permissions.READ));
     assertEquals(0660, fixture.stat("f").ownership().mode());
     chmod("f", 0640);
-    assertFalse(may(BOB, "f", Permissions.WRITE), "chmod of the group bits sets the mask");
+    assertFalse(isAllowed(BOB, "f", Permissions.WRITE), "chmod of the group bits sets the mask");
     assertEquals(
         List.of(
             new Entry(Tag.OWNER, 0, 6),
@@ -85,11 +86,11 @@ class P5AclTest {
   }
 
   @Test
-  void ofSeveralGroupsOneThatGrantsIsEnoughAndOthersDoNotHelpMembers() {
-    fixture.file(ALICE, "f", 0600);
+  void anyMatchingGroupEntryGrantsAccessAndOtherEntryIsIgnored() {
+    fixture.createFile(ALICE, "f", 0600);
     set(
         "f",
-        list(
+        acl(
             6,
             4,
             7,
@@ -97,71 +98,73 @@ class P5AclTest {
             new Entry(Tag.GROUP, 1001, 4),
             new Entry(Tag.MASK, 0, 7)));
 
-    assertTrue(may(BOB, "f", Permissions.READ));
-    assertTrue(may(BOB, "f", Permissions.WRITE));
-    assertFalse(may(BOB, "f", Permissions.READ | Permissions.WRITE), "no single entry grants both");
-    assertFalse(may(BOB, "f", Permissions.EXECUTE));
-    assertTrue(may(CAROL, "f", Permissions.EXECUTE));
+    assertTrue(isAllowed(BOB, "f", Permissions.READ));
+    assertTrue(isAllowed(BOB, "f", Permissions.WRITE));
+    assertFalse(
+        isAllowed(BOB, "f", Permissions.READ | Permissions.WRITE), "no single entry grants both");
+    assertFalse(isAllowed(BOB, "f", Permissions.EXECUTE));
+    assertTrue(isAllowed(CAROL, "f", Permissions.EXECUTE));
   }
 
   @Test
-  void newEntriesInheritTheDefaultListAndTheUmaskHasNoSay() {
-    fixture.directory(ALICE, "d", 0777);
-    setDefault("d", list(7, 5, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 7)));
-    fixture.done(new MakeDirectory(fixture.tick(), ALICE, at("d/sub"), new Mode(0777, 022)));
-    fixture.done(
+  void defaultAclIsInheritedAndOverridesUmask() {
+    fixture.mkdir(ALICE, "d", 0777);
+    setDefault("d", acl(7, 5, 0, new Entry(Tag.USER, 1001, 7), new Entry(Tag.MASK, 0, 7)));
+    fixture.runOk(new MakeDirectory(fixture.tick(), ALICE, at("d/sub"), new Mode(0777, 022)));
+    fixture.runOk(
         new CreateFile(
             fixture.tick(),
             ALICE,
             at("d/f"),
             new Mode(0664, 022),
-            new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0))));
-    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("d/l"), "f"));
+            new CreateFile.Empty(
+                MetadataFixture.KEY, new AllocationRequest(0, 0, 0, List.of(), 0))));
+    fixture.runOk(new MakeSymbolicLink(fixture.tick(), ALICE, at("d/l"), "f"));
 
     assertEquals(0770, fixture.stat("d/sub").ownership().mode());
     assertEquals(0660, fixture.stat("d/f").ownership().mode());
-    assertTrue(may(BOB, "d/sub", 7));
-    assertTrue(may(BOB, "d/f", 6));
-    assertFalse(may(BOB, "d/f", Permissions.EXECUTE), "the creator did not ask for it");
+    assertTrue(isAllowed(BOB, "d/sub", 7));
+    assertTrue(isAllowed(BOB, "d/f", 6));
+    assertFalse(isAllowed(BOB, "d/f", Permissions.EXECUTE), "the creation mode has no execute bit");
     InodeExtras sub = fixture.stat("d/sub").extras();
     assertEquals(fixture.stat("d").extras().defaultAcl(), sub.defaultAcl());
     assertEquals(0, fixture.stat("d/l").extras().acl());
   }
 
   @Test
-  void equalListsAreKeptOnceAndGoWithTheirLastUse() {
+  void equalAclsAreSharedAndReferenceCounted() {
     for (String name : List.of("a", "b", "c")) {
-      fixture.file(ALICE, name, 0600);
-      set(name, list(6, 4, 0, new Entry(Tag.USER, 1001, 4), new Entry(Tag.MASK, 0, 4)));
+      fixture.createFile(ALICE, name, 0600);
+      set(name, acl(6, 4, 0, new Entry(Tag.USER, 1001, 4), new Entry(Tag.MASK, 0, 4)));
     }
     assertEquals(1, fixture.store().all(Acl.class).size());
     assertEquals(3, fixture.store().all(Acl.class).getFirst().refCount());
     set("a", List.of());
-    set("b", list(6, 4, 0));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("c")));
+    set("b", acl(6, 4, 0));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("c")));
 
     assertEquals(List.of(), fixture.store().all(Acl.class));
     assertEquals(0640, fixture.stat("b").ownership().mode());
   }
 
   @Test
-  void nonsenseAndStrangersAreRefused() {
-    fixture.file(ALICE, "f", 0600);
-    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("l"), "f"));
+  void invalidAclsAndNonOwnersAreRejected() {
+    fixture.createFile(ALICE, "f", 0600);
+    fixture.runOk(new MakeSymbolicLink(fixture.tick(), ALICE, at("l"), "f"));
     Entry bob = new Entry(Tag.USER, 1001, 4);
     Entry mask = new Entry(Tag.MASK, 0, 4);
 
-    refused(ErrorCode.INVALID_ARGUMENT, "f", false, list(6, 4, 0, bob));
-    refused(ErrorCode.INVALID_ARGUMENT, "f", false, list(6, 4, 0, bob, bob, mask));
-    refused(ErrorCode.INVALID_ARGUMENT, "f", false, List.of(new Entry(Tag.OWNER, 0, 7)));
-    refused(ErrorCode.INVALID_ARGUMENT, "f", false, list(9, 4, 0));
-    refused(ErrorCode.PERMISSION_DENIED, "f", true, list(6, 4, 0));
-    refused(ErrorCode.NOT_SUPPORTED, "l", false, list(6, 4, 0));
-    fixture.rejected(
-        ErrorCode.NOT_PERMITTED, new SetAcl(fixture.tick(), BOB, at("f"), false, list(7, 7, 7)));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, "f", false, acl(6, 4, 0, bob));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, "f", false, acl(6, 4, 0, bob, bob, mask));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, "f", false, List.of(new Entry(Tag.OWNER, 0, 7)));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, "f", false, acl(9, 4, 0));
+    assertRejected(ErrorCode.PERMISSION_DENIED, "f", true, acl(6, 4, 0));
+    assertRejected(ErrorCode.NOT_SUPPORTED, "l", false, acl(6, 4, 0));
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new SetAcl(fixture.tick(), BOB, at("f"), false, acl(7, 7, 7)));
   }
 
-  private void refused(ErrorCode code, String path, boolean byDefault, List<Entry> entries) {
-    fixture.rejected(code, new SetAcl(fixture.tick(), ALICE, at(path), byDefault, entries));
+  private void assertRejected(ErrorCode code, String path, boolean isDefault, List<Entry> entries) {
+    fixture.assertRejected(code, new SetAcl(fixture.tick(), ALICE, at(path), isDefault, entries));
   }
 }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
@@ -36,10 +36,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P5: every operation of a generated table, done here and by the Linux kernel on a local directory
-/// as the same users, comes to the same error and leaves the same owners, modes and link counts.
+/// P5: runs a generated table of operations against Skerry and against a local Linux directory, as
+/// the same users. Errors, owners, modes and link counts must match.
 ///
-/// Needs root, to become other users, and perl, whose functions are the system calls.
+/// Requires root, to switch users, and Perl, whose built-in functions map directly to system calls.
 @Tag("e2e")
 class P5LinuxComparisonTest {
   private static final List<Integer> DIRECTORY_MODES = List.of(0755, 0777, 01777, 02775, 0750);
@@ -78,13 +78,13 @@ class P5LinuxComparisonTest {
           "below");
   private static final int SHARED_GROUP = 3000;
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
   @TempDir Path dir;
 
-  /// One row of the table: a directory d of alice's for the shared group with a file f of the
-  /// owner's, a file g of alice's, an empty directory s and a full one t, both of the owner's; and
-  /// beside it a directory e that everybody may write.
+  /// One test case. Directory `d` belongs to alice and the shared group. It contains alice's file
+  /// `g` and three entries that belong to `owner`: file `f`, empty directory `s` and non-empty
+  /// directory `t`. Its sibling `e` is world-writable.
   private record Case(
       int number, int directoryMode, int fileMode, Caller owner, Caller actor, String operation) {
     String directory() {
@@ -118,50 +118,51 @@ class P5LinuxComparisonTest {
   }
 
   @Test
-  void everyOperationComesToWhatItComesToInLinux() throws Exception {
+  void everyOperationMatchesLinux() throws Exception {
     assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
     assumeTrue(
         new ProcessBuilder("sh", "-c", "command -v perl").start().waitFor() == 0, "needs perl");
     Path setting = Path.of("/proc/sys/fs/protected_hardlinks");
     boolean linksProtected = Files.exists(setting) && Files.readString(setting).startsWith("1");
     List<Case> table = table(linksProtected);
-    List<String> expected = linux(table);
-    List<String> differing = new ArrayList<>();
+    List<String> expected = runOnLinux(table);
+    List<String> mismatches = new ArrayList<>();
     assertEquals(table.size(), expected.size());
     for (int i = 0; i < table.size(); i++) {
-      String actual = here(table.get(i));
+      String actual = runOnSkerry(table.get(i));
       if (!actual.equals(expected.get(i))) {
-        differing.add(table.get(i) + ": Linux " + expected.get(i) + ", here " + actual);
+        mismatches.add(table.get(i) + ": Linux " + expected.get(i) + ", Skerry " + actual);
       }
     }
     assertEquals(
         List.of(),
-        differing.subList(0, Math.min(20, differing.size())),
-        () -> differing.size() + " of " + table.size() + " differ");
+        mismatches.subList(0, Math.min(20, mismatches.size())),
+        () -> mismatches.size() + " of " + table.size() + " differ");
   }
 
-  private String here(Case c) {
-    fixture.directory(ADMIN, c.directory(), 0755);
-    own(c, "d", ALICE, c.directoryMode(), true);
-    own(c, "d/f", c.owner(), c.fileMode(), false);
-    own(c, "d/g", ALICE, 0644, false);
-    own(c, "d/s", c.owner(), 0755, true);
-    own(c, "d/t", c.owner(), 0755, true);
-    own(c, "d/t/x", c.owner(), 0644, false);
-    own(c, "e", ALICE, 0777, true);
-    fixture.done(set(ADMIN, c, "d", change(OptionalInt.of(c.directoryMode()), 1000, SHARED_GROUP)));
+  private String runOnSkerry(Case c) {
+    fixture.mkdir(ADMIN, c.directory(), 0755);
+    createOwned(c, "d", ALICE, c.directoryMode(), true);
+    createOwned(c, "d/f", c.owner(), c.fileMode(), false);
+    createOwned(c, "d/g", ALICE, 0644, false);
+    createOwned(c, "d/s", c.owner(), 0755, true);
+    createOwned(c, "d/t", c.owner(), 0755, true);
+    createOwned(c, "d/t/x", c.owner(), 0644, false);
+    createOwned(c, "e", ALICE, 0777, true);
+    fixture.runOk(
+        set(ADMIN, c, "d", change(OptionalInt.of(c.directoryMode()), 1000, SHARED_GROUP)));
     String error = run(c).map(ErrorCode::posix).orElse("0");
     return error + state(c, "d/f") + state(c, "d/n") + state(c, "d/s");
   }
 
-  private void own(Case c, String name, Caller owner, int mode, boolean directory) {
+  private void createOwned(Case c, String name, Caller owner, int mode, boolean directory) {
     String path = c.directory() + '/' + name;
     if (directory) {
-      fixture.directory(ADMIN, path, 0700);
+      fixture.mkdir(ADMIN, path, 0700);
     } else {
-      fixture.file(ADMIN, path, 0600);
+      fixture.createFile(ADMIN, path, 0600);
     }
-    fixture.done(set(ADMIN, c, name, change(OptionalInt.of(mode), owner.uid(), owner.gid())));
+    fixture.runOk(set(ADMIN, c, name, change(OptionalInt.of(mode), owner.uid(), owner.gid())));
   }
 
   private String state(Case c, String name) {
@@ -191,18 +192,18 @@ class P5LinuxComparisonTest {
   }
 
   private Optional<ErrorCode> run(Case c) {
-    Caller who = c.actor();
+    Caller caller = c.actor();
     FileTarget f = at(c.directory() + "/d/f");
     try {
       switch (c.operation()) {
-        case "read" -> new OpenForRead(who, f, 0, 1, 0).execute(fixture.store());
-        case "stat" -> new Lookup(who, f).execute(fixture.store());
-        case "below" -> new Lookup(who, at(c.directory() + "/d/f/x")).execute(fixture.store());
+        case "read" -> new OpenForRead(caller, f, 0, 1, 0).execute(fixture.store());
+        case "stat" -> new Lookup(caller, f).execute(fixture.store());
+        case "below" -> new Lookup(caller, at(c.directory() + "/d/f/x")).execute(fixture.store());
         case "list" ->
-            new ListDirectory(who, at(c.directory() + "/d"), Optional.empty(), 10)
+            new ListDirectory(caller, at(c.directory() + "/d"), Optional.empty(), 10)
                 .execute(fixture.store());
         default -> {
-          Outcome outcome = fixture.run(command(c, who, f));
+          Outcome outcome = fixture.run(command(c, caller, f));
           return outcome instanceof Outcome.Rejected rejected
               ? Optional.of(rejected.code())
               : Optional.empty();
@@ -214,29 +215,30 @@ class P5LinuxComparisonTest {
     }
   }
 
-  private Command command(Case c, Caller who, FileTarget f) {
+  private Command command(Case c, Caller caller, FileTarget f) {
     long now = fixture.tick();
-    FileTarget free = at(c.directory() + "/d/n");
+    FileTarget newEntry = at(c.directory() + "/d/n");
     return switch (c.operation()) {
-      case "unlink" -> new Unlink(now, who, f);
-      case "rename" -> new Rename(now, who, f, free, Rename.RenameMode.REPLACE);
+      case "unlink" -> new Unlink(now, caller, f);
+      case "rename" -> new Rename(now, caller, f, newEntry, Rename.RenameMode.REPLACE);
       case "replace" -> rename(c, "d/f", "d/g");
       case "move" -> rename(c, "d/f", "e/f");
       case "moveDirectory" -> rename(c, "d/s", "e/s");
       case "ontoDirectory" -> rename(c, "d/f", "d/s");
       case "ontoFile" -> rename(c, "d/s", "d/f");
       case "above" -> rename(c, "d/t/x", "d/t");
-      case "link" -> new MakeLink(now, who, f, free);
-      case "linkDirectory" -> new MakeLink(now, who, at(c.directory() + "/d/s"), free);
-      case "create" -> fixture.create(who, c.directory() + "/d/n", 06755, none());
-      case "mkdir" -> new MakeDirectory(now, who, free, Mode.of(0775));
+      case "link" -> new MakeLink(now, caller, f, newEntry);
+      case "linkDirectory" -> new MakeLink(now, caller, at(c.directory() + "/d/s"), newEntry);
+      case "create" -> fixture.create(caller, c.directory() + "/d/n", 06755, noAllocation());
+      case "mkdir" -> new MakeDirectory(now, caller, newEntry, Mode.of(0775));
       case "mkfifo" ->
-          new MakeNode(now, who, free, io.skerry.proto.types.FileType.FIFO, Mode.of(02664), 0);
-      case "symlink" -> new MakeSymbolicLink(now, who, free, "f");
-      case "rmdir" -> new RemoveDirectory(now, who, at(c.directory() + "/d/s"));
-      case "rmdirFull" -> new RemoveDirectory(now, who, at(c.directory() + "/d/t"));
-      case "truncate" -> new Truncate(now, who, f, 5);
-      default -> attributes(c, who);
+          new MakeNode(
+              now, caller, newEntry, io.skerry.proto.types.FileType.FIFO, Mode.of(02664), 0);
+      case "symlink" -> new MakeSymbolicLink(now, caller, newEntry, "f");
+      case "rmdir" -> new RemoveDirectory(now, caller, at(c.directory() + "/d/s"));
+      case "rmdirFull" -> new RemoveDirectory(now, caller, at(c.directory() + "/d/t"));
+      case "truncate" -> new Truncate(now, caller, f, 5);
+      default -> attributes(c, caller);
     };
   }
 
@@ -249,31 +251,38 @@ class P5LinuxComparisonTest {
         Rename.RenameMode.REPLACE);
   }
 
-  private static AllocationRequest none() {
+  private static AllocationRequest noAllocation() {
     return new AllocationRequest(0, 0, 0, List.of(), 0);
   }
 
-  private SetAttributes attributes(Case c, Caller who) {
-    OptionalInt same = OptionalInt.empty();
-    OptionalLong no = OptionalLong.empty();
+  private SetAttributes attributes(Case c, Caller caller) {
+    OptionalInt unchanged = OptionalInt.empty();
+    OptionalLong noTime = OptionalLong.empty();
     AttributeChange change =
         switch (c.operation()) {
           case "chmod" -> change(OptionalInt.of(0640), -1, -1);
           case "chmodGroupId" -> change(OptionalInt.of(02755), -1, -1);
-          case "chgrp" -> change(same, -1, SHARED_GROUP);
-          case "giveAway" -> change(same, 1001, -1);
-          case "keep" -> change(same, c.owner().uid(), c.owner().gid());
-          case "touch" -> new AttributeChange(same, same, same, no, no, true, true);
+          case "chgrp" -> change(unchanged, -1, SHARED_GROUP);
+          case "giveAway" -> change(unchanged, 1001, -1);
+          case "keep" -> change(unchanged, c.owner().uid(), c.owner().gid());
+          case "touch" ->
+              new AttributeChange(unchanged, unchanged, unchanged, noTime, noTime, true, true);
           case "backdate" ->
               new AttributeChange(
-                  same, same, same, OptionalLong.of(5), OptionalLong.of(6), false, false);
+                  unchanged,
+                  unchanged,
+                  unchanged,
+                  OptionalLong.of(5),
+                  OptionalLong.of(6),
+                  false,
+                  false);
           default -> throw new AssertionError(c.operation());
         };
-    return set(who, c, "d/f", change);
+    return set(caller, c, "d/f", change);
   }
 
-  /// Runs the whole table in one perl process and answers a line for each case.
-  private List<String> linux(List<Case> table) throws IOException, InterruptedException {
+  /// Runs all cases in one Perl process and returns one result line per case.
+  private List<String> runOnLinux(List<Case> table) throws IOException, InterruptedException {
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path script = dir.resolve("table.pl");
     Files.writeString(script, SCRIPT);

@@ -1,16 +1,16 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
@@ -34,17 +34,17 @@ import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 class P8ExactlyOnceTest {
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(ALICE);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(ALICE);
 
-  private Submission request(Caller caller, long number, long answeredBelow, Command command) {
-    RequestKey key = new RequestKey(session, number, answeredBelow);
+  private Submission request(Caller caller, long number, long acknowledgedBelow, Command command) {
+    RequestKey key = new RequestKey(session, number, acknowledgedBelow);
     return new Submission(caller, Optional.of(key), command);
   }
 
-  private Outcome make(String path, long number, long answeredBelow) {
+  private Outcome mkdir(String path, long number, long acknowledgedBelow) {
     Command command = new MakeDirectory(fixture.tick(), ALICE, at(path), Mode.of(0755));
-    return fixture.submit(request(ALICE, number, answeredBelow, command));
+    return fixture.submit(request(ALICE, number, acknowledgedBelow, command));
   }
 
   private static void assertRejected(ErrorCode code, Outcome outcome) {
@@ -52,195 +52,197 @@ class P8ExactlyOnceTest {
   }
 
   @Test
-  void aRepeatedRequestGetsTheFirstOutcomeAndIsAppliedOnce() {
-    Outcome first = make("d", 1, 1);
+  void retryReturnsFirstOutcomeAndIsAppliedOnce() {
+    Outcome first = mkdir("d", 1, 1);
     long children = fixture.stat("").children();
 
-    assertEquals(first, make("d", 1, 1));
+    assertEquals(first, mkdir("d", 1, 1));
     assertEquals(children, fixture.stat("").children());
   }
 
   @Test
-  void aRepeatedRequestInTheSameBatchIsAppliedOnce() {
+  void retryInSameBatchIsAppliedOnce() {
     Batch batch = new Batch(fixture.store());
-    Submission twice =
+    Submission submission =
         request(ALICE, 1, 1, new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755)));
 
-    assertEquals(batch.execute(twice), batch.execute(twice));
+    assertEquals(batch.execute(submission), batch.execute(submission));
   }
 
-  /// The reply would be made of the first outcome: with the keys that have its numbers there.
+  /// Otherwise the reply would be built from the first outcome, and would expose the keys that have
+  /// the same IDs in the other namespace.
   @Test
-  void p5ARepeatedNumberBringsNothingOfAnotherNamespace() {
-    fixture.done(Scene.adoption(3));
-    AllocationRequest demand = new AllocationRequest(session, 1, 1, List.of(), 3);
-    AllocateChunks own = new AllocateChunks(ALICE, NAMESPACE, demand, List.of());
-    assertInstanceOf(Outcome.Done.class, fixture.submit(request(ALICE, 1, 1, own)));
+  void p5ReusedRequestNumberLeaksNothingFromAnotherNamespace() {
+    fixture.runOk(MetadataFixture.clusterMapImport(3));
+    AllocationRequest allocation = new AllocationRequest(session, 1, 1, List.of(), 3);
+    AllocateChunks original = new AllocateChunks(ALICE, NAMESPACE, allocation, List.of());
+    assertInstanceOf(Outcome.Done.class, fixture.submit(request(ALICE, 1, 1, original)));
 
-    AllocateChunks other = new AllocateChunks(ALICE, NAMESPACE + 1, demand, List.of());
+    AllocateChunks other = new AllocateChunks(ALICE, NAMESPACE + 1, allocation, List.of());
     assertRejected(ErrorCode.INVALID_ARGUMENT, fixture.submit(request(ALICE, 1, 1, other)));
-    assertRejected(ErrorCode.INVALID_ARGUMENT, make("d", 1, 1));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, mkdir("d", 1, 1));
   }
 
   @Test
-  void onlyTheContentThatWasNamedLosesItsName() {
-    Inode file = fixture.file(ALICE, "f", 0644);
+  void conditionalUnlinkRequiresExpectedVersion() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
     Unlink.ExpectedVersion older = new Unlink.ExpectedVersion(file.id(), file.version() - 1);
-    Unlink.ExpectedVersion found = new Unlink.ExpectedVersion(file.id(), file.version());
-    fixture.rejected(
+    Unlink.ExpectedVersion current = new Unlink.ExpectedVersion(file.id(), file.version());
+    fixture.assertRejected(
         ErrorCode.VERSION_CONFLICT, new Unlink(fixture.tick(), ALICE, at("f"), Optional.of(older)));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f"), Optional.of(found)));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f"), Optional.of(current)));
   }
 
   @Test
-  void aRefusalIsRememberedToo() {
-    fixture.directory(ALICE, "d", 0755);
-    assertRejected(ErrorCode.ALREADY_EXISTS, make("d", 1, 1));
-    fixture.done(new RemoveDirectory(fixture.tick(), ALICE, at("d")));
+  void retryReturnsStoredRejection() {
+    fixture.mkdir(ALICE, "d", 0755);
+    assertRejected(ErrorCode.ALREADY_EXISTS, mkdir("d", 1, 1));
+    fixture.runOk(new RemoveDirectory(fixture.tick(), ALICE, at("d")));
 
-    assertRejected(ErrorCode.ALREADY_EXISTS, make("d", 1, 1));
+    assertRejected(ErrorCode.ALREADY_EXISTS, mkdir("d", 1, 1));
   }
 
   @Test
-  void whatIsToBeTriedAgainIsExecutedWhenItComesAgain() {
-    fixture.done(withoutNodes(2));
-    assertRejected(ErrorCode.RETRY, allocate(1, 3)); // group 0 knows more than this group
+  void retryableRejectionIsNotStored() {
+    fixture.runOk(withNodesDown(2));
+    assertRejected(ErrorCode.RETRY, allocate(1, 3)); // the root group has a newer map
     assertEquals(List.of(), fixture.store().all(OutcomeRecord.class));
 
-    fixture.done(Scene.adoption(3));
+    fixture.runOk(MetadataFixture.clusterMapImport(3));
     assertInstanceOf(Outcome.Done.class, allocate(1, 3));
   }
 
   @Test
-  void wantOfNodesIsFinalWhereTheMapIsTheNewest() {
-    fixture.done(withoutNodes(2));
+  void nodeShortageIsFinalIfMapIsCurrent() {
+    fixture.runOk(withNodesDown(2));
     assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, allocate(1, 2));
 
-    fixture.done(Scene.adoption(3));
+    fixture.runOk(MetadataFixture.clusterMapImport(3));
     assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, allocate(1, 3));
     assertInstanceOf(Outcome.Done.class, allocate(2, 3));
   }
 
   @Test
-  void nodesThatAreFullAreNotWaitedFor() {
-    fixture.done(withNodes(2, node -> node.withState(false, node.address(), new Node.Space(1, 0))));
+  void fullNodesFailWithNoSpace() {
+    fixture.runOk(
+        withNodes(2, node -> node.withState(false, node.address(), new Node.Space(1, 0))));
     assertRejected(ErrorCode.NO_SPACE, allocate(1, 2));
   }
 
   private Outcome allocate(long number, long mapVersion) {
-    AllocationRequest demand = new AllocationRequest(session, 1, 1, List.of(), mapVersion);
+    AllocationRequest allocation = new AllocationRequest(session, 1, 1, List.of(), mapVersion);
     return fixture.submit(
-        request(ALICE, number, 1, new AllocateChunks(ALICE, NAMESPACE, demand, List.of())));
+        request(ALICE, number, 1, new AllocateChunks(ALICE, NAMESPACE, allocation, List.of())));
   }
 
-  /// The map in which all storage nodes are down.
-  private static ImportClusterMap withoutNodes(int version) {
+  /// Returns an import of a cluster map in which all storage nodes are down.
+  private static ImportClusterMap withNodesDown(int version) {
     return withNodes(version, node -> node.withState(false, node.address(), node.space()));
   }
 
   private static ImportClusterMap withNodes(int version, UnaryOperator<Node> change) {
-    ImportClusterMap full = Scene.adoption(version);
+    ImportClusterMap map = MetadataFixture.clusterMapImport(version);
     return new ImportClusterMap(
-        full.nowNanos(),
-        full.group(),
-        full.cluster(),
-        full.mapVersion(),
-        full.nodes().stream().map(change).toList(),
-        full.placementGroups(),
-        full.namespaces());
+        map.nowNanos(),
+        map.group(),
+        map.cluster(),
+        map.mapVersion(),
+        map.nodes().stream().map(change).toList(),
+        map.placementGroups(),
+        map.namespaces());
   }
 
   @Test
-  void aLateLowerNumberIsADuplicate() {
-    make("a", 1, 1);
-    make("b", 2, 2);
+  void acknowledgedRequestNumberIsDuplicate() {
+    mkdir("a", 1, 1);
+    mkdir("b", 2, 2);
 
-    assertRejected(ErrorCode.DUPLICATE, make("c", 1, 1));
+    assertRejected(ErrorCode.DUPLICATE, mkdir("c", 1, 1));
     assertTrue(!fixture.exists("c"));
   }
 
   @Test
-  void numbersMayArriveOutOfOrder() {
-    make("b", 2, 1);
-    make("a", 1, 1);
+  void requestsMayArriveOutOfOrder() {
+    mkdir("b", 2, 1);
+    mkdir("a", 1, 1);
 
     assertTrue(fixture.exists("a") && fixture.exists("b"));
   }
 
   @Test
-  void answeredOutcomesAreForgotten() {
+  void acknowledgedOutcomesAreDeleted() {
     for (int number = 1; number <= 300; number++) {
-      make("d" + number, number, 1);
+      mkdir("d" + number, number, 1);
     }
-    make("x", 301, 301);
+    mkdir("x", 301, 301);
     for (int number = 302; number < 330; number++) {
-      make("y" + number, number, number);
+      mkdir("y" + number, number, number);
     }
 
     assertTrue(fixture.store().all(OutcomeRecord.class).size() < 30);
   }
 
   @Test
-  void tooManyUnansweredRequestsAreToldToWait() {
-    assertRejected(ErrorCode.BUSY, make("d", 1_025, 1));
-    assertInstanceOf(Outcome.Done.class, make("d", 1_024, 1));
+  void tooManyUnacknowledgedRequestsReturnBusy() {
+    assertRejected(ErrorCode.BUSY, mkdir("d", 1_025, 1));
+    assertInstanceOf(Outcome.Done.class, mkdir("d", 1_024, 1));
   }
 
   @Test
-  void aSessionIsItsOpenersOwn() {
+  void sessionCannotBeUsedByAnotherUser() {
     Command command = new MakeDirectory(fixture.tick(), BOB, at("d"), Mode.of(0755));
 
     assertRejected(ErrorCode.SESSION_LOST, fixture.submit(request(BOB, 1, 1, command)));
   }
 
   @Test
-  void aBugFailsOnlyItsOwnCommand() {
+  void exceptionFailsOnlyItsCommand() {
     Batch batch = new Batch(fixture.store());
     batch.execute(
         request(ALICE, 1, 1, new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755))));
     int rows = batch.rows();
-    Submission broken =
+    Submission failing =
         request(
             ALICE,
             2,
             1,
             state -> {
               state.put(new Session(99, "user/nobody", 0, 0));
-              throw new IllegalStateException("broken");
+              throw new IllegalStateException("injected failure");
             });
 
-    assertThrows(IllegalStateException.class, () -> batch.execute(broken));
+    assertThrows(IllegalStateException.class, () -> batch.execute(failing));
     assertEquals(rows, batch.rows());
   }
 
   @Test
-  void anEndedSessionExecutesNothing() {
-    make("a", 1, 1);
-    fixture.done(new EndSession(Caller.SERVICE, session, fixture.nowMillis()));
+  void endedSessionRejectsRequests() {
+    mkdir("a", 1, 1);
+    fixture.runOk(new EndSession(Caller.SERVICE, session, fixture.nowMillis()));
 
-    assertRejected(ErrorCode.SESSION_LOST, make("b", 2, 1));
-    assertRejected(ErrorCode.SESSION_LOST, make("a", 1, 1));
+    assertRejected(ErrorCode.SESSION_LOST, mkdir("b", 2, 1));
+    assertRejected(ErrorCode.SESSION_LOST, mkdir("a", 1, 1));
     assertEquals(List.of(), fixture.store().all(OutcomeRecord.class));
-    assertEquals(0, fixture.done(new EndSession(ALICE, session, 0)).ids().get(0));
+    assertEquals(0, fixture.runOk(new EndSession(ALICE, session, 0)).ids().get(0));
   }
 
   @Test
-  void theEndOfASessionTurnsItsAllocationsIntoGarbageInSteps() {
+  void endingSessionDiscardsAllocationsInSteps() {
     for (int i = 0; i < 6; i++) {
-      fixture.chunks(ALICE, session, 1_000);
+      fixture.allocateChunks(ALICE, session, 1_000);
     }
-    fixture.rejected(ErrorCode.NOT_PERMITTED, new EndSession(BOB, session, 0));
+    fixture.assertRejected(ErrorCode.NOT_PERMITTED, new EndSession(BOB, session, 0));
 
-    assertEquals(1, fixture.done(new EndSession(ALICE, session, 5)).ids().get(0));
+    assertEquals(1, fixture.runOk(new EndSession(ALICE, session, 5)).ids().get(0));
     assertEquals(5_000, fixture.store().all(Garbage.class).size());
-    assertRejected(ErrorCode.SESSION_LOST, make("late", 1, 1));
-    assertEquals(0, fixture.done(new EndSession(Caller.SERVICE, session, 5)).ids().get(0));
+    assertRejected(ErrorCode.SESSION_LOST, mkdir("late", 1, 1));
+    assertEquals(0, fixture.runOk(new EndSession(Caller.SERVICE, session, 5)).ids().get(0));
     assertEquals(6_000, fixture.store().all(Garbage.class).size());
     assertEquals(5, fixture.store().all(Garbage.class).get(0).notBeforeMillis());
     assertEquals(List.of(), fixture.store().all(Allocation.class));
     assertEquals(List.of(), fixture.store().all(Session.class));
-    AllocationRequest demand = new AllocationRequest(session, 1, 1, List.of(), 0);
-    fixture.rejected(
-        ErrorCode.SESSION_LOST, new AllocateChunks(ALICE, NAMESPACE, demand, List.of()));
+    AllocationRequest allocation = new AllocationRequest(session, 1, 1, List.of(), 0);
+    fixture.assertRejected(
+        ErrorCode.SESSION_LOST, new AllocateChunks(ALICE, NAMESPACE, allocation, List.of()));
   }
 }

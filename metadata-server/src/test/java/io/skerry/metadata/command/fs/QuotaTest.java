@@ -1,13 +1,13 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.gc.PurgeStep;
@@ -25,16 +25,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class QuotaTest {
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(ALICE);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(ALICE);
 
-  private void limit(long bytes, long inodes) {
-    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(bytes, inodes)));
+  private void setQuota(long bytes, long inodes) {
+    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(bytes, inodes)));
   }
 
   private CommitFile write(Inode file, long offset, int bytes) {
     NewChunk chunk =
-        fixture.written(session, fixture.chunks(ALICE, session, 1).get(0), offset, bytes, 3);
+        fixture.writtenChunk(
+            session, fixture.allocateChunks(ALICE, session, 1).get(0), offset, bytes, 3);
     return fixture.commit(ALICE, session, file, chunk);
   }
 
@@ -47,64 +48,64 @@ class QuotaTest {
   }
 
   @Test
-  void contentUpToTheLastByteAndNoMore() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    limit(100, 0);
+  void byteQuotaIsExact() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    setQuota(100, 0);
 
-    fixture.done(write(file, 0, 60));
-    fixture.done(write(file, 60, 40));
-    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write(file, 100, 1));
+    fixture.runOk(write(file, 0, 60));
+    fixture.runOk(write(file, 60, 40));
+    fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, write(file, 100, 1));
 
     assertEquals(100, space().usedBytes());
-    assertEquals(100, fixture.stat("f").size(), "what was refused changed nothing");
+    assertEquals(100, fixture.stat("f").size(), "a rejected write must not change the file");
   }
 
   @Test
-  void whatReplacesAsMuchIsTakenAndWhatGoesMakesRoom() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    limit(100, 0);
-    fixture.done(write(file, 0, 100));
+  void overwriteIsAllowedAtLimitAndDeletionFreesQuota() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    setQuota(100, 0);
+    fixture.runOk(write(file, 0, 100));
 
-    fixture.done(write(file, 20, 50));
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 40));
+    fixture.runOk(write(file, 20, 50));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 40));
     assertEquals(40, space().usedBytes());
-    fixture.done(write(file, 40, 60));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    fixture.runOk(write(file, 40, 60));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
     assertEquals(0, space().usedBytes());
   }
 
   @Test
   void holesDoNotCount() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    limit(10, 0);
-    fixture.done(write(file, 1_000_000, 10));
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    setQuota(10, 0);
+    fixture.runOk(write(file, 1_000_000, 10));
     assertEquals(10, space().usedBytes());
   }
 
   @Test
-  void aNumberOfFilesAndDirectories() {
-    limit(0, 3); // the root is one
-    fixture.directory(ALICE, "d", 0755);
-    fixture.file(ALICE, "d/f", 0644);
-    fixture.rejected(
+  void inodeQuotaCountsFilesAndDirectories() {
+    setQuota(0, 3); // includes the root
+    fixture.mkdir(ALICE, "d", 0755);
+    fixture.createFile(ALICE, "d/f", 0644);
+    fixture.assertRejected(
         ErrorCode.QUOTA_EXCEEDED, new MakeDirectory(fixture.tick(), ALICE, at("e"), Mode.of(0755)));
 
-    fixture.done(new MakeLink(fixture.tick(), ALICE, at("d/f"), at("again")));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("again")));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("d/f")));
-    fixture.directory(ALICE, "e", 0755);
+    fixture.runOk(new MakeLink(fixture.tick(), ALICE, at("d/f"), at("again")));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("again")));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("d/f")));
+    fixture.mkdir(ALICE, "e", 0755);
     assertEquals(3, space().inodes());
   }
 
   @Test
-  void aDeletedTreeCountsUntilItIsPurged() {
-    fixture.directory(ALICE, "d", 0755);
+  void deletedTreeCountsUntilPurged() {
+    fixture.mkdir(ALICE, "d", 0755);
     for (int i = 0; i < 50; i++) {
-      fixture.done(write(fixture.file(ALICE, "d/f" + i, 0644), 0, 10));
+      fixture.runOk(write(fixture.createFile(ALICE, "d/f" + i, 0644), 0, 10));
     }
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d")));
     assertEquals(500, space().usedBytes());
-    while (fixture.done(new PurgeStep(fixture.tick(), 40, PurgeStep.Start.BEGINNING)).ids().get(0)
+    while (fixture.runOk(new PurgeStep(fixture.tick(), 40, PurgeStep.Start.BEGINNING)).ids().get(0)
         == 1) {
       assertTrue(space().usedBytes() < 500);
     }
@@ -113,22 +114,22 @@ class QuotaTest {
   }
 
   @Test
-  void aLimitBelowWhatIsThereRefusesMoreOnly() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    fixture.done(write(file, 0, 100));
-    limit(50, 1);
+  void quotaBelowUsageRejectsOnlyGrowth() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    fixture.runOk(write(file, 0, 100));
+    setQuota(50, 1);
 
-    fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write(file, 100, 1));
-    fixture.done(write(file, 0, 100));
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 60));
+    fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, write(file, 100, 1));
+    fixture.runOk(write(file, 0, 100));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 60));
 
-    limit(0, 0);
-    fixture.done(write(file, 60, 1_000));
+    setQuota(0, 0);
+    fixture.runOk(write(file, 60, 1_000));
   }
 
   @Test
-  void aRefusalIsRememberedForItsRequest() {
-    limit(0, 1);
+  void retryReturnsStoredQuotaRejection() {
+    setQuota(0, 1);
     RequestKey key = new RequestKey(session, 1, 1);
     Submission submission =
         new Submission(
@@ -136,7 +137,7 @@ class QuotaTest {
             Optional.of(key),
             new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755)));
     Outcome first = fixture.submit(submission);
-    limit(0, 0);
+    setQuota(0, 0);
     assertEquals(first, fixture.submit(submission));
     assertEquals(
         1L,
@@ -148,11 +149,11 @@ class QuotaTest {
   }
 
   @Test
-  void onlyAdministratorsLimitAndOnlyWhatExists() {
+  void quotaUpdateRequiresAdministratorAndValidArguments() {
     Namespace.Quota quota = new Namespace.Quota(1, 1);
-    fixture.rejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.quota(ALICE, "demo", quota));
-    fixture.rejected(ErrorCode.NOT_FOUND, NamespaceUpdates.quota(ADMIN, "nowhere", quota));
-    fixture.rejected(
+    fixture.assertRejected(ErrorCode.NOT_PERMITTED, NamespaceUpdates.quota(ALICE, "demo", quota));
+    fixture.assertRejected(ErrorCode.NOT_FOUND, NamespaceUpdates.quota(ADMIN, "nowhere", quota));
+    fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(-1, 0)));
   }

@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.fs;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
-import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.TrashScene;
+import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.gc.ExpireTrash;
@@ -21,21 +21,21 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// For whom the trash makes room, and what wrong clocks do to it.
+/// Tests trash eviction under quota pressure and trash expiry under clock skew.
 class TrashExpiryTest {
   private static final long HOUR = 3_600_000_000_000L;
   private static final long YEAR = 365 * 24 * HOUR;
 
-  private final Scene fixture = new Scene();
-  private final TrashScene trash = new TrashScene(fixture);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final TrashFixture trash = new TrashFixture(fixture);
 
   @BeforeEach
-  void keepForAnHour() {
-    trash.keep(3_600);
-    fixture.file(ALICE, "a", 0644);
+  void setUp() {
+    trash.setRetention(3_600);
+    fixture.createFile(ALICE, "a", 0644);
   }
 
-  private long wanted() {
+  private long inodeShortfall() {
     return fixture
         .store()
         .get(Counter.key(Counter.Kind.INODES_SHORTFALL, NAMESPACE))
@@ -43,34 +43,35 @@ class TrashExpiryTest {
         .orElse(0L);
   }
 
-  private void refuse(String directory) {
-    MakeDirectory more = new MakeDirectory(fixture.tick(), ALICE, at(directory), Mode.of(0755));
+  private void assertMkdirFails(String directory) {
+    MakeDirectory mkdir = new MakeDirectory(fixture.tick(), ALICE, at(directory), Mode.of(0755));
     fixture.submit(
-        new Submission(ALICE, Optional.of(new RequestKey(fixture.session(ALICE), 1, 1)), more));
+        new Submission(
+            ALICE, Optional.of(new RequestKey(fixture.openSession(ALICE), 1, 1)), mkdir));
     assertFalse(fixture.exists(directory));
   }
 
   @Test
-  void whomADirectoryRefusesCostsNobodyHisTrash() {
-    fixture.directory(ALICE, "q", 0755);
-    fixture.done(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
-    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
+  void directoryQuotaRejectionDoesNotEvictTrash() {
+    fixture.mkdir(ALICE, "q", 0755);
+    fixture.runOk(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
+    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
     trash.remove(ALICE, "a");
-    refuse("q/d");
-    assertEquals(0, wanted());
+    assertMkdirFails("q/d");
+    assertEquals(0, inodeShortfall());
   }
 
   @Test
-  void expiryByAgeDoesNotForgetWhoWantsRoom() {
-    fixture.done(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
+  void expiryByAgePreservesShortfall() {
+    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
     trash.remove(ALICE, "a");
-    refuse("d");
-    fixture.done(new ExpireTrash(fixture.tick(), NAMESPACE, 1, 500));
-    assertEquals(1, wanted());
+    assertMkdirFails("d");
+    fixture.runOk(new ExpireTrash(fixture.tick(), NAMESPACE, 1, 500));
+    assertEquals(1, inodeShortfall());
   }
 
   @Test
-  void whatAClockDatedFarAheadGoesWithWhatWasRemovedAfterIt() {
+  void futureDatedEntriesExpireWithLaterEntries() {
     long now = fixture.tick();
     for (int i = 0; i < 600; i++) {
       removeAt(now + YEAR, "ahead" + i);
@@ -81,34 +82,34 @@ class TrashExpiryTest {
     }
     removeAt(now + YEAR, "again");
 
-    assertEquals(1_302, leftAt(now + HOUR).size(), "nothing is known to be old enough");
-    List<String> left = leftAt(now + HOUR + 1);
-    assertEquals(701, left.size());
-    assertEquals("/young0", left.getLast());
-    assertEquals(List.of("/again"), leftAt(now + 2 * HOUR));
+    assertEquals(1_302, remainingAt(now + HOUR).size(), "no entry is provably expired");
+    List<String> remaining = remainingAt(now + HOUR + 1);
+    assertEquals(701, remaining.size());
+    assertEquals("/young0", remaining.getLast());
+    assertEquals(List.of("/again"), remainingAt(now + 2 * HOUR));
   }
 
   @Test
-  void aClockThatIsFarBehindEndsNothing() {
+  void slowClockDoesNotExpireEntriesEarly() {
     long now = fixture.tick();
     removeAt(now, "right");
     removeAt(now - YEAR, "behind");
 
-    assertEquals(List.of("/behind", "/right"), leftAt(now - YEAR + HOUR / 2));
-    assertEquals(List.of("/behind", "/right"), leftAt(now + HOUR / 2));
+    assertEquals(List.of("/behind", "/right"), remainingAt(now - YEAR + HOUR / 2));
+    assertEquals(List.of("/behind", "/right"), remainingAt(now + HOUR / 2));
   }
 
   private void removeAt(long nanos, String name) {
-    fixture.file(ALICE, name, 0644);
-    fixture.done(new DeleteTree(nanos, ALICE, at(name)));
+    fixture.createFile(ALICE, name, 0644);
+    fixture.runOk(new DeleteTree(nanos, ALICE, at(name)));
   }
 
-  /// Newest first, when all steps are done that are due.
-  private List<String> leftAt(long nanos) {
+  /// Runs the expiry steps due at `nanos` and returns the remaining paths, newest first.
+  private List<String> remainingAt(long nanos) {
     Namespace namespace = fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow();
     for (int step = 0; step < 3; step++) {
-      ExpireTrash.nextStep(fixture.store(), namespace, nanos).ifPresent(fixture::done);
+      ExpireTrash.nextStep(fixture.store(), namespace, nanos).ifPresent(fixture::runOk);
     }
-    return trash.listed(ADMIN, "");
+    return trash.list(ADMIN, "");
   }
 }

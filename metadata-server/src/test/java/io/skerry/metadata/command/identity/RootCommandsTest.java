@@ -1,6 +1,6 @@
 package io.skerry.metadata.command.identity;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.codec.LoggedRows;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
@@ -50,18 +50,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RootCommandsTest {
-  private static final Node.Location PLACE = new Node.Location("a", "r1");
+  private static final Node.Location LOCATION = new Node.Location("a", "r1");
   private static final Namespace.Policy DEFAULTS = new Namespace.Policy(0, 0, 0, 0);
 
   private final MemoryStore root = new MemoryStore();
 
   @BeforeEach
   void bootstrap() {
-    done(bootstrap("home"));
+    runOk(bootstrap("home"));
   }
 
   @AfterEach
-  void fsckFindsNothing() {
+  void assertFsckClean() {
     assertEquals(List.of(), FsckScan.ofRoot(root).step(Integer.MAX_VALUE));
   }
 
@@ -73,16 +73,16 @@ class RootCommandsTest {
   private Outcome run(Command command) {
     Batch batch = new Batch(root);
     Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
-    LoggedRows.assertSame(batch.changes());
+    LoggedRows.assertRoundTrip(batch.changes());
     root.commit(root.appliedIndex() + 1, batch.changes());
     return outcome;
   }
 
-  private List<Long> done(Command command) {
+  private List<Long> runOk(Command command) {
     return assertInstanceOf(Outcome.Done.class, run(command)).ids();
   }
 
-  private void rejected(ErrorCode code, Command command) {
+  private void assertRejected(ErrorCode code, Command command) {
     assertEquals(code, assertInstanceOf(Outcome.Rejected.class, run(command)).code());
   }
 
@@ -91,50 +91,51 @@ class RootCommandsTest {
   }
 
   private static RegisterNode register(String name, Role role, String address) {
-    return new RegisterNode(name, role, PLACE, address, new Node.Space(1_000, 900));
+    return new RegisterNode(name, role, LOCATION, address, new Node.Space(1_000, 900));
   }
 
   private static CreateNamespace namespace(String name) {
-    return new CreateNamespace(ADMIN, name, "", "", 0, DEFAULTS, Scene.KEY, Optional.empty());
+    return new CreateNamespace(
+        ADMIN, name, "", "", 0, DEFAULTS, MetadataFixture.KEY, Optional.empty());
   }
 
   @Test
-  void bootstrapHappensOnce() {
+  void bootstrapIsIdempotent() {
     int rows = root.rows().size();
-    done(bootstrap("home"));
+    runOk(bootstrap("home"));
 
     assertEquals(rows, root.rows().size());
-    rejected(ErrorCode.WRONG_CLUSTER, bootstrap("other"));
+    assertRejected(ErrorCode.WRONG_CLUSTER, bootstrap("other"));
     assertEquals(new User("admin", 0, 0, List.of()), root.get(User.key("admin")).orElseThrow());
   }
 
   @Test
-  void usersGetTheNextFreeIdsAndAGroupOfTheirOwn() {
-    assertEquals(List.of(1000L, 1000L), done(new CreateUser(ADMIN, "alice", 0, List.of())));
-    assertEquals(List.of(1001L), done(new CreateUserGroup(ADMIN, "staff", 1001)));
-    List<Long> bob = done(new CreateUser(ADMIN, "bob", 0, List.of("staff")));
+  void usersGetNextFreeIdsAndPrivateGroup() {
+    assertEquals(List.of(1000L, 1000L), runOk(new CreateUser(ADMIN, "alice", 0, List.of())));
+    assertEquals(List.of(1001L), runOk(new CreateUserGroup(ADMIN, "staff", 1001)));
+    List<Long> bob = runOk(new CreateUser(ADMIN, "bob", 0, List.of("staff")));
     assertEquals(1001L, bob.get(0));
-    assertTrue(bob.get(1) != 1001L, "the group id is taken");
+    assertTrue(bob.get(1) != 1001L, "gid 1001 is already in use");
     assertEquals(List.of(1001), root.get(User.key("bob")).orElseThrow().groups());
 
-    rejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "alice", 0, List.of()));
-    rejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "carol", 1000, List.of()));
-    rejected(ErrorCode.NOT_FOUND, new CreateUser(ADMIN, "carol", 0, List.of("nobody")));
-    rejected(ErrorCode.INVALID_ARGUMENT, new CreateUser(ADMIN, "no spaces", 0, List.of()));
+    assertRejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "alice", 0, List.of()));
+    assertRejected(ErrorCode.ALREADY_EXISTS, new CreateUser(ADMIN, "carol", 1000, List.of()));
+    assertRejected(ErrorCode.NOT_FOUND, new CreateUser(ADMIN, "carol", 0, List.of("nobody")));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, new CreateUser(ADMIN, "no spaces", 0, List.of()));
   }
 
   @Test
-  void whoIsRevokedKeepsTheAccountButNoTokenThatIsOpen() {
-    done(new CreateUser(ADMIN, "alice", 0, List.of()));
-    done(token(1, Role.USER, "alice"));
-    done(token(2, Role.ADMIN, "alice"));
-    done(token(3, Role.USER, "admin"));
-    done(token(4, Role.STORAGE, "alice"));
+  void revocationKeepsAccountButDeletesTokens() {
+    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
+    runOk(token(1, Role.USER, "alice"));
+    runOk(token(2, Role.ADMIN, "alice"));
+    runOk(token(3, Role.USER, "admin"));
+    runOk(token(4, Role.STORAGE, "alice"));
 
-    done(new CreateAccessToken(ADMIN, "alice", access(1000, 5, 1, 90_000)));
-    done(new CreateAccessToken(ADMIN, "admin", access(0, 6, 1, 90_000)));
+    runOk(new CreateAccessToken(ADMIN, "alice", accessToken(1000, 5, 1, 90_000)));
+    runOk(new CreateAccessToken(ADMIN, "admin", accessToken(0, 6, 1, 90_000)));
 
-    assertEquals(List.of(70_000L), done(new RevokeUser(70_000, ADMIN, "alice")));
+    assertEquals(List.of(70_000L), runOk(new RevokeUser(70_000, ADMIN, "alice")));
     assertEquals(List.of(0), root.all(AccessToken.class).stream().map(AccessToken::uid).toList());
     User alice = root.get(User.key("alice")).orElseThrow();
     assertEquals(70_000, alice.revokedAtMillis());
@@ -143,257 +144,277 @@ class RootCommandsTest {
         List.of((byte) 3, (byte) 4),
         root.all(Token.class).stream().map(token -> token.hash()[0]).toList());
 
-    assertEquals(List.of(70_000L), done(new RevokeUser(60_000, ADMIN, "alice")), "no way back");
-    rejected(ErrorCode.NOT_FOUND, new RevokeUser(80_000, ADMIN, "nobody"));
-    rejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, ADMIN, "admin"));
-    rejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, Scene.ALICE, "admin"));
+    assertEquals(
+        List.of(70_000L),
+        runOk(new RevokeUser(60_000, ADMIN, "alice")),
+        "the revocation time must not decrease");
+    assertRejected(ErrorCode.NOT_FOUND, new RevokeUser(80_000, ADMIN, "nobody"));
+    assertRejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, ADMIN, "admin"));
+    assertRejected(ErrorCode.NOT_PERMITTED, new RevokeUser(80_000, MetadataFixture.ALICE, "admin"));
   }
 
-  private static AccessToken access(int uid, int hash, long createdAt, long expiresAt) {
+  private static AccessToken accessToken(int uid, int hash, long createdAt, long expiresAt) {
     return new AccessToken(
         uid, String.format("%064x", hash), createdAt, expiresAt, "", TokenScope.FULL);
   }
 
   @Test
-  void accessTokensAreForOneselfAndNotWithoutEnd() {
-    done(new CreateUser(ADMIN, "alice", 0, List.of()));
-    done(new CreateUser(ADMIN, "bob", 0, List.of()));
+  void accessTokensAreLimitedByOwnerExpiryAndCount() {
+    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
+    runOk(new CreateUser(ADMIN, "bob", 0, List.of()));
     Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
-    done(new CreateAccessToken(alice, "alice", access(1000, 1, 0, 500)));
-    done(new CreateAccessToken(alice, "alice", access(1000, 2, 400, 900)));
-    rejected(ErrorCode.NOT_PERMITTED, new CreateAccessToken(alice, "bob", access(1001, 3, 0, 9)));
-    rejected(ErrorCode.NOT_FOUND, new CreateAccessToken(alice, "bob", access(1000, 3, 0, 9)));
-    rejected(
-        ErrorCode.INVALID_ARGUMENT, new CreateAccessToken(alice, "alice", access(1000, 3, 9, 9)));
+    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 1, 0, 500)));
+    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 2, 400, 900)));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED, new CreateAccessToken(alice, "bob", accessToken(1001, 3, 0, 9)));
+    assertRejected(
+        ErrorCode.NOT_FOUND, new CreateAccessToken(alice, "bob", accessToken(1000, 3, 0, 9)));
+    assertRejected(
+        ErrorCode.INVALID_ARGUMENT,
+        new CreateAccessToken(alice, "alice", accessToken(1000, 3, 9, 9)));
 
-    done(new CreateAccessToken(alice, "alice", access(1000, 4, 500, 900)));
-    assertEquals(2, root.all(AccessToken.class).size(), "the first one has ended");
-    done(
+    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 4, 500, 900)));
+    assertEquals(2, root.all(AccessToken.class).size(), "the first token has expired");
+    runOk(
         state -> {
           for (int i = 0; i < CreateAccessToken.MAX_TOKENS - 2; i++) {
-            state.put(access(1000, 10 + i, 500, 900));
+            state.put(accessToken(1000, 10 + i, 500, 900));
           }
           return Outcome.done();
         });
-    AccessToken tooMany = access(1000, 5, 500, 900);
-    rejected(ErrorCode.QUOTA_EXCEEDED, new CreateAccessToken(alice, "alice", tooMany));
-    done(new CreateAccessToken(alice, "alice", access(1000, 5, 900, 1_000)));
+    AccessToken tooMany = accessToken(1000, 5, 500, 900);
+    assertRejected(ErrorCode.QUOTA_EXCEEDED, new CreateAccessToken(alice, "alice", tooMany));
+    runOk(new CreateAccessToken(alice, "alice", accessToken(1000, 5, 900, 1_000)));
     assertEquals(1, root.all(AccessToken.class).size());
   }
 
   @Test
-  void aRevokedTokenIsRememberedForAsLongAsItsCertificatesLive() {
-    done(new CreateUser(ADMIN, "alice", 0, List.of()));
+  void tokenRevocationIsRetainedUntilCertificatesExpire() {
+    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
     Caller alice = new Caller("user/alice", 1000, 1000, List.of(), false);
     Caller bob = new Caller("user/bob", 1001, 1001, List.of(), false);
-    AccessToken first = access(1000, 0, 0, Long.MAX_VALUE);
+    AccessToken first = accessToken(1000, 0, 0, Long.MAX_VALUE);
     AccessToken second =
         new AccessToken(1000, "ab".repeat(32), 0, Long.MAX_VALUE, "", TokenScope.FULL);
-    done(new CreateAccessToken(alice, "alice", first));
-    done(new CreateAccessToken(alice, "alice", second));
+    runOk(new CreateAccessToken(alice, "alice", first));
+    runOk(new CreateAccessToken(alice, "alice", second));
 
-    rejected(ErrorCode.NOT_PERMITTED, new RevokeAccessToken(5, bob, 1000, first.id()));
-    done(new RevokeAccessToken(5, alice, 1000, first.id()));
-    rejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
+    assertRejected(ErrorCode.NOT_PERMITTED, new RevokeAccessToken(5, bob, 1000, first.id()));
+    runOk(new RevokeAccessToken(5, alice, 1000, first.id()));
+    assertRejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
     assertEquals(List.of(new RevokedToken(5, first.id())), root.all(RevokedToken.class));
 
     long later = AccessTokens.MAX_CERTIFICATE_TTL.multipliedBy(2).toMillis();
-    done(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
+    runOk(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
     assertEquals(List.of(new RevokedToken(later, second.id())), root.all(RevokedToken.class));
   }
 
   @Test
-  void onlyAnAdministratorSaysForWhomAUserActsAndNeverForTheFirstOne() {
-    done(new CreateUser(ADMIN, "gateway", 0, List.of()));
-    List<IdRange> some = List.of(new IdRange(1000, 1999), new IdRange(65_534, 65_534));
-    done(new SetImpersonation(ADMIN, "gateway", some));
+  void impersonationIsGrantedByAdministratorAndExcludesUidZero() {
+    runOk(new CreateUser(ADMIN, "gateway", 0, List.of()));
+    List<IdRange> ranges = List.of(new IdRange(1000, 1999), new IdRange(65_534, 65_534));
+    runOk(new SetImpersonation(ADMIN, "gateway", ranges));
     User gateway = root.get(User.key("gateway")).orElseThrow();
     assertTrue(gateway.mayImpersonate(1999));
     assertFalse(gateway.mayImpersonate(2000));
-    done(new RevokeUser(70_000, ADMIN, "gateway"));
-    assertEquals(some, root.get(User.key("gateway")).orElseThrow().impersonatedUids());
+    runOk(new RevokeUser(70_000, ADMIN, "gateway"));
+    assertEquals(ranges, root.get(User.key("gateway")).orElseThrow().impersonatedUids());
 
     List<IdRange> all = List.of(new IdRange(0, Integer.MAX_VALUE));
-    rejected(ErrorCode.INVALID_ARGUMENT, new SetImpersonation(ADMIN, "gateway", all));
-    rejected(ErrorCode.NOT_FOUND, new SetImpersonation(ADMIN, "nobody", some));
-    rejected(ErrorCode.NOT_PERMITTED, new SetImpersonation(Scene.ALICE, "gateway", some));
-    done(new SetImpersonation(ADMIN, "gateway", List.of()));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, new SetImpersonation(ADMIN, "gateway", all));
+    assertRejected(ErrorCode.NOT_FOUND, new SetImpersonation(ADMIN, "nobody", ranges));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED, new SetImpersonation(MetadataFixture.ALICE, "gateway", ranges));
+    runOk(new SetImpersonation(ADMIN, "gateway", List.of()));
     assertFalse(root.get(User.key("gateway")).orElseThrow().mayImpersonate(1000));
   }
 
   @Test
-  void onlyAnAdministratorChangesAUsersGroupsAndNothingElseOfHim() {
-    done(new CreateUserGroup(ADMIN, "staff", 3000));
-    done(new CreateUserGroup(ADMIN, "video", 3001));
-    done(new CreateUser(ADMIN, "carol", 2000, List.of("staff")));
-    done(new RevokeUser(70_000, ADMIN, "carol"));
-    List<IdRange> some = List.of(new IdRange(1000, 1999));
-    done(new SetImpersonation(ADMIN, "carol", some));
+  void settingGroupsRequiresAdministratorAndPreservesOtherFields() {
+    runOk(new CreateUserGroup(ADMIN, "staff", 3000));
+    runOk(new CreateUserGroup(ADMIN, "video", 3001));
+    runOk(new CreateUser(ADMIN, "carol", 2000, List.of("staff")));
+    runOk(new RevokeUser(70_000, ADMIN, "carol"));
+    List<IdRange> ranges = List.of(new IdRange(1000, 1999));
+    runOk(new SetImpersonation(ADMIN, "carol", ranges));
 
-    done(new SetUserGroups(ADMIN, "carol", List.of("video", "video")));
-    rejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "carol", List.of("staff", "other")));
-    rejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "nobody", List.of()));
-    rejected(ErrorCode.NOT_PERMITTED, new SetUserGroups(Scene.ALICE, "carol", List.of()));
+    runOk(new SetUserGroups(ADMIN, "carol", List.of("video", "video")));
+    assertRejected(
+        ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "carol", List.of("staff", "other")));
+    assertRejected(ErrorCode.NOT_FOUND, new SetUserGroups(ADMIN, "nobody", List.of()));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED, new SetUserGroups(MetadataFixture.ALICE, "carol", List.of()));
 
     assertEquals(
-        new User("carol", 2000, 2000, List.of(3001), 70_000, some),
+        new User("carol", 2000, 2000, List.of(3001), 70_000, ranges),
         root.get(User.key("carol")).orElseThrow());
-    done(new SetUserGroups(ADMIN, "carol", List.of()));
+    runOk(new SetUserGroups(ADMIN, "carol", List.of()));
     assertEquals(List.of(), root.get(User.key("carol")).orElseThrow().groups());
   }
 
   private static CreateToken token(int hash, Role role, String name) {
     byte[] bytes = new byte[32];
     bytes[0] = (byte) hash;
-    return new CreateToken(ADMIN, bytes, role, name, PLACE, 1_000_000);
+    return new CreateToken(ADMIN, bytes, role, name, LOCATION, 1_000_000);
   }
 
   @Test
-  void namespacesGoRoundTheGroupsWithDefaults() {
+  void namespacesAreAssignedRoundRobinWithDefaults() {
     long before = mapVersion();
-    done(namespace("one"));
-    done(namespace("two"));
-    done(namespace("three"));
+    runOk(namespace("one"));
+    runOk(namespace("two"));
+    runOk(namespace("three"));
 
     List<Namespace> rows = root.all(Namespace.class);
     assertEquals(List.of(1, 2, 1), rows.stream().map(Namespace::group).toList());
     assertEquals(new Namespace.Policy(3, 2, 65_536, 16 << 20), rows.get(0).policy());
     assertEquals(0755, rows.get(0).mode());
     assertEquals(before + 3, mapVersion());
-    rejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
-    rejected(ErrorCode.INVALID_ARGUMENT, namespace("../x"));
-    rejected(
+    assertRejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, namespace("../x"));
+    assertRejected(
         ErrorCode.NOT_FOUND,
-        new CreateNamespace(ADMIN, "x", "nobody", "", 0, DEFAULTS, Scene.KEY, Optional.empty()));
-    rejected(
+        new CreateNamespace(
+            ADMIN, "x", "nobody", "", 0, DEFAULTS, MetadataFixture.KEY, Optional.empty()));
+    assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         new CreateNamespace(
-            ADMIN, "x", "", "", 0, new Namespace.Policy(2, 3, 0, 0), Scene.KEY, Optional.empty()));
+            ADMIN,
+            "x",
+            "",
+            "",
+            0,
+            new Namespace.Policy(2, 3, 0, 0),
+            MetadataFixture.KEY,
+            Optional.empty()));
   }
 
   @Test
-  void compressionIsAPolicyThatAdministratorsChange() {
-    done(namespace("one"));
-    rejected(
+  void onlyAdministratorsChangeCompression() {
+    runOk(namespace("one"));
+    assertRejected(
         ErrorCode.NOT_PERMITTED,
         NamespaceUpdates.of(
-            Scene.ALICE, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
-    rejected(
+            MetadataFixture.ALICE, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+    assertRejected(
         ErrorCode.NOT_FOUND,
         NamespaceUpdates.of(ADMIN, "two", NamespaceUpdate.builder().compression(Compression.ZSTD)));
     long before = mapVersion();
-    done(
+    runOk(
         NamespaceUpdates.of(ADMIN, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
     assertEquals(Compression.ZSTD, root.all(Namespace.class).get(0).policy().compression());
     assertEquals(before + 1, mapVersion());
   }
 
   @Test
-  void aNodeKeepsItsIdAndOnlyRealChangesMoveTheMap() {
-    long id = done(register("s1", Role.STORAGE, "h:1")).get(0);
+  void nodeIdIsStableAndOnlySignificantChangesUpdateMap() {
+    long id = runOk(register("s1", Role.STORAGE, "h:1")).get(0);
     long version = mapVersion();
-    assertEquals(List.of(id), done(register("s1", Role.STORAGE, "h:1")));
+    assertEquals(List.of(id), runOk(register("s1", Role.STORAGE, "h:1")));
     assertEquals(version, mapVersion());
-    assertEquals(List.of(id), done(register("s1", Role.STORAGE, "h:2")));
+    assertEquals(List.of(id), runOk(register("s1", Role.STORAGE, "h:2")));
     assertEquals(version + 1, mapVersion());
-    rejected(ErrorCode.ALREADY_EXISTS, register("s1", Role.WORKER, "h:1"));
+    assertRejected(ErrorCode.ALREADY_EXISTS, register("s1", Role.WORKER, "h:1"));
 
-    done(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 860)));
-    assertEquals(version + 1, mapVersion(), "four per cent are no news");
-    done(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 500)));
-    done(new SetNodeState((int) id, false, "h:2", new Node.Space(1_000, 500)));
+    runOk(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 860)));
+    assertEquals(version + 1, mapVersion(), "a 4% change in free space must not update the map");
+    runOk(new SetNodeState((int) id, true, "h:2", new Node.Space(1_000, 500)));
+    runOk(new SetNodeState((int) id, false, "h:2", new Node.Space(1_000, 500)));
     assertEquals(version + 3, mapVersion());
-    rejected(ErrorCode.NOT_FOUND, new SetNodeState(99, true, "h", new Node.Space(1, 1)));
+    assertRejected(ErrorCode.NOT_FOUND, new SetNodeState(99, true, "h", new Node.Space(1, 1)));
   }
 
   @Test
-  void placementGroupsHaveDifferentStorageNodes() {
+  void placementGroupsRequireDistinctStorageNodes() {
     for (int i = 1; i <= 3; i++) {
-      done(register("s" + i, Role.STORAGE, "h:" + i));
+      runOk(register("s" + i, Role.STORAGE, "h:" + i));
     }
-    done(register("w1", Role.WORKER, "h:9"));
+    runOk(register("w1", Role.WORKER, "h:9"));
 
     assertEquals(
-        List.of(1L, 2L), done(new AddPlacementGroups(List.of(List.of(1, 2, 3), List.of(3, 1, 2)))));
+        List.of(1L, 2L),
+        runOk(new AddPlacementGroups(List.of(List.of(1, 2, 3), List.of(3, 1, 2)))));
     assertEquals(2, root.all(PlacementGroup.class).size());
     for (List<Integer> bad : List.of(List.of(1, 1, 2), List.of(1, 2, 4), List.<Integer>of())) {
-      rejected(ErrorCode.INVALID_ARGUMENT, new AddPlacementGroups(List.of(bad)));
+      assertRejected(ErrorCode.INVALID_ARGUMENT, new AddPlacementGroups(List.of(bad)));
     }
   }
 
   @Test
-  void aTokenIsUsedOnceAndNotTooLate() {
+  void joinTokenIsSingleUseAndExpires() {
     byte[] hash = new byte[32];
-    done(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", PLACE, 1_000));
+    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000));
     byte[] key = {1};
-    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
-    done(new RedeemToken(hash, key, 900));
-    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, new byte[] {2}, 901));
+    assertRejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
+    runOk(new RedeemToken(hash, key, 900));
+    assertRejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, new byte[] {2}, 901));
 
-    rejected(ErrorCode.NOT_FOUND, new CreateToken(ADMIN, hash, Role.USER, "nobody", PLACE, 1_000));
+    assertRejected(
+        ErrorCode.NOT_FOUND, new CreateToken(ADMIN, hash, Role.USER, "nobody", LOCATION, 1_000));
   }
 
   @Test
-  void whoUsedATokenMayAskAgainWithinItsLife() {
+  void redemptionWithSameKeyIsIdempotentUntilExpiry() {
     byte[] hash = new byte[32];
     byte[] key = {1};
-    done(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", PLACE, 1_000));
-    done(new RedeemToken(hash, key, 900));
-    done(new RedeemToken(hash, key, 950));
+    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000));
+    runOk(new RedeemToken(hash, key, 900));
+    runOk(new RedeemToken(hash, key, 950));
 
     assertEquals(Optional.of(new Token.Use(key, 900)), root.all(Token.class).getFirst().use());
-    rejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
+    assertRejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
   }
 
   @Test
-  void expiredTokensGoWhenAnotherIsUsed() {
+  void redemptionDeletesExpiredTokens() {
     byte[] old = new byte[32];
     old[0] = 9;
-    done(new CreateToken(ADMIN, old, Role.STORAGE, "s8", PLACE, 500));
-    done(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s9", PLACE, 1_000));
-    done(new RedeemToken(new byte[32], new byte[] {1}, 900));
+    runOk(new CreateToken(ADMIN, old, Role.STORAGE, "s8", LOCATION, 500));
+    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s9", LOCATION, 1_000));
+    runOk(new RedeemToken(new byte[32], new byte[] {1}, 900));
 
     assertEquals(List.of("s9"), root.all(Token.class).stream().map(Token::name).toList());
   }
 
   @Test
-  void aUsedTokenStaysUntilItsServerHasReported() {
+  void usedTokenIsRetainedUntilServerRegisters() {
     for (int hash : List.of(9, 8)) {
       CreateToken token = token(hash, Role.WORKER, "w" + hash);
-      done(token);
-      done(new RedeemToken(token.hash(), new byte[] {1}, 0));
+      runOk(token);
+      runOk(new RedeemToken(token.hash(), new byte[] {1}, 0));
     }
-    done(register("w8", Role.WORKER, "h:1"));
-    done(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s1", PLACE, Long.MAX_VALUE));
-    done(new RedeemToken(new byte[32], new byte[] {1}, Long.MAX_VALUE - 1));
+    runOk(register("w8", Role.WORKER, "h:1"));
+    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s1", LOCATION, Long.MAX_VALUE));
+    runOk(new RedeemToken(new byte[32], new byte[] {1}, Long.MAX_VALUE - 1));
 
     assertEquals(List.of("s1", "w9"), root.all(Token.class).stream().map(Token::name).toList());
   }
 
   @Test
-  void jobsArePausedByAdministratorsForAWeekAtMost() {
+  void administratorsCanPauseJobsForAtMostOneWeek() {
     Duration hour = Duration.ofHours(1);
-    rejected(ErrorCode.NOT_PERMITTED, new PauseJob(Scene.ALICE, Job.SCRUB, hour, 1_000));
+    assertRejected(
+        ErrorCode.NOT_PERMITTED, new PauseJob(MetadataFixture.ALICE, Job.SCRUB, hour, 1_000));
     Duration tooLong = Duration.ofDays(8);
-    rejected(ErrorCode.INVALID_ARGUMENT, new PauseJob(ADMIN, Job.SCRUB, tooLong, 1_000));
-    done(new PauseJob(ADMIN, Job.SCRUB, hour, 1_000));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, new PauseJob(ADMIN, Job.SCRUB, tooLong, 1_000));
+    runOk(new PauseJob(ADMIN, Job.SCRUB, hour, 1_000));
     assertEquals(3_601_000, root.get(JobPause.key(Job.SCRUB)).orElseThrow().untilMillis());
-    done(new PauseJob(ADMIN, Job.SCRUB, Duration.ZERO, 2_000));
+    runOk(new PauseJob(ADMIN, Job.SCRUB, Duration.ZERO, 2_000));
     assertTrue(root.get(JobPause.key(Job.SCRUB)).isEmpty());
   }
 
   @Test
-  void aWorkerIsRevokedAndRemoved() {
-    int worker = done(register("w1", Role.WORKER, "h:1")).getFirst().intValue();
-    CreateToken token = new CreateToken(ADMIN, new byte[32], Role.WORKER, "w1", PLACE, 1);
-    done(token);
-    done(new RevokeNode(worker, 5_000));
+  void workerCanBeRevokedAndRemoved() {
+    int worker = runOk(register("w1", Role.WORKER, "h:1")).getFirst().intValue();
+    CreateToken token = new CreateToken(ADMIN, new byte[32], Role.WORKER, "w1", LOCATION, 1);
+    runOk(token);
+    runOk(new RevokeNode(worker, 5_000));
     assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());
-    assertTrue(root.scan(Token.all(), 10).isEmpty(), "nobody joins with what was open");
-    done(register("w1", Role.WORKER, "h:2"));
+    assertTrue(root.scan(Token.all(), 10).isEmpty(), "unused join tokens must be deleted");
+    runOk(register("w1", Role.WORKER, "h:2"));
     assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());
-    done(new RemoveNode(worker, false, List.of()));
-    rejected(ErrorCode.NOT_FOUND, new RevokeNode(worker, 6_000));
-    rejected(ErrorCode.ROLE_REFUSED, register("w1", Role.WORKER, "h:2"));
+    runOk(new RemoveNode(worker, false, List.of()));
+    assertRejected(ErrorCode.NOT_FOUND, new RevokeNode(worker, 6_000));
+    assertRejected(ErrorCode.ROLE_REFUSED, register("w1", Role.WORKER, "h:2"));
   }
 }

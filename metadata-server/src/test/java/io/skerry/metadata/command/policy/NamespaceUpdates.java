@@ -13,7 +13,7 @@ import java.util.Optional;
 public final class NamespaceUpdates {
   private NamespaceUpdates() {}
 
-  /// @param names separated by commas
+  /// @param names comma-separated namespace names
   public static UpdateNamespace of(Caller caller, String names, NamespaceUpdate.Builder update) {
     return new UpdateNamespace(
         caller,
@@ -37,7 +37,8 @@ public final class NamespaceUpdates {
     return of(caller, name, NamespaceUpdate.builder().inlineThreshold(bytes));
   }
 
-  public static UpdateNamespace coding(Caller caller, String name, Optional<ErasureRule> rule) {
+  public static UpdateNamespace erasureCoding(
+      Caller caller, String name, Optional<ErasureRule> rule) {
     NamespaceUpdate.Builder update = NamespaceUpdate.builder();
     rule.ifPresentOrElse(
         it ->

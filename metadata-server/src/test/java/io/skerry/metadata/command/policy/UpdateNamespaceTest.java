@@ -3,7 +3,7 @@ package io.skerry.metadata.command.policy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Namespace.ErasureRule;
 import io.skerry.metadata.state.Overlay;
@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Test;
 
 /// Updates that combine settings. Single settings are tested with their features.
 class UpdateNamespaceTest {
-  private final Overlay state = new Overlay(new Scene().store());
+  private final Overlay state = new Overlay(new MetadataFixture().store());
 
   private Namespace demo() {
-    return state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+    return state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
   }
 
   private void update(NamespaceUpdate.Builder update) throws RejectedException {
-    var _ = NamespaceUpdates.of(Scene.ADMIN, "demo", update).execute(state);
+    var _ = NamespaceUpdates.of(MetadataFixture.ADMIN, "demo", update).execute(state);
   }
 
   @Test

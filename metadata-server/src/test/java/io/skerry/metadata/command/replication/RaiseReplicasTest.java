@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
@@ -17,9 +17,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// The scene has four storage nodes and two placement groups of three replicas.
+/// Tests raising the replica count. The fixture has four storage nodes and two placement groups
+/// with three replicas each.
 class RaiseReplicasTest {
-  private final Overlay state = new Overlay(new Scene().store());
+  private final Overlay state = new Overlay(new MetadataFixture().store());
 
   @BeforeEach
   void startWithOneReplica() {
@@ -28,28 +29,29 @@ class RaiseReplicasTest {
   }
 
   private Namespace demo() {
-    return state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+    return state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
   }
 
   private List<Integer> groupSizes() {
     return state.scan(PlacementGroup.all(), 100).stream().map(PlacementGroup::replicas).toList();
   }
 
-  private void raise(int replicas, int quorum, String... names) throws RejectedException {
+  private void raise(int replicas, int minReplicas, String... names) throws RejectedException {
     NamespaceUpdate.Builder update = NamespaceUpdate.builder().replicas(replicas);
-    if (quorum != 0) {
-      update.minReplicas(quorum);
+    if (minReplicas != 0) {
+      update.minReplicas(minReplicas);
     }
-    var _ = NamespaceUpdates.of(Scene.ADMIN, String.join(",", names), update).execute(state);
+    var _ =
+        NamespaceUpdates.of(MetadataFixture.ADMIN, String.join(",", names), update).execute(state);
   }
 
-  private static void assertRefused(String reason, Executable command) {
+  private static void assertRejected(String reason, Executable command) {
     String message = String.valueOf(assertThrows(RejectedException.class, command).getMessage());
     assertTrue(message.contains(reason), message);
   }
 
   @Test
-  void everyGroupThatMayHoldItsChunksGrows() throws RejectedException {
+  void allPlacementGroupsUsableByNamespaceGrow() throws RejectedException {
     state.put(new PlacementGroup(4, 1, List.of(1, 2)));
     state.put(new PlacementGroup(5, 1, List.of(1)).in(5));
     state.put(new PlacementGroup(6, 1, List.of(2)).constrainedTo(SiteReplicas.parse("a=1")));
@@ -61,26 +63,27 @@ class RaiseReplicasTest {
 
   @Test
   void namespacesThatShareGroupsMustBeRaisedTogether() throws RejectedException {
-    state.put(Scene.adoption(1).namespaces().getLast().withReplicas(1, 1));
-    assertRefused("demo,elsewhere", () -> raise(2, 0, "demo"));
+    state.put(MetadataFixture.clusterMapImport(1).namespaces().getLast().withReplicas(1, 1));
+    assertRejected("demo,elsewhere", () -> raise(2, 0, "demo"));
     raise(2, 0, "demo", "elsewhere");
     assertEquals(List.of(3, 3, 2), groupSizes());
   }
 
   @Test
-  void impossibleChangesAreRefused() throws RejectedException {
-    assertRefused("the cluster has 4", () -> raise(5, 0, "demo"));
-    assertRefused("3 of 2", () -> raise(2, 3, "demo"));
-    assertRefused("1 to 9", () -> raise(0, 0, "demo"));
+  void invalidChangesAreRejected() throws RejectedException {
+    assertRejected("the cluster has 4", () -> raise(5, 0, "demo"));
+    assertRejected("3 of 2", () -> raise(2, 3, "demo"));
+    assertRejected("1 to 9", () -> raise(0, 0, "demo"));
     assertThrows(
         RejectedException.class,
         () ->
-            NamespaceUpdates.of(Scene.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
+            NamespaceUpdates.of(
+                    MetadataFixture.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
                 .execute(state));
     raise(2, 0, "demo");
-    assertRefused("cannot be lowered", () -> raise(1, 0, "demo"));
+    assertRejected("cannot be lowered", () -> raise(1, 0, "demo"));
     state.put(demo().withSites(SiteReplicas.parse("a=2"), 2));
-    assertRefused("site constraint", () -> raise(3, 0, "demo"));
+    assertRejected("site constraint", () -> raise(3, 0, "demo"));
   }
 
   @Test

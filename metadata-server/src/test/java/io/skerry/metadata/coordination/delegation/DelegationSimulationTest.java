@@ -1,11 +1,11 @@
 package io.skerry.metadata.coordination.delegation;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.Rename;
@@ -25,56 +25,55 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestReporter;
 
-/// P2: clients that answer from memory, under every order of messages, pauses, broken streams and
-/// changes of leader that a seed brings. `-Dseed=` repeats one, `-Dsteps=` is the number of virtual
-/// seconds.
+/// P2: clients never serve stale cache entries under random message delays, pauses, stream failures
+/// and leader changes. `-Dseed=` reproduces a run; `-Dsteps=` sets its length in virtual seconds.
 class DelegationSimulationTest {
   private static final int SECONDS = Integer.getInteger("steps", 300);
   private static final int CLIENTS = 4;
   private static final long LEADER_MICROS = 25_000_000;
   private static final long COMMAND_MILLIS = 1_500;
-  private static final long LOOK_MILLIS = 60;
+  private static final long LOOKUP_MILLIS = 60;
 
   @TestFactory
-  Stream<DynamicTest> nobodyAnswersWhatHasChanged() {
+  Stream<DynamicTest> cacheIsNeverStaleForFixedSeeds() {
     return LongStream.rangeClosed(1, 10)
         .mapToObj(
-            seed -> DynamicTest.dynamicTest("seed " + seed, () -> simulate(seed).requireBusy()));
+            seed -> DynamicTest.dynamicTest("seed " + seed, () -> simulate(seed).assertCoverage()));
   }
 
   @Test
-  void nobodyAnswersWhatHasChangedForAnySeed(TestReporter reporter) {
+  void cacheIsNeverStaleForRandomSeed(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
     simulate(seed);
   }
 
-  private static World simulate(long seed) {
+  private static Simulation simulate(long seed) {
     try {
-      World world = new World(seed);
-      world.run();
-      return world;
+      Simulation simulation = new Simulation(seed);
+      simulation.run();
+      return simulation;
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
   }
 
-  /// The clients, the leader of the moment, and who disturbs them.
-  private static final class World {
+  /// The clients, the current leader and the fault injection of one run.
+  private static final class Simulation {
     private final SplittableRandom random;
     private final VirtualTime time;
-    private final Scene fixture = new Scene();
+    private final MetadataFixture fixture = new MetadataFixture();
     private final List<SimulatedClient> clients = new ArrayList<>();
     private SimulatedLeader leader;
     private long term = 1;
     private long recalls;
     private long waits;
 
-    World(long seed) {
+    Simulation(long seed) {
       random = new SplittableRandom(seed);
       time = new VirtualTime(random.split());
       for (String directory : List.of("d0", "d1", "d2", "d0/a", "d1/b")) {
-        fixture.done(new MakeDirectory(fixture.tick(), ADMIN, at(directory), Mode.of(0755)));
+        fixture.runOk(new MakeDirectory(fixture.tick(), ADMIN, at(directory), Mode.of(0755)));
       }
       leader = new SimulatedLeader(time, random.split(), fixture.store(), term, false);
       for (int i = 0; i < CLIENTS; i++) {
@@ -85,64 +84,67 @@ class DelegationSimulationTest {
 
     void run() {
       for (SimulatedClient client : clients) {
-        client.tend();
-        looks(client);
-        disturbs(client);
+        client.maintainLease();
+        scheduleLookups(client);
+        scheduleFaults(client);
       }
-      commands();
-      leaders();
+      scheduleCommands();
+      scheduleLeaderChanges();
       time.runUntilMicros(SECONDS * 1_000_000L);
-      count();
+      collectStats();
     }
 
-    /// Not asked of a seed by chance: a rare one would fail for no fault of the rules.
-    void requireBusy() {
+    /// Asserts that the run exercised the protocol. For fixed seeds only: a random seed can miss
+    /// these thresholds by chance.
+    void assertCoverage() {
       long hits = clients.stream().mapToLong(SimulatedClient::hits).sum();
-      assertTrue(hits > SECONDS * 5L, () -> "only " + hits + " answers from memory");
-      long places = clients.stream().mapToLong(SimulatedClient::places).sum();
-      assertTrue(places > SECONDS / 5, () -> "only " + places + " places from memory");
+      assertTrue(hits > SECONDS * 5L, () -> "only " + hits + " cache hits");
+      long dentryHits = clients.stream().mapToLong(SimulatedClient::dentryHits).sum();
+      assertTrue(dentryHits > SECONDS / 5, () -> "only " + dentryHits + " dentry cache hits");
       assertTrue(recalls > SECONDS / 10, () -> "only " + recalls + " recalls");
       assertTrue(waits > SECONDS / 20, () -> "only " + waits + " commands waited");
     }
 
-    private void looks(SimulatedClient client) {
-      client.look(path());
-      time.within(LOOK_MILLIS, () -> looks(client));
+    private void scheduleLookups(SimulatedClient client) {
+      client.lookup(randomPath());
+      time.within(LOOKUP_MILLIS, () -> scheduleLookups(client));
     }
 
-    private void disturbs(SimulatedClient client) {
+    private void scheduleFaults(SimulatedClient client) {
       time.within(
           20_000,
           () -> {
             if (random.nextBoolean()) {
               client.pause(random.nextInt(2_000));
             } else {
-              client.cut();
+              client.disconnect();
             }
-            disturbs(client);
+            scheduleFaults(client);
           });
     }
 
-    private void commands() {
-      leader.submit(command());
-      time.within(COMMAND_MILLIS * 4, this::commands);
+    private void scheduleCommands() {
+      leader.submit(randomCommand());
+      time.within(COMMAND_MILLIS * 4, this::scheduleCommands);
     }
 
-    private Command command() {
+    private Command randomCommand() {
       long now = fixture.tick();
       return switch (random.nextInt(5)) {
-        case 0 -> new MakeDirectory(now, ADMIN, at(path()), Mode.of(0755));
-        case 1 -> new RemoveDirectory(now, ADMIN, at(path()));
-        case 2 -> new Rename(now, ADMIN, at(path()), at(path()), Rename.RenameMode.NO_REPLACE);
-        case 3 -> new SetAttributes(now, ADMIN, at(path()), closed(random.nextBoolean()));
-        default -> new SetAttributes(now, ADMIN, at(path()), touched(now));
+        case 0 -> new MakeDirectory(now, ADMIN, at(randomPath()), Mode.of(0755));
+        case 1 -> new RemoveDirectory(now, ADMIN, at(randomPath()));
+        case 2 ->
+            new Rename(
+                now, ADMIN, at(randomPath()), at(randomPath()), Rename.RenameMode.NO_REPLACE);
+        case 3 -> new SetAttributes(now, ADMIN, at(randomPath()), modeChange(random.nextBoolean()));
+        default -> new SetAttributes(now, ADMIN, at(randomPath()), mtimeChange(now));
       };
     }
 
-    /// Whether those who look may go through it.
-    private static AttributeChange closed(boolean closed) {
+    /// Returns a mode change that denies or allows traversal by the clients.
+    private static AttributeChange modeChange(boolean ownerOnly) {
       return new AttributeChange(
-          OptionalInt.of(closed ? 0700 : 0755),
+          OptionalInt.of(ownerOnly ? 0700 : 0755),
           OptionalInt.empty(),
           OptionalInt.empty(),
           OptionalLong.empty(),
@@ -151,7 +153,7 @@ class DelegationSimulationTest {
           false);
     }
 
-    private static AttributeChange touched(long now) {
+    private static AttributeChange mtimeChange(long now) {
       return new AttributeChange(
           OptionalInt.empty(),
           OptionalInt.empty(),
@@ -162,31 +164,32 @@ class DelegationSimulationTest {
           false);
     }
 
-    private String path() {
+    private String randomPath() {
       String directory = "d" + random.nextInt(3);
       return random.nextInt(4) == 0
           ? directory
           : directory + '/' + (char) ('a' + random.nextInt(3));
     }
 
-    /// Another one leads; it knows from the sessions that there were clients with answers.
-    private void leaders() {
+    /// Schedules periodic leader changes. Each new leader assumes that earlier leases are still
+    /// outstanding.
+    private void scheduleLeaderChanges() {
       time.afterMicros(
           LEADER_MICROS + random.nextLong(LEADER_MICROS),
           () -> {
-            count();
+            collectStats();
             leader.depose();
             leader = new SimulatedLeader(time, random.split(), fixture.store(), ++term, true);
-            leaders();
+            scheduleLeaderChanges();
           });
     }
 
-    private void count() {
+    private void collectStats() {
       recalls += leader.table().counts().recalls();
       waits += leader.table().counts().waited();
       long slowest = leader.slowestMicros();
-      // A lease, and another one of somebody who came while the first was waited for.
-      assertTrue(slowest < 1_500_000, () -> "a command has waited for " + slowest + " us");
+      // Allow two leases: another client may start one while the command waits for the first.
+      assertTrue(slowest < 1_500_000, () -> "a command waited for " + slowest + " us");
     }
   }
 }

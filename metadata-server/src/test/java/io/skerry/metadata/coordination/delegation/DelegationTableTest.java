@@ -1,13 +1,13 @@
 package io.skerry.metadata.coordination.delegation;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
@@ -35,103 +35,104 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// P2: who may answer from memory, and what a command waits for.
+/// P2: tests when delegations are granted and which recalls a command must wait for.
 class DelegationTableTest {
   private static final String ADMIN_NAME = ADMIN.principal();
 
-  private final Scene fixture = new Scene();
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private final MetadataFixture fixture = new MetadataFixture();
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
   private final DelegationTable table =
       new DelegationTable(() -> now, Runnable::run, Long.MAX_VALUE);
-  private final Told alice = new Told();
-  private final Told bob = new Told();
+  private final RecordingChannel alice = new RecordingChannel();
+  private final RecordingChannel bob = new RecordingChannel();
 
-  /// What a client is told.
-  private static final class Told implements RecallChannel {
+  /// Records the messages sent to a client.
+  private static final class RecordingChannel implements RecallChannel {
     private final List<Long> recalls = new ArrayList<>();
     private List<Long> inodes = List.of();
-    private boolean over;
+    private boolean leaseEnded;
 
     @Override
-    public void recall(long number, List<Long> asked) {
-      recalls.add(number);
-      inodes = asked;
+    public void recall(long sequence, List<Long> keys) {
+      recalls.add(sequence);
+      inodes = keys;
     }
 
     @Override
     public void onLeaseEnded() {
-      over = true;
+      leaseEnded = true;
     }
   }
 
-  /// A command that was tried: whether it was done, or what became of it.
-  private static final class Tried {
+  /// The result of an attempt to execute a command: either executed or parked.
+  private static final class Attempt {
     private boolean done;
     private Optional<RecallWait> wait = Optional.empty();
     private boolean resumed;
   }
 
   @BeforeEach
-  void aTreeAndALeader() {
-    make("d");
-    make("e");
+  void setUp() {
+    createDirectory("d");
+    createDirectory("e");
     table.onLeaderStart(3, Duration.ZERO);
-    pass(Duration.ofSeconds(2));
+    advance(Duration.ofSeconds(2));
   }
 
-  private void make(String path) {
-    fixture.done(new MakeDirectory(fixture.tick(), ADMIN, at(path), Mode.of(0755)));
+  private void createDirectory(String path) {
+    fixture.runOk(new MakeDirectory(fixture.tick(), ADMIN, at(path), Mode.of(0755)));
   }
 
-  private void pass(Duration duration) {
+  private void advance(Duration duration) {
     now += duration.toNanos();
   }
 
-  private long begin(long session, Told told) {
+  private long startLease(long session, RecordingChannel channel) {
     long lease =
         table
-            .startLease(new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, told))
+            .startLease(
+                new DelegationClient(MetadataFixture.NAMESPACE, session, ADMIN_NAME, channel))
             .orElseThrow();
-    pass(Duration.ofMillis(1));
+    advance(Duration.ofMillis(1));
     return lease;
   }
 
-  private OptionalLong look(long lease, String path) {
+  private OptionalLong lookupAndGrant(long lease, String path) {
     long before = now;
-    pass(Duration.ofMillis(1));
-    return table.grant(lease, ADMIN_NAME, seen(path), before);
+    advance(Duration.ofMillis(1));
+    return table.grant(lease, ADMIN_NAME, dependenciesOf(path), before);
   }
 
-  private Set<DelegationKey> seen(String path) {
+  private Set<DelegationKey> dependenciesOf(String path) {
     ReadSet rows = new ReadSet(fixture.store());
     try {
       assertTrue(new Lookup(ADMIN, at(path)).execute(rows).links() > 0);
     } catch (RejectedException e) {
-      assertFalse(rows.dependencies().isEmpty()); // what is not there can be known, too
+      assertFalse(rows.dependencies().isEmpty()); // negative lookups are cacheable too
     }
     return rows.dependencies();
   }
 
-  private Tried run(Command command) {
+  private Attempt run(Command command) {
     return run(command, Optional.empty());
   }
 
-  private Tried run(Command command, Optional<SelfInvalidatedName> foreseen) {
-    Tried tried = new Tried();
-    InFlightBatch flight = table.startBatch();
-    flight.beginCommand(foreseen);
-    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
+  private Attempt run(Command command, Optional<SelfInvalidatedName> selfInvalidation) {
+    Attempt attempt = new Attempt();
+    InFlightBatch inFlight = table.startBatch();
+    inFlight.beginCommand(selfInvalidation);
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), inFlight);
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
-    tried.done = batch.tryExecute(submission).isPresent();
-    if (tried.done) {
+    attempt.done = batch.tryExecute(submission).isPresent();
+    if (attempt.done) {
       fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
     } else {
-      RecallWait wait = flight.takeRecallWait();
-      tried.wait = Optional.of(wait);
-      table.park(wait, () -> tried.resumed = true);
+      RecallWait wait = inFlight.takeRecallWait();
+      attempt.wait = Optional.of(wait);
+      table.park(wait, () -> attempt.resumed = true);
     }
-    flight.finish();
-    return tried;
+    inFlight.finish();
+    return attempt;
   }
 
   private Command mkdir(String path) {
@@ -139,169 +140,180 @@ class DelegationTableTest {
   }
 
   @Test
-  void aNameDoesNotGoWithoutTouchingWhatItNames() throws RejectedException {
-    long named = new Lookup(ADMIN, at("d")).execute(fixture.store()).id().value();
+  void deletingDentryInvalidatesItsInode() throws RejectedException {
+    long inode = new Lookup(ADMIN, at("d")).execute(fixture.store()).id().value();
     Overlay changed = new Overlay(fixture.store());
-    changed.delete(Dentry.key(Scene.NAMESPACE, InodeId.ROOT, new Name("d")));
+    changed.delete(Dentry.key(MetadataFixture.NAMESPACE, InodeId.ROOT, new Name("d")));
     assertTrue(
-        DelegationKey.invalidatedBy(changed).contains(new DelegationKey(Scene.NAMESPACE, named)));
+        DelegationKey.invalidatedBy(changed)
+            .contains(new DelegationKey(MetadataFixture.NAMESPACE, inode)));
   }
 
   @Test
-  void aCommandWaitsForTheAnswerOfWhoHoldsWhatItChanges() {
-    long lease = begin(1, alice);
-    assertTrue(look(lease, "d/x").isPresent());
+  void commandWaitsForRecallAcknowledgement() {
+    long lease = startLease(1, alice);
+    assertTrue(lookupAndGrant(lease, "d/x").isPresent());
 
-    Tried other = run(mkdir("e/x"));
-    assertTrue(other.done, "nobody holds e");
-    Tried tried = run(mkdir("d/x"));
-    assertFalse(tried.done);
+    Attempt other = run(mkdir("e/x"));
+    assertTrue(other.done, "e is not delegated");
+    Attempt attempt = run(mkdir("d/x"));
+    assertFalse(attempt.done);
     assertFalse(fixture.exists("d/x"));
     assertEquals(List.of(fixture.stat("d").id().value()), alice.inodes);
-    assertFalse(tried.resumed);
-    assertTrue(look(lease, "d/y").isEmpty(), "nothing is granted while somebody waits for it");
-
-    table.acknowledgeRecall(lease, alice.recalls.get(0));
-    assertTrue(tried.resumed);
-    assertTrue(run(mkdir("d/x")).done);
-    assertFalse(alice.over);
-  }
-
-  @Test
-  void theSenderOfACommandIsAskedLikeEverybodyElse() {
-    long one = begin(1, alice);
-    long other = begin(2, bob);
-    assertTrue(look(one, "d/x").isPresent());
-    assertTrue(look(other, "d/x").isPresent());
-
-    Tried tried = run(mkdir("d/x"));
-    table.acknowledgeRecall(one, alice.recalls.get(0));
-    assertFalse(tried.resumed);
-    table.acknowledgeRecall(other, bob.recalls.get(0));
-    assertTrue(tried.resumed);
-  }
-
-  @Test
-  void whoDoesNotAnswerIsWaitedForUntilItsLeaseRunsOut() {
-    long lease = begin(1, alice);
-    assertTrue(look(lease, "d/x").isPresent());
-    pass(DelegationTable.LEASE.dividedBy(2));
-    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
-    Tried tried = run(mkdir("d/x"));
-
-    pass(DelegationTable.LEASE.dividedBy(2));
-    assertEquals(DelegationTable.Renewal.RECALL_PENDING, table.renew(lease), "it owes an answer");
-    table.expire(tried.wait.orElseThrow());
-    assertFalse(tried.resumed);
-    pass(DelegationTable.LEASE.dividedBy(2));
-    table.expire(tried.wait.orElseThrow());
-    assertTrue(tried.resumed);
-    assertTrue(alice.over);
-    assertEquals(DelegationTable.Renewal.EXPIRED, table.renew(lease));
-    assertTrue(look(lease, "e").isEmpty());
-  }
-
-  @Test
-  void whatIsBeingChangedOrWasJustNowIsNotGranted() {
-    long lease = begin(1, alice);
-    long before = now;
-    Set<DelegationKey> seen = seen("d/x");
-    pass(Duration.ofMillis(1));
-    InFlightBatch flight = table.startBatch();
-    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
-    assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
-    assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it is in flight");
-    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
-    flight.finish();
-    assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
-    assertTrue(look(lease, "d/x").isEmpty(), "it is not at rest");
-
-    pass(DelegationTable.LEASE.dividedBy(2));
-    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
-    pass(DelegationTable.LEASE.dividedBy(2));
-    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
-    assertTrue(look(lease, "d/x").isEmpty(), "still not for long enough");
-    pass(DelegationTable.COOLDOWN.minus(DelegationTable.LEASE));
-    assertTrue(look(lease, "d/x").isPresent());
-  }
-
-  @Test
-  void aBatchFromBeforeTheFirstLeaseCounts() {
-    Set<DelegationKey> seen = seen("d/x");
-    InFlightBatch flight = table.startBatch();
-    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
-    assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
-    long lease = begin(1, alice);
-    long before = now;
-    pass(Duration.ofMillis(1));
-    assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "d is changing");
-    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
-    flight.finish();
-    assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
-    pass(Duration.ofMillis(1));
-    assertTrue(look(lease, "d/x").isPresent());
-  }
-
-  @Test
-  void aNewLeaderChangesNothingForOneLease() {
-    table.onLeaderStart(4, DelegationTable.LEASE);
-    Tried tried = run(mkdir("d/x"));
-    assertFalse(tried.done);
-    assertTrue(run(new OpenSession(ADMIN, 0)).done, "what nobody keeps is changed at once");
-    pass(DelegationTable.LEASE.minusMillis(1));
-    table.expire(tried.wait.orElseThrow());
-    assertFalse(tried.resumed);
-    pass(Duration.ofMillis(1));
-    table.expire(tried.wait.orElseThrow());
-    assertTrue(tried.resumed);
-    assertTrue(run(mkdir("d/x")).done);
-  }
-
-  @Test
-  void whoLeadsNoLongerGrantsNothing() {
-    long lease = begin(1, alice);
-    assertTrue(look(lease, "d").isPresent());
-    Tried tried = run(mkdir("d/x"));
-    table.onLeaderStop();
-    assertTrue(tried.resumed, "others decide");
-    assertTrue(alice.over);
-    assertTrue(look(lease, "e").isEmpty());
+    assertFalse(attempt.resumed);
     assertTrue(
-        table.startLease(new DelegationClient(Scene.NAMESPACE, 1, ADMIN_NAME, alice)).isEmpty());
+        lookupAndGrant(lease, "d/y").isEmpty(), "no grant while a command waits for the key");
+
+    table.acknowledgeRecall(lease, alice.recalls.get(0));
+    assertTrue(attempt.resumed);
+    assertTrue(run(mkdir("d/x")).done);
+    assertFalse(alice.leaseEnded);
   }
 
   @Test
-  void aSessionEndsAfterItsLease() {
-    long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
-    long lease = begin(session, alice);
-    Tried tried = run(new EndSession(ADMIN, session, 0));
-    assertFalse(tried.done);
-    assertEquals(List.of(), alice.inodes, "everything is asked back");
+  void commandWaitsForEveryHolder() {
+    long one = startLease(1, alice);
+    long other = startLease(2, bob);
+    assertTrue(lookupAndGrant(one, "d/x").isPresent());
+    assertTrue(lookupAndGrant(other, "d/x").isPresent());
+
+    Attempt attempt = run(mkdir("d/x"));
+    table.acknowledgeRecall(one, alice.recalls.get(0));
+    assertFalse(attempt.resumed);
+    table.acknowledgeRecall(other, bob.recalls.get(0));
+    assertTrue(attempt.resumed);
+  }
+
+  @Test
+  void unresponsiveHolderBlocksUntilLeaseExpires() {
+    long lease = startLease(1, alice);
+    assertTrue(lookupAndGrant(lease, "d/x").isPresent());
+    advance(DelegationTable.LEASE.dividedBy(2));
+    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
+    Attempt attempt = run(mkdir("d/x"));
+
+    advance(DelegationTable.LEASE.dividedBy(2));
+    assertEquals(
+        DelegationTable.Renewal.RECALL_PENDING, table.renew(lease), "the recall is unacknowledged");
+    table.expire(attempt.wait.orElseThrow());
+    assertFalse(attempt.resumed);
+    advance(DelegationTable.LEASE.dividedBy(2));
+    table.expire(attempt.wait.orElseThrow());
+    assertTrue(attempt.resumed);
+    assertTrue(alice.leaseEnded);
+    assertEquals(DelegationTable.Renewal.EXPIRED, table.renew(lease));
+    assertTrue(lookupAndGrant(lease, "e").isEmpty());
+  }
+
+  @Test
+  void inFlightOrRecentlyChangedKeysAreNotGranted() {
+    long lease = startLease(1, alice);
+    long before = now;
+    Set<DelegationKey> dependencies = dependenciesOf("d/x");
+    advance(Duration.ofMillis(1));
+    InFlightBatch inFlight = table.startBatch();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), inFlight);
+    assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
+    assertTrue(
+        table.grant(lease, ADMIN_NAME, dependencies, before).isEmpty(), "a change is in flight");
+    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
+    inFlight.finish();
+    assertTrue(
+        table.grant(lease, ADMIN_NAME, dependencies, before).isEmpty(),
+        "the read preceded the change");
+    assertTrue(lookupAndGrant(lease, "d/x").isEmpty(), "the key is in its cooldown");
+
+    advance(DelegationTable.LEASE.dividedBy(2));
+    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
+    advance(DelegationTable.LEASE.dividedBy(2));
+    assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
+    assertTrue(lookupAndGrant(lease, "d/x").isEmpty(), "the cooldown has not elapsed");
+    advance(DelegationTable.COOLDOWN.minus(DelegationTable.LEASE));
+    assertTrue(lookupAndGrant(lease, "d/x").isPresent());
+  }
+
+  @Test
+  void batchStartedBeforeFirstLeaseBlocksGrants() {
+    Set<DelegationKey> dependencies = dependenciesOf("d/x");
+    InFlightBatch inFlight = table.startBatch();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), inFlight);
+    assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
+    long lease = startLease(1, alice);
+    long before = now;
+    advance(Duration.ofMillis(1));
+    assertTrue(table.grant(lease, ADMIN_NAME, dependencies, before).isEmpty(), "d is changing");
+    fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
+    inFlight.finish();
+    assertTrue(
+        table.grant(lease, ADMIN_NAME, dependencies, before).isEmpty(),
+        "the read preceded the change");
+    advance(Duration.ofMillis(1));
+    assertTrue(lookupAndGrant(lease, "d/x").isPresent());
+  }
+
+  @Test
+  void newLeaderDefersChangesForOneLease() {
+    table.onLeaderStart(4, DelegationTable.LEASE);
+    Attempt attempt = run(mkdir("d/x"));
+    assertFalse(attempt.done);
+    assertTrue(run(new OpenSession(ADMIN, 0)).done, "changes to uncacheable rows do not wait");
+    advance(DelegationTable.LEASE.minusMillis(1));
+    table.expire(attempt.wait.orElseThrow());
+    assertFalse(attempt.resumed);
+    advance(Duration.ofMillis(1));
+    table.expire(attempt.wait.orElseThrow());
+    assertTrue(attempt.resumed);
+    assertTrue(run(mkdir("d/x")).done);
+  }
+
+  @Test
+  void formerLeaderGrantsNothing() {
+    long lease = startLease(1, alice);
+    assertTrue(lookupAndGrant(lease, "d").isPresent());
+    Attempt attempt = run(mkdir("d/x"));
+    table.onLeaderStop();
+    assertTrue(attempt.resumed, "parked commands resume when leadership is lost");
+    assertTrue(alice.leaseEnded);
+    assertTrue(lookupAndGrant(lease, "e").isEmpty());
+    assertTrue(
+        table
+            .startLease(new DelegationClient(MetadataFixture.NAMESPACE, 1, ADMIN_NAME, alice))
+            .isEmpty());
+  }
+
+  @Test
+  void endingSessionRecallsItsLease() {
+    long session = fixture.runOk(new OpenSession(ADMIN, 0, true)).ids().get(0);
+    long lease = startLease(session, alice);
+    Attempt attempt = run(new EndSession(ADMIN, session, 0));
+    assertFalse(attempt.done);
+    assertEquals(List.of(), alice.inodes, "an empty list recalls everything");
     table.acknowledgeRecall(lease, alice.recalls.get(0));
-    assertTrue(tried.resumed);
-    assertTrue(alice.over);
+    assertTrue(attempt.resumed);
+    assertTrue(alice.leaseEnded);
     assertTrue(run(new EndSession(ADMIN, session, 0)).done);
   }
 
   @Test
-  void aSessionThatIsBeingRemovedGetsNoLease() {
-    long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
-    InFlightBatch flight = table.startBatch();
-    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
+  void endingSessionGetsNoLease() {
+    long session = fixture.runOk(new OpenSession(ADMIN, 0, true)).ids().get(0);
+    InFlightBatch inFlight = table.startBatch();
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), inFlight);
     Command end = new EndSession(ADMIN, session, 0);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), end)).isPresent());
-    DelegationClient late = new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, alice);
+    DelegationClient late =
+        new DelegationClient(MetadataFixture.NAMESPACE, session, ADMIN_NAME, alice);
     assertTrue(table.startLease(late).isEmpty());
-    flight.finish();
-    assertTrue(table.startLease(late).isPresent(), "it was not removed after all");
+    inFlight.finish();
+    assertTrue(table.startLease(late).isPresent(), "the removal was not committed");
   }
 
   @Test
-  void whatWasForgottenIsHeldNoLongerUnlessItWasGrantedAgain() {
-    long lease = begin(1, alice);
-    long first = look(lease, "d").orElseThrow();
-    long again = look(lease, "d").orElseThrow();
-    List<Long> inodes = seen("d").stream().map(DelegationKey::invalidationKey).toList();
+  void releaseDoesNotAffectLaterGrant() {
+    long lease = startLease(1, alice);
+    long first = lookupAndGrant(lease, "d").orElseThrow();
+    long again = lookupAndGrant(lease, "d").orElseThrow();
+    List<Long> inodes = dependenciesOf("d").stream().map(DelegationKey::invalidationKey).toList();
     table.release(lease, first, inodes);
     assertEquals(inodes.size(), table.counts().delegatedKeys());
     table.release(lease, again, inodes);
@@ -310,8 +322,8 @@ class DelegationTableTest {
   }
 
   @Test
-  void aListingHangsOnItsEntries() {
-    make("d/x");
+  void listingDependsOnItsEntries() {
+    createDirectory("d/x");
     ReadSet rows = new ReadSet(fixture.store());
     FileTarget target = at("d");
     try {
@@ -322,22 +334,24 @@ class DelegationTableTest {
     }
     assertTrue(
         rows.dependencies()
-            .contains(new DelegationKey(Scene.NAMESPACE, fixture.stat("d/x").id().value())));
+            .contains(
+                new DelegationKey(MetadataFixture.NAMESPACE, fixture.stat("d/x").id().value())));
   }
 
   @Test
-  void aStrangerGetsNothingUnderSomeoneElsesLease() {
-    long lease = begin(1, alice);
+  void grantRequiresMatchingPrincipalLeaseAndNamespace() {
+    long lease = startLease(1, alice);
     long before = now;
-    pass(Duration.ofMillis(1));
-    assertTrue(table.grant(lease, "user/mallory", seen("d"), before).isEmpty());
-    assertTrue(table.grant(lease + 1, ADMIN_NAME, seen("d"), before).isEmpty());
+    advance(Duration.ofMillis(1));
+    assertTrue(table.grant(lease, "user/mallory", dependenciesOf("d"), before).isEmpty());
+    assertTrue(table.grant(lease + 1, ADMIN_NAME, dependenciesOf("d"), before).isEmpty());
     DelegationKey elsewhere = new DelegationKey(2, 1);
     assertTrue(table.grant(lease, ADMIN_NAME, Set.of(elsewhere), before).isEmpty());
   }
 
-  /// Grants all names of "d", and answers what the holder says before it makes "new" there.
-  private SelfInvalidatedName knowNames(long lease) {
+  /// Delegates the set of names in "d" and returns the self-invalidation that the holder would send
+  /// when creating "d/new".
+  private SelfInvalidatedName grantSiblings(long lease) {
     ReadSet rows = new ReadSet(fixture.store());
     InodeId directory = new Lookup(ADMIN, at("d/free")).siblings(rows).orElseThrow().directory();
     assertTrue(
@@ -346,50 +360,52 @@ class DelegationTableTest {
   }
 
   @Test
-  void whoKnowsAllNamesIsAskedForEveryNewOneButWhatHeHasForeseen() {
-    Optional<SelfInvalidatedName> own = Optional.of(knowNames(begin(1, alice)));
-    assertTrue(run(mkdir("d/new"), own).done);
+  void newNameRecallsSiblingsUnlessSelfInvalidated() {
+    Optional<SelfInvalidatedName> selfInvalidation =
+        Optional.of(grantSiblings(startLease(1, alice)));
+    assertTrue(run(mkdir("d/new"), selfInvalidation).done);
     assertTrue(run(new RemoveDirectory(fixture.tick(), ADMIN, at("d/new"))).done);
-    assertFalse(run(mkdir("d/other"), own).done);
+    assertFalse(run(mkdir("d/other"), selfInvalidation).done);
     assertFalse(run(mkdir("d/new")).done);
   }
 
   @Test
-  void whatOneHasForeseenTheOtherHasNot() {
-    knowNames(begin(2, bob));
-    Optional<SelfInvalidatedName> own = Optional.of(knowNames(begin(1, alice)));
-    assertFalse(run(mkdir("d/new"), own).done);
+  void selfInvalidationStillRecallsOtherHolders() {
+    grantSiblings(startLease(2, bob));
+    Optional<SelfInvalidatedName> selfInvalidation =
+        Optional.of(grantSiblings(startLease(1, alice)));
+    assertFalse(run(mkdir("d/new"), selfInvalidation).done);
     assertEquals(List.of(0, 1), List.of(alice.recalls.size(), bob.recalls.size()));
   }
 
   @Test
-  void aCommandThatHasWaitedForAllNamesComesBeforeTheNextGrantOfThem() {
-    long lease = begin(1, alice);
-    InodeId directory = knowNames(lease).directory();
-    Tried waiting = run(mkdir("d/other"));
+  void resumedCommandPrecedesNextSiblingGrant() {
+    long lease = startLease(1, alice);
+    InodeId directory = grantSiblings(lease).directory();
+    Attempt waiting = run(mkdir("d/other"));
     table.acknowledgeRecall(lease, alice.recalls.getFirst());
     assertTrue(waiting.resumed);
-    pass(Duration.ofMillis(1));
+    advance(Duration.ofMillis(1));
     Set<DelegationKey> names =
-        Set.of(new DelegationKey(Scene.NAMESPACE, directory.value()).asSiblings());
+        Set.of(new DelegationKey(MetadataFixture.NAMESPACE, directory.value()).asSiblings());
     assertTrue(table.grant(lease, ADMIN_NAME, names, now).isEmpty());
     assertTrue(run(mkdir("d/other")).done);
-    pass(Duration.ofMillis(1));
+    advance(Duration.ofMillis(1));
     assertTrue(table.grant(lease, ADMIN_NAME, names, now).isPresent());
   }
 
   @Test
-  void whatIsInFlightStaysSoWhenHandingOverFails() {
-    InFlightBatch flight = table.startBatch();
+  void inFlightChangesSurviveFailedLeadershipTransfer() {
+    InFlightBatch inFlight = table.startBatch();
     Command command = new MakeDirectory(fixture.tick(), ADMIN, at("d/x"), Mode.of(0755));
-    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
+    Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), inFlight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), command)).isPresent());
     table.onLeaderStop();
     table.onLeaderStart(3, Duration.ZERO);
-    pass(Duration.ofSeconds(2));
-    assertEquals(OptionalLong.empty(), look(begin(1, alice), "d"));
-    flight.finish();
-    pass(Duration.ofSeconds(2));
-    assertTrue(look(begin(1, alice), "d").isPresent());
+    advance(Duration.ofSeconds(2));
+    assertEquals(OptionalLong.empty(), lookupAndGrant(startLease(1, alice), "d"));
+    inFlight.finish();
+    advance(Duration.ofSeconds(2));
+    assertTrue(lookupAndGrant(startLease(1, alice), "d").isPresent());
   }
 }

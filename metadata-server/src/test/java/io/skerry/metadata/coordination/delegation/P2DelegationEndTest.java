@@ -1,13 +1,13 @@
 package io.skerry.metadata.coordination.delegation;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
@@ -26,27 +26,26 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// P2: what ends the right of a client that has opened a file to do so again from memory, and what
-/// does not.
+/// P2: tests which events end the delegation that lets a client reopen a file from its cache.
 class P2DelegationEndTest {
   private static final long HEAP_BYTES = 1 << 20;
 
-  private final Scene fixture = new Scene();
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private final MetadataFixture fixture = new MetadataFixture();
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
   private final DelegationTable table = new DelegationTable(() -> now, Runnable::run, HEAP_BYTES);
-  private final long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().getFirst();
-  private final Told told = new Told();
+  private final long session = fixture.runOk(new OpenSession(ADMIN, 0, true)).ids().getFirst();
+  private final RecordingChannel channel = new RecordingChannel();
   private final DelegationClient client =
-      new DelegationClient(Scene.NAMESPACE, session, ADMIN.principal(), told);
-  private final InFlightBatch flight;
+      new DelegationClient(MetadataFixture.NAMESPACE, session, ADMIN.principal(), channel);
+  private final InFlightBatch inFlight;
   private final long lease;
 
-  private static final class Told implements RecallChannel {
+  private static final class RecordingChannel implements RecallChannel {
     private final List<Long> recalls = new ArrayList<>();
 
     @Override
-    public void recall(long number, List<Long> inodes) {
-      recalls.add(number);
+    public void recall(long sequence, List<Long> inodes) {
+      recalls.add(sequence);
     }
 
     @Override
@@ -54,92 +53,93 @@ class P2DelegationEndTest {
   }
 
   P2DelegationEndTest() throws RejectedException {
-    fixture.file(ADMIN, "f", 0644);
+    fixture.createFile(ADMIN, "f", 0644);
     table.onLeaderStart(3, Duration.ZERO);
-    flight = table.startBatch();
+    inFlight = table.startBatch();
     lease = table.startLease(client).orElseThrow();
     now++;
     ReadSet rows = new ReadSet(fixture.store());
     new OpenForRead(ADMIN, at("f"), 0, 1, 0).execute(rows);
-    assertTrue(granted(rows.dependencies()));
+    assertTrue(tryGrant(rows.dependencies()));
   }
 
-  private boolean granted(Set<DelegationKey> subjects) {
-    return table.grant(lease, ADMIN.principal(), subjects, now).isPresent();
+  private boolean tryGrant(Set<DelegationKey> keys) {
+    return table.grant(lease, ADMIN.principal(), keys, now).isPresent();
   }
 
-  private boolean admitted(InFlightBatch with, Command command) {
-    return new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), with)
+  private boolean tryExecute(InFlightBatch batch, Command command) {
+    return new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), batch)
         .tryExecute(new Submission(ADMIN, Optional.empty(), command))
         .isPresent();
   }
 
-  private boolean mayRemove() {
-    return admitted(flight, new Unlink(fixture.tick(), ADMIN, at("f")));
+  private boolean tryUnlink() {
+    return tryExecute(inFlight, new Unlink(fixture.tick(), ADMIN, at("f")));
   }
 
   @Test
-  void aNamespaceIsErasedOnlyWhenNobodyOpensItsFilesFromMemory() {
-    assertTrue(admitted(flight, Scene.adoption(2)), "the namespace stays as it is");
-    ImportClusterMap map = Scene.adoption(1);
-    Namespace before = fixture.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+  void erasingNamespaceWaitsForRecall() {
+    assertTrue(
+        tryExecute(inFlight, MetadataFixture.clusterMapImport(2)), "the namespace is unchanged");
+    ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+    Namespace before = fixture.store().get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
     List<Namespace> erased = List.of(before.withKey(new byte[0], before.keyVersion()));
-    Command adoption =
+    Command mapImport =
         new ImportClusterMap(0, map.group(), map.cluster(), 0, List.of(), List.of(), erased);
 
-    assertFalse(admitted(flight, adoption));
-    table.park(flight.takeRecallWait(), () -> {});
-    table.acknowledgeRecall(lease, told.recalls.getFirst());
-    assertTrue(admitted(flight, adoption));
+    assertFalse(tryExecute(inFlight, mapImport));
+    table.park(inFlight.takeRecallWait(), () -> {});
+    table.acknowledgeRecall(lease, channel.recalls.getFirst());
+    assertTrue(tryExecute(inFlight, mapImport));
   }
 
   @Test
-  void aLateRequestForALeaseDoesNotEndThePresentOne() {
-    boolean begun = table.startLease(client).isPresent();
-    assertFalse(mayRemove());
-    assertFalse(begun);
+  void delayedLeaseRequestDoesNotEndCurrentLease() {
+    boolean started = table.startLease(client).isPresent();
+    assertFalse(tryUnlink());
+    assertFalse(started);
     now += DelegationTable.LEASE.toNanos();
     assertTrue(table.startLease(client).isPresent());
   }
 
   @Test
-  void aBatchOfALeaderThatStopsChangesNothingThatHeHasGranted() {
+  void stoppingLeaderHonorsItsGrants() {
     table.onLeaderStop();
-    assertFalse(mayRemove());
+    assertFalse(tryUnlink());
     now += DelegationTable.LEASE.toNanos();
-    assertTrue(mayRemove());
+    assertTrue(tryUnlink());
   }
 
-  /// The leader after the next would find no sign of the lease, and wait for nothing.
+  /// Without the session row, a later leader would not know that it must wait for the lease.
   @Test
-  void aSessionOutlastsTheLeaseOfAnEarlierLeader() {
+  void sessionOutlivesLeaseOfPreviousLeader() {
     table.onLeaderStart(4, DelegationTable.LEASE);
     Command end = new EndSession(ADMIN, session, 0);
-    assertFalse(admitted(table.startBatch(), end));
+    assertFalse(tryExecute(table.startBatch(), end));
     now += DelegationTable.LEASE.toNanos();
-    assertTrue(admitted(table.startBatch(), end));
+    assertTrue(tryExecute(table.startBatch(), end));
   }
 
   @Test
-  void whoIsNotAskedSinceTheCommandIsNotParkedOwesNoAnswer() {
-    assertFalse(mayRemove());
+  void recallIsNotPendingUntilCommandIsParked() {
+    assertFalse(tryUnlink());
     assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
   }
 
   @Test
-  void aLeaseThatEndsBeforeTheCommandIsParkedIsNotWaitedFor() {
-    assertFalse(mayRemove());
+  void leaseEndedBeforeParkingIsNotAwaited() {
+    assertFalse(tryUnlink());
     table.endLease(lease);
-    table.park(flight.takeRecallWait(), () -> {});
+    table.park(inFlight.takeRecallWait(), () -> {});
     assertEquals(0, table.counts().waiting());
   }
 
   @Test
-  void whatIsGrantedTakesASmallPartOfTheHeap() {
-    long more =
+  void grantsAreLimitedByHeapSize() {
+    long grants =
         LongStream.range(100, 10_000)
-            .filter(inode -> granted(Set.of(new DelegationKey(Scene.NAMESPACE, inode))))
+            .filter(inode -> tryGrant(Set.of(new DelegationKey(MetadataFixture.NAMESPACE, inode))))
             .count();
-    assertTrue(more > 100 && more < 1_000, () -> more + " grants");
+    assertTrue(grants > 100 && grants < 1_000, () -> grants + " grants");
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.metadata.coordination.delegation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.state.MemoryStore;
 import java.util.ArrayDeque;
 import java.util.Collections;
@@ -18,10 +18,10 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 
-/// A client that does what the protocol asks and no more: it may be paused at any moment, and its
-/// stream may break. Whatever it answers from memory must be what the rows say.
+/// A minimal client of the delegation protocol. It can be paused or disconnected at any time, and
+/// checks every cache hit against the store.
 final class SimulatedClient {
-  private static final long HALF_NANOS = DelegationTable.LEASE.toNanos() / 2;
+  private static final long HALF_LEASE_NANOS = DelegationTable.LEASE.toNanos() / 2;
   private static final long RENEWAL_MICROS = DelegationTable.LEASE.toNanos() / 4_000;
 
   private final VirtualTime time;
@@ -29,17 +29,19 @@ final class SimulatedClient {
   private final MemoryStore store;
   private final long session;
   private final Supplier<SimulatedLeader> leader;
-  private final Map<String, Kept> memory = new HashMap<>();
-  private final Set<Set<Long>> asking = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final Map<String, CacheEntry> cache = new HashMap<>();
+  private final Set<Set<Long>> recallsDuringRequests =
+      Collections.newSetFromMap(new IdentityHashMap<>());
   private final Deque<Runnable> mailbox = new ArrayDeque<>();
-  private Optional<Line> line = Optional.empty();
+  private Optional<LeaseStream> stream = Optional.empty();
   private boolean paused;
   private long lease;
   private long usableUntilNanos;
   private long hits;
-  private long places;
+  private long dentryHits;
 
-  private record Kept(SimulatedLeader.Seen seen, List<Long> marks, boolean place) {}
+  private record CacheEntry(
+      SimulatedLeader.LookupResult result, List<Long> invalidationKeys, boolean dentryOnly) {}
 
   SimulatedClient(
       VirtualTime time,
@@ -58,60 +60,68 @@ final class SimulatedClient {
     return hits;
   }
 
-  /// Answers that said only where a directory lies.
-  long places() {
-    return places;
+  /// Returns the number of cache hits served under a dentry delegation.
+  long dentryHits() {
+    return dentryHits;
   }
 
-  /// Looks at a path, from memory if it may.
-  void look(String path) {
+  /// Looks up a path, from the cache if the lease is valid.
+  void lookup(String path) {
     if (paused) {
       return;
     }
-    Kept kept = memory.get(path);
-    if (lease != 0 && usableUntilNanos - time.nanos() > 0 && kept != null) {
+    CacheEntry cached = cache.get(path);
+    if (lease != 0 && usableUntilNanos - time.nanos() > 0 && cached != null) {
       hits++;
-      SimulatedLeader.Seen now = SimulatedLeader.look(store, path);
-      places += kept.place() ? 1 : 0;
-      assertEquals(kept.place() ? now.place() : now, kept.seen(), () -> "stale: " + path);
+      SimulatedLeader.LookupResult now = SimulatedLeader.lookup(store, path);
+      dentryHits += cached.dentryOnly() ? 1 : 0;
+      assertEquals(
+          cached.dentryOnly() ? now.withoutAttributes() : now,
+          cached.result(),
+          () -> "stale: " + path);
       return;
     }
-    SimulatedLeader asked = leader.get();
-    long under = lease;
+    SimulatedLeader target = leader.get();
+    long requestLease = lease;
     Set<Long> recalled = new HashSet<>();
-    asking.add(recalled);
+    recallsDuringRequests.add(recalled);
     time.within(
         10,
-        () -> asked.ask(path, under, reply -> receive(() -> keep(path, under, recalled, reply))));
+        () ->
+            target.handleLookup(
+                path,
+                requestLease,
+                reply -> receive(() -> cacheReply(path, requestLease, recalled, reply))));
   }
 
-  private void keep(String path, long under, Set<Long> recalled, SimulatedLeader.Reply reply) {
-    asking.remove(recalled);
+  private void cacheReply(
+      String path, long requestLease, Set<Long> recalled, SimulatedLeader.Reply reply) {
+    recallsDuringRequests.remove(recalled);
     OptionalLong grant = reply.grant();
     if (grant.isPresent()
-        && under == lease
+        && requestLease == lease
         && lease != 0
-        && reply.marks().stream().noneMatch(recalled::contains)) {
-      memory.put(path, new Kept(reply.seen(), reply.marks(), reply.place()));
+        && reply.invalidationKeys().stream().noneMatch(recalled::contains)) {
+      cache.put(path, new CacheEntry(reply.result(), reply.invalidationKeys(), reply.dentryOnly()));
     }
   }
 
-  /// Begins a lease if there is none, renews it, now and then gives everything back.
-  void tend() {
+  /// Periodically starts or renews the lease, and occasionally ends it.
+  void maintainLease() {
     if (!paused) {
-      if (line.isEmpty()) {
-        line = Optional.of(new Line(leader.get()));
-        line.get().begin();
+      if (stream.isEmpty()) {
+        stream = Optional.of(new LeaseStream(leader.get()));
+        stream.get().begin();
       } else if (random.nextInt(60) == 0) {
-        line.get().finish();
+        stream.get().finish();
       } else {
-        line.get().renew();
+        stream.get().renew();
       }
     }
-    time.afterMicros(RENEWAL_MICROS, this::tend);
+    time.afterMicros(RENEWAL_MICROS, this::maintainLease);
   }
 
-  /// Sleeps; everything that arrives waits for it.
+  /// Pauses the client, queueing incoming messages.
   void pause(long millis) {
     if (!paused) {
       paused = true;
@@ -119,9 +129,9 @@ final class SimulatedClient {
           millis * 1_000,
           () -> {
             paused = false;
-            // It may look before it has read what has come.
-            look("d0/a");
-            look("d1");
+            // A resumed client may use its cache before it processes the queued messages.
+            lookup("d0/a");
+            lookup("d1");
             while (!mailbox.isEmpty()) {
               mailbox.remove().run();
             }
@@ -129,12 +139,12 @@ final class SimulatedClient {
     }
   }
 
-  /// The connection is gone; the client notices some time later.
-  void cut() {
-    line.ifPresent(
+  /// Breaks the stream. The client detects the failure after a delay.
+  void disconnect() {
+    stream.ifPresent(
         it -> {
           it.broken = true;
-          time.within(3_000, () -> receive(() -> lost(it)));
+          time.within(3_000, () -> receive(() -> onStreamLost(it)));
         });
   }
 
@@ -146,28 +156,28 @@ final class SimulatedClient {
     }
   }
 
-  private void lost(Line old) {
-    if (line.isPresent() && line.get() == old) {
-      line = Optional.empty();
-      memory.clear();
+  private void onStreamLost(LeaseStream old) {
+    if (stream.isPresent() && stream.get() == old) {
+      stream = Optional.empty();
+      cache.clear();
       lease = 0;
     }
   }
 
-  /// One stream; messages arrive in their order.
-  private final class Line implements RecallChannel {
+  /// A delegation stream with in-order delivery.
+  private final class LeaseStream implements RecallChannel {
     private final SimulatedLeader server;
-    private final long begunNanos = time.nanos();
+    private final long startNanos = time.nanos();
     private boolean broken;
-    private long number;
+    private long leaseId;
     private long outMicros;
     private long inMicros;
 
-    Line(SimulatedLeader server) {
+    LeaseStream(SimulatedLeader server) {
       this.server = server;
     }
 
-    private void up(Runnable message) {
+    private void sendToServer(Runnable message) {
       outMicros = Math.max(outMicros, time.micros() + random.nextLong(10_000));
       time.afterMicros(
           outMicros - time.micros(),
@@ -178,7 +188,7 @@ final class SimulatedClient {
           });
     }
 
-    private void down(Runnable message) {
+    private void sendToClient(Runnable message) {
       inMicros = Math.max(inMicros, time.micros() + random.nextLong(10_000));
       time.afterMicros(
           inMicros - time.micros(),
@@ -190,62 +200,66 @@ final class SimulatedClient {
     }
 
     void begin() {
-      up(
+      sendToServer(
           () -> {
-            if (!server.leads()) {
-              down(() -> lost(this));
+            if (!server.isLeader()) {
+              sendToClient(() -> onStreamLost(this));
               return;
             }
             DelegationClient client =
-                new DelegationClient(Scene.NAMESPACE, session, Scene.ADMIN.principal(), this);
-            OptionalLong begun = server.table().startLease(client);
-            begun.ifPresent(it -> number = it);
-            down(() -> begun.ifPresentOrElse(this::begun, () -> lost(this)));
+                new DelegationClient(
+                    MetadataFixture.NAMESPACE, session, MetadataFixture.ADMIN.principal(), this);
+            OptionalLong started = server.table().startLease(client);
+            started.ifPresent(it -> leaseId = it);
+            sendToClient(() -> started.ifPresentOrElse(this::onStarted, () -> onStreamLost(this)));
           });
     }
 
-    private void begun(long given) {
-      if (line.isPresent() && line.get() == this) {
-        memory.clear();
-        lease = given;
-        usableUntilNanos = begunNanos + HALF_NANOS;
+    private void onStarted(long grantedLease) {
+      if (stream.isPresent() && stream.get() == this) {
+        cache.clear();
+        lease = grantedLease;
+        usableUntilNanos = startNanos + HALF_LEASE_NANOS;
       }
     }
 
     void renew() {
       long sent = time.nanos();
-      up(
+      sendToServer(
           () -> {
-            if (server.leads() && server.table().renew(number) == DelegationTable.Renewal.RENEWED) {
-              down(() -> renewed(sent + HALF_NANOS));
+            if (server.isLeader()
+                && server.table().renew(leaseId) == DelegationTable.Renewal.RENEWED) {
+              sendToClient(() -> onRenewed(sent + HALF_LEASE_NANOS));
             }
           });
     }
 
-    private void renewed(long until) {
-      if (lease == number && until - usableUntilNanos > 0) {
+    private void onRenewed(long until) {
+      if (lease == leaseId && until - usableUntilNanos > 0) {
         usableUntilNanos = until;
       }
     }
 
     void finish() {
-      lost(this);
-      up(() -> server.table().endLease(number));
+      onStreamLost(this);
+      sendToServer(() -> server.table().endLease(leaseId));
     }
 
     @Override
     public void recall(long recall, List<Long> inodes) {
-      down(
+      sendToClient(
           () -> {
-            asking.forEach(some -> some.addAll(inodes));
-            memory.values().removeIf(kept -> kept.marks().stream().anyMatch(inodes::contains));
-            up(() -> server.table().acknowledgeRecall(number, recall));
+            recallsDuringRequests.forEach(recalled -> recalled.addAll(inodes));
+            cache
+                .values()
+                .removeIf(cached -> cached.invalidationKeys().stream().anyMatch(inodes::contains));
+            sendToServer(() -> server.table().acknowledgeRecall(leaseId, recall));
           });
     }
 
     @Override
     public void onLeaseEnded() {
-      down(() -> lost(this));
+      sendToClient(() -> onStreamLost(this));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.metadata.coordination.delegation;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.query.Lookup;
@@ -24,165 +24,172 @@ import java.util.SplittableRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One leader's commit loop over the shared rows, and what it answers to clients. When another one
-/// leads it goes on answering what it has read before, as a paused server does.
+/// Simulates the commit loop and lookups of one leader over a shared store. After losing leadership
+/// it still responds to lookups that it has already executed, as a paused server would.
 final class SimulatedLeader {
-  private static final String PRINCIPAL = Scene.ADMIN.principal();
+  private static final String PRINCIPAL = MetadataFixture.ADMIN.principal();
   private static final int MAX_BATCH = 3;
 
   private final VirtualTime time;
   private final SplittableRandom random;
   private final MemoryStore store;
   private final DelegationTable table;
-  private final Deque<Waiting> queue = new ArrayDeque<>();
+  private final Deque<QueuedCommand> queue = new ArrayDeque<>();
   private Optional<Runnable> inFlight = Optional.empty();
-  private boolean leads = true;
+  private boolean isLeader = true;
   private boolean running;
   private long slowestMicros;
 
-  private record Waiting(Command command, long sinceMicros) {}
+  private record QueuedCommand(Command command, long sinceMicros) {}
 
-  /// What a client gets to know of a name.
-  record Seen(Optional<Long> inode, Optional<Long> mtime) {
-    /// What stays true while a directory's entries come and go.
-    Seen place() {
-      return new Seen(inode, Optional.empty());
+  /// The inode ID and modification time at a path; both are empty if the lookup failed.
+  record LookupResult(Optional<Long> inode, Optional<Long> mtime) {
+    /// Returns the part that is unaffected by changes to the directory's entries.
+    LookupResult withoutAttributes() {
+      return new LookupResult(inode, Optional.empty());
     }
   }
 
-  /// A reply with what comes with it.
+  /// A lookup result with its delegation.
   ///
-  /// @param place whether only where it lies may be kept
-  record Reply(Seen seen, OptionalLong grant, List<Long> marks, boolean place) {}
+  /// @param dentryOnly whether only the name-to-inode mapping may be cached
+  record Reply(
+      LookupResult result, OptionalLong grant, List<Long> invalidationKeys, boolean dentryOnly) {}
 
   SimulatedLeader(
-      VirtualTime time, SplittableRandom random, MemoryStore store, long term, boolean earlier) {
+      VirtualTime time,
+      SplittableRandom random,
+      MemoryStore store,
+      long term,
+      boolean hasEarlierLeases) {
     this.time = time;
     this.random = random;
     this.store = store;
     this.table = new DelegationTable(time::nanos, task -> time.within(2, task), Long.MAX_VALUE);
-    table.onLeaderStart(term, earlier ? DelegationTable.LEASE : Duration.ZERO);
+    table.onLeaderStart(term, hasEarlierLeases ? DelegationTable.LEASE : Duration.ZERO);
   }
 
   DelegationTable table() {
     return table;
   }
 
-  /// Whether nobody else can lead: what a renewal needs.
-  boolean leads() {
-    return leads;
+  /// Returns whether this server is still the leader, which lease renewal requires.
+  boolean isLeader() {
+    return isLeader;
   }
 
-  /// The longest that a command has waited.
+  /// Returns the maximum command latency so far.
   long slowestMicros() {
     return slowestMicros;
   }
 
-  /// What stands at a path now.
-  static Seen look(StateReader rows, String path) {
+  static LookupResult lookup(StateReader rows, String path) {
     try {
-      var inode = new Lookup(Scene.BOB, Scene.at(path)).execute(rows);
-      return new Seen(Optional.of(inode.id().value()), Optional.of(inode.times().mtimeNanos()));
+      var inode = new Lookup(MetadataFixture.BOB, MetadataFixture.at(path)).execute(rows);
+      return new LookupResult(
+          Optional.of(inode.id().value()), Optional.of(inode.times().mtimeNanos()));
     } catch (RejectedException e) {
-      return new Seen(Optional.empty(), Optional.empty());
+      return new LookupResult(Optional.empty(), Optional.empty());
     }
   }
 
-  /// Reads, and some time later grants and answers.
-  void ask(String path, long lease, Consumer<Reply> client) {
-    if (!leads) {
+  /// Executes a lookup immediately, then grants a delegation and responds after a delay.
+  void handleLookup(String path, long lease, Consumer<Reply> client) {
+    if (!isLeader) {
       return;
     }
     long before = table.nanos();
     ReadSet rows = new ReadSet(store);
-    Seen seen = look(rows, path);
+    LookupResult result = lookup(rows, path);
     time.within(
         random.nextInt(20) == 0 ? 1_500 : 2,
         () -> {
-          OptionalLong whole = table.grant(lease, PRINCIPAL, rows.dependencies(), before);
-          Reply reply = new Reply(seen, whole, marks(rows.dependencies()), false);
-          if (whole.isEmpty() && seen.inode().isPresent()) {
-            Set<DelegationKey> place = rows.dentryDependencies(new InodeId(seen.inode().get()));
-            OptionalLong grant = table.grant(lease, PRINCIPAL, place, before);
-            reply = new Reply(seen.place(), grant, marks(place), true);
+          OptionalLong fullGrant = table.grant(lease, PRINCIPAL, rows.dependencies(), before);
+          Reply reply = new Reply(result, fullGrant, invalidationKeys(rows.dependencies()), false);
+          if (fullGrant.isEmpty() && result.inode().isPresent()) {
+            Set<DelegationKey> dentryKeys =
+                rows.dentryDependencies(new InodeId(result.inode().get()));
+            OptionalLong grant = table.grant(lease, PRINCIPAL, dentryKeys, before);
+            reply =
+                new Reply(result.withoutAttributes(), grant, invalidationKeys(dentryKeys), true);
           }
           Reply response = reply;
           time.within(20, () -> client.accept(response));
         });
   }
 
-  private static List<Long> marks(Set<DelegationKey> subjects) {
-    return subjects.stream().map(DelegationKey::invalidationKey).toList();
+  private static List<Long> invalidationKeys(Set<DelegationKey> keys) {
+    return keys.stream().map(DelegationKey::invalidationKey).toList();
   }
 
   void submit(Command command) {
-    queue.add(new Waiting(command, time.micros()));
-    work();
+    queue.add(new QueuedCommand(command, time.micros()));
+    scheduleBatch();
   }
 
-  private void work() {
-    if (!running && leads) {
+  private void scheduleBatch() {
+    if (!running && isLeader) {
       running = true;
-      time.within(2, this::batch);
+      time.within(2, this::runBatch);
     }
   }
 
-  private void batch() {
+  private void runBatch() {
     running = false;
-    if (!leads || queue.isEmpty()) {
+    if (!isLeader || queue.isEmpty()) {
       return;
     }
-    InFlightBatch flight = table.startBatch();
-    Batch batch = new Batch(store, OpenFileLeases.NONE, Optional.empty(), flight);
-    List<Waiting> executed = new ArrayList<>();
+    InFlightBatch inFlightBatch = table.startBatch();
+    Batch batch = new Batch(store, OpenFileLeases.NONE, Optional.empty(), inFlightBatch);
+    List<QueuedCommand> executed = new ArrayList<>();
     while (!queue.isEmpty() && executed.size() < MAX_BATCH) {
-      Waiting next = queue.remove();
+      QueuedCommand next = queue.remove();
       Submission submission = new Submission(Caller.SERVICE, Optional.empty(), next.command());
       if (batch.tryExecute(submission).isPresent()) {
         executed.add(next);
       } else {
-        park(next, flight.takeRecallWait());
+        park(next, inFlightBatch.takeRecallWait());
       }
     }
     List<Change> changes = batch.changes();
     inFlight = Optional.of(() -> store.commit(store.appliedIndex() + 1, changes));
     running = true;
-    time.within(30, () -> decided(flight, executed));
+    time.within(30, () -> commitBatch(inFlightBatch, executed));
   }
 
-  private void park(Waiting waiting, RecallWait wait) {
+  private void park(QueuedCommand waiting, RecallWait wait) {
     table.park(
         wait,
         () -> {
           queue.add(waiting);
-          work();
+          scheduleBatch();
         });
     time.afterMicros(
         TimeUnit.MILLISECONDS.toMicros(table.millisUntil(wait.deadlineNanos())),
         () -> table.expire(wait));
   }
 
-  private void decided(InFlightBatch flight, List<Waiting> executed) {
+  private void commitBatch(InFlightBatch inFlightBatch, List<QueuedCommand> executed) {
     running = false;
-    if (leads) {
+    if (isLeader) {
       inFlight.orElseThrow().run();
       inFlight = Optional.empty();
-      for (Waiting done : executed) {
+      for (QueuedCommand done : executed) {
         slowestMicros = Math.max(slowestMicros, time.micros() - done.sinceMicros());
       }
     }
-    flight.finish();
-    work();
+    inFlightBatch.finish();
+    scheduleBatch();
   }
 
-  /// Another one leads from now on. What was on its way may have been decided or not.
+  /// Ends this server's leadership. The batch in flight is randomly committed or dropped.
   void depose() {
-    leads = false;
+    isLeader = false;
     if (random.nextBoolean()) {
       inFlight.ifPresent(Runnable::run);
     }
     inFlight = Optional.empty();
-    // It learns of it later.
+    // The deposed leader detects the change only after a delay.
     time.within(2_000, table::onLeaderStop);
   }
 }

@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// What a node may or may not have.
+/// Tests the tracking of unsettled chunks, which a node may or may not store at a given time.
 class ChunkDigestIndexTest {
   private static final int PG = 7;
   private static final int MAX_ROWS = 10_000;
 
   private final MemoryStore store = new MemoryStore();
-  private final ChunkDigestIndex book = new ChunkDigestIndex();
+  private final ChunkDigestIndex index = new ChunkDigestIndex();
 
   private static ChunkId chunk(long counter) {
     return ChunkId.of(1, 1, counter);
@@ -28,36 +28,36 @@ class ChunkDigestIndexTest {
   }
 
   private List<ChunkId> unsettled(int node, long from, long to, int max) {
-    return book.unsettled(PG, node, chunk(from), chunk(to), max);
+    return index.unsettled(PG, node, chunk(from), chunk(to), max);
   }
 
   @Test
-  void garbageCountsForTheNodesThatStillHaveIt() {
+  void garbageIsUnsettledOnlyOnNodesThatStillStoreIt() {
     store.commit(1, List.of(new Change.Put(garbage(1, 3, 4)), new Change.Put(garbage(2, 3, 4))));
-    assertTrue(book.step(store, store, List.of(), MAX_ROWS));
+    assertTrue(index.step(store, store, List.of(), MAX_ROWS));
     assertEquals(List.of(chunk(1), chunk(2)), unsettled(3, 0, 10, 10));
     MemoryStore before = new MemoryStore();
     before.commit(1, List.of(new Change.Put(garbage(1, 3, 4)), new Change.Put(garbage(2, 3, 4))));
     store.commit(2, List.of(new Change.Put(garbage(1, 4))));
-    assertTrue(book.step(before, store, List.of(garbage(1, 4).key()), MAX_ROWS));
+    assertTrue(index.step(before, store, List.of(garbage(1, 4).key()), MAX_ROWS));
     assertEquals(List.of(chunk(2)), unsettled(3, 0, 10, 10));
     assertEquals(List.of(chunk(1), chunk(2)), unsettled(4, 0, 10, 10));
-    assertEquals(1, book.unsettled(PG, 3));
-    assertEquals(2, book.unsettled(PG, 4));
-    assertEquals(0, book.unsettled(PG, 5));
+    assertEquals(1, index.unsettled(PG, 3));
+    assertEquals(2, index.unsettled(PG, 4));
+    assertEquals(0, index.unsettled(PG, 5));
   }
 
   @Test
-  void ofManyTheLowestInTheRangeAreNamed() {
+  void returnsLowestUnsettledIdsInRange() {
     store.commit(
         1,
         LongStream.range(0, 5_000)
             .<Change>mapToObj(counter -> new Change.Put(garbage(counter, 3)))
             .toList());
-    while (!book.isIndexed()) {
-      assertTrue(book.step(store, store, List.of(), MAX_ROWS));
+    while (!index.isIndexed()) {
+      assertTrue(index.step(store, store, List.of(), MAX_ROWS));
     }
-    assertEquals(5_000, book.unsettled(PG, 3));
+    assertEquals(5_000, index.unsettled(PG, 3));
     assertEquals(List.of(chunk(40), chunk(41), chunk(42)), unsettled(3, 40, 5_000, 3));
     assertEquals(List.of(chunk(40), chunk(41)), unsettled(3, 40, 42, 3));
   }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.replication.ReconcileReplicas;
 import io.skerry.metadata.maintenance.repair.NodeTasks;
 import io.skerry.metadata.model.Allocation;
@@ -35,19 +35,19 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// P9 beside deletions. Node 1 is a member of one placement group, which has ten chunks; the book
-/// has room for twenty ids, unless a test takes another.
+/// P9: tests anti-entropy with concurrent deletions. Node 1 is a member of a placement group with
+/// ten chunks. The digest index tracks at most 20 unsettled IDs unless a test replaces it.
 class NodeVerifierTest {
   private static final int PG = 1;
   private static final int NODE = 1;
   private static final int LOST = 4;
-  private static final long GRACE_ENDS = 60_000;
+  private static final long GRACE_END_MILLIS = 60_000;
   private static final long SECOND = 1_000_000_000L;
 
-  private final MemoryStore fixture = new Scene().store();
+  private final MemoryStore fixture = new MetadataFixture().store();
   private final Overlay state = new Overlay(fixture);
-  private final NodeVerifier watch = new NodeVerifier(NODE, new AtomicLong()::incrementAndGet);
-  private ChunkDigestIndex book = new ChunkDigestIndex(20);
+  private final NodeVerifier verifier = new NodeVerifier(NODE, new AtomicLong()::incrementAndGet);
+  private ChunkDigestIndex index = new ChunkDigestIndex(20);
   private MemoryStore before = new MemoryStore();
   private long clock;
 
@@ -60,17 +60,17 @@ class NodeVerifierTest {
   }
 
   private static ChunkId chunk(long counter) {
-    return ChunkId.of(Scene.INCARNATION, 1, counter);
+    return ChunkId.of(MetadataFixture.INCARNATION, 1, counter);
   }
 
   private void discard(int from, int to, int node) {
     for (int i = from; i < to; i++) {
       state.delete(Chunk.key(chunk(i)));
-      state.put(new Garbage(chunk(i), PG, GRACE_ENDS, List.of(node)));
+      state.put(new Garbage(chunk(i), PG, GRACE_END_MILLIS, List.of(node)));
     }
   }
 
-  private DigestSnapshot picture() {
+  private DigestSnapshot snapshot() {
     MemoryStore now = new MemoryStore();
     now.commit(1, fixture.rows().stream().<Change>map(Change.Put::new).toList());
     now.commit(2, state.changes());
@@ -78,146 +78,150 @@ class NodeVerifierTest {
         Stream.concat(before.rows().stream(), now.rows().stream())
             .<RowKey<?>>map(Row::key)
             .toList();
-    var _ = book.step(before, now, keys, 100_000);
+    var _ = index.step(before, now, keys, 100_000);
     before = now;
-    return DigestSnapshot.of(now, book, 2, 1).orElseThrow();
+    return DigestSnapshot.of(now, index, 2, 1).orElseThrow();
   }
 
-  /// The node has nothing, and between question and answer a chunk dies.
-  private void answerWhileDeleting(int counter, long nowMillis) {
-    DigestProbe question = watch.nextProbes(picture(), 0).getFirst();
+  /// Responds with an empty digest, deleting a chunk between the request and the response.
+  private void respondWhileDeleting(int counter, long nowMillis) {
+    DigestProbe probe = verifier.nextProbes(snapshot(), 0).getFirst();
     discard(counter, counter + 1, NODE);
-    DigestResult nothing =
-        new DigestResult(question.id(), ChunkDigest.EMPTY, List.of(), Optional.empty());
-    watch.onHeartbeat(List.of(), List.of(nothing), 2);
-    DigestSnapshot now = picture();
-    book.advanceTime(nowMillis);
-    assertEquals(List.of(), watch.evaluate(now, 0));
+    DigestResult empty =
+        new DigestResult(probe.id(), ChunkDigest.EMPTY, List.of(), Optional.empty());
+    verifier.onHeartbeat(List.of(), List.of(empty), 2);
+    DigestSnapshot now = snapshot();
+    index.advanceTime(nowMillis);
+    assertEquals(List.of(), verifier.evaluate(now, 0));
   }
 
   @Test
-  void steadyDeletionsHideNoEmptyDisk() {
-    answerWhileDeleting(1, 1_000);
-    answerWhileDeleting(2, 2_000);
-    assertEquals(1, watch.inconsistent());
+  void continuousDeletionsDoNotMaskEmptyDisk() {
+    respondWhileDeleting(1, 1_000);
+    respondWhileDeleting(2, 2_000);
+    assertEquals(1, verifier.inconsistent());
   }
 
-  /// The node says that it has nothing, whatever it is asked.
-  private List<DigestProbe> answerNothing(DigestSnapshot now, long nowNanos) {
-    List<DigestProbe> questions = watch.nextProbes(now, nowNanos);
+  /// Responds to every probe with an empty digest.
+  private List<DigestProbe> respondEmpty(DigestSnapshot now, long nowNanos) {
+    List<DigestProbe> probes = verifier.nextProbes(now, nowNanos);
     List<DigestResult> responses =
-        questions.stream()
+        probes.stream()
             .map(it -> new DigestResult(it.id(), ChunkDigest.EMPTY, List.of(), Optional.empty()))
             .toList();
-    watch.onHeartbeat(List.of(), responses, 2);
-    var _ = watch.evaluate(now, nowNanos);
-    return questions;
+    verifier.onHeartbeat(List.of(), responses, 2);
+    var _ = verifier.evaluate(now, nowNanos);
+    return probes;
   }
 
   @Test
-  void groupsWithThousandsOfDeletionsAreComparedInTurnOneASecond() {
-    book = new ChunkDigestIndex();
+  void groupsWithManyDeletionsAreVerifiedRoundRobinOnePerSecond() {
+    index = new ChunkDigestIndex();
     state.put(new PlacementGroup(2, 1, List.of(1, 2, 3)));
     discard(100, 6_000, NODE);
     for (int i = 6_000; i < 12_000; i++) {
-      state.put(new Garbage(chunk(i), 2, GRACE_ENDS, List.of(NODE)));
+      state.put(new Garbage(chunk(i), 2, GRACE_END_MILLIS, List.of(NODE)));
     }
-    DigestSnapshot now = picture();
-    List<Integer> asked = new ArrayList<>();
+    DigestSnapshot now = snapshot();
+    List<Integer> probed = new ArrayList<>();
     for (long nanos = 0; nanos <= 3 * SECOND; nanos += SECOND / 10) {
-      answerNothing(now, nanos).stream()
+      respondEmpty(now, nanos).stream()
           .filter(DigestProbe::whole)
-          .forEach(it -> asked.add(it.pg()));
+          .forEach(it -> probed.add(it.pg()));
     }
-    assertEquals(List.of(PG, 2, PG), asked);
-    assertEquals(1, watch.inconsistent());
+    assertEquals(List.of(PG, 2, PG), probed);
+    assertEquals(1, verifier.inconsistent());
   }
 
   @Test
-  void aGroupThatIsNotComparedForFiveMinutesIsNotedUntilItIs() {
-    book = new ChunkDigestIndex();
+  void groupIsMarkedUnverifiedAfterFiveMinutesUntilVerified() {
+    index = new ChunkDigestIndex();
     discard(1, 11, NODE);
-    assertEquals(1, answerNothing(picture(), 0).size());
+    assertEquals(1, respondEmpty(snapshot(), 0).size());
     discard(100, 9_000, NODE);
-    DigestSnapshot now = picture();
+    DigestSnapshot now = snapshot();
     for (int seconds = 10; seconds <= 300; seconds += 10) {
-      assertEquals(List.of(), noted(now));
-      assertEquals(List.of(), answerNothing(now, seconds * SECOND));
+      assertEquals(List.of(), rowsToRecord(now));
+      assertEquals(List.of(), respondEmpty(now, seconds * SECOND));
     }
-    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), noted(now));
-    noted(now).forEach(state::put);
-    assertEquals(1, picture().countUnverified(10));
-    assertEquals(List.of(), over());
+    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), rowsToRecord(now));
+    rowsToRecord(now).forEach(state::put);
+    assertEquals(1, snapshot().countUnverified(10));
+    assertEquals(List.of(), rowsToClear());
 
     for (int i = 100; i < 9_000; i++) {
       state.delete(Garbage.key(chunk(i)));
     }
-    assertEquals(1, answerNothing(picture(), 310 * SECOND).size());
-    assertEquals(List.of(Inconsistency.key(PG, NODE)), over());
+    assertEquals(1, respondEmpty(snapshot(), 310 * SECOND).size());
+    assertEquals(List.of(Inconsistency.key(PG, NODE)), rowsToClear());
   }
 
   @Test
-  void aNodeThatDoesNotAnswerIsNotedButNotForTheTimeThatItWasAway() {
-    DigestSnapshot now = picture();
+  void unresponsiveNodeIsMarkedUnverifiedExcludingDowntime() {
+    DigestSnapshot now = snapshot();
     long hour = 3_600 * SECOND;
-    assertFalse(watch.nextProbes(now, 0).isEmpty());
+    assertFalse(verifier.nextProbes(now, 0).isEmpty());
     for (int seconds = 0; seconds <= 270; seconds += 10) {
-      assertEquals(List.of(), noted(now));
-      assertFalse(watch.nextProbes(now, hour + seconds * SECOND).isEmpty());
+      assertEquals(List.of(), rowsToRecord(now));
+      assertFalse(verifier.nextProbes(now, hour + seconds * SECOND).isEmpty());
     }
-    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), noted(now));
+    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), rowsToRecord(now));
   }
 
   @Test
-  void onlyWhoLacksAnewWhatHeHasClaimedStaysDivergent() {
+  void nodeStaysInconsistentOnlyIfRepairedReplicaIsLostAgain() {
     lose(1);
     lose(2);
-    assertEquals(0, watch.inconsistent(), "two accidents, though the first is not mended yet");
+    assertEquals(
+        0,
+        verifier.inconsistent(),
+        "two independent losses, although the first is not yet repaired");
 
     state.delete(MissingReplica.key(NODE, PG, chunk(2)));
     lose(2);
-    assertEquals(1, watch.inconsistent());
+    assertEquals(1, verifier.inconsistent());
 
     state.delete(MissingReplica.key(NODE, PG, chunk(1)));
     state.delete(MissingReplica.key(NODE, PG, chunk(2)));
-    answerWithout(0);
-    assertEquals(0, watch.inconsistent());
+    respondWithout(0);
+    assertEquals(0, verifier.inconsistent());
   }
 
-  /// It is found to lack a chunk, owes it, and agrees about all others.
+  /// Simulates the loss of one replica: it is detected and recorded as missing, and the other
+  /// chunks are verified.
   private void lose(int counter) {
-    answerWithout(counter);
-    answerWithout(counter);
-    assertEquals(List.of(chunk(counter)), answerWithout(counter).getFirst().missing());
+    respondWithout(counter);
+    respondWithout(counter);
+    assertEquals(List.of(chunk(counter)), respondWithout(counter).getFirst().missing());
     state.put(new MissingReplica(NODE, PG, chunk(counter), true));
-    answerWithout(counter);
+    respondWithout(counter);
   }
 
-  private List<ChunkDifference> answerWithout(int lacking) {
-    DigestSnapshot now = picture();
+  private List<ChunkDifference> respondWithout(int missingChunk) {
+    DigestSnapshot now = snapshot();
     clock += 60 * SECOND;
     List<DigestResult> responses = new ArrayList<>();
-    for (DigestProbe question : watch.nextProbes(now, clock)) {
+    for (DigestProbe probe : verifier.nextProbes(now, clock)) {
       ChunkDigest digest = ChunkDigest.EMPTY;
-      List<DigestResult.StoredChunk> held = new ArrayList<>();
+      List<DigestResult.StoredChunk> stored = new ArrayList<>();
       for (int i = 1; i <= 10; i++) {
         Chunk row = state.get(Chunk.key(chunk(i))).orElseThrow();
-        if (i != lacking && !question.excluded().contains(row.id())) {
+        if (i != missingChunk && !probe.excluded().contains(row.id())) {
           digest = digest.plus(ChunkDigest.of(row.id(), row.length(), row.checksum()));
-          held.add(new DigestResult.StoredChunk(row.id(), row.length(), row.checksum()));
+          stored.add(new DigestResult.StoredChunk(row.id(), row.length(), row.checksum()));
         }
       }
       responses.add(
           new DigestResult(
-              question.id(), digest, question.list() ? held : List.of(), Optional.empty()));
+              probe.id(), digest, probe.list() ? stored : List.of(), Optional.empty()));
     }
-    watch.onHeartbeat(List.of(PG), responses, 2);
-    return watch.evaluate(now, clock);
+    verifier.onHeartbeat(List.of(PG), responses, 2);
+    return verifier.evaluate(now, clock);
   }
 
-  /// The node was replaced before the commit, so no sweep has seen these chunks for it.
+  /// The node was replaced before the chunks were committed, so its sweep did not cover them.
   @Test
-  void copiesOnANodeThatHasLeftBecomeGarbageThere() {
+  void replicasOnFormerMemberBecomeGarbage() {
     Member surplus = new Member(NODE, State.SURPLUS, 2);
     PlacementGroup without = new PlacementGroup(PG, 3, List.of(2, 3, 4));
     List<Member> members = Stream.concat(without.members().stream(), Stream.of(surplus)).toList();
@@ -231,87 +235,89 @@ class NodeVerifierTest {
     assertEquals(10, new NodeTasks().deletes(state, NODE, Long.MAX_VALUE, any -> false).size());
   }
 
-  /// The restored backup knows the chunk in fragments, an earlier one only its copies.
+  /// The chunk is erasure coded in the restored backup, but an earlier backup still needs its
+  /// replicas.
   @Test
-  void afterARestoreCopiesThatAnEarlierBackupKnowsAreKeptAndNoDifference() {
+  void replicasNeededByEarlierBackupAreRetainedAfterRestore() {
     Chunk.ShardSet shards = new Chunk.ShardSet(new ErasureScheme(2, 1), chunk(20), 3);
     state.put(state.get(Chunk.key(chunk(1))).orElseThrow().withShards(shards, false));
     ClusterIdentity restored =
         new ClusterIdentity(
-            "test", Scene.INCARNATION + 1, FormatLevel.NEWEST, 1, OrphanPolicy.RETAIN);
+            "test", MetadataFixture.INCARNATION + 1, FormatLevel.NEWEST, 1, OrphanPolicy.RETAIN);
     state.put(restored);
 
     assertEquals(List.of(), findings().stream().flatMap(it -> it.unexpected().stream()).toList());
-    answerWithout(0);
-    assertEquals(0, watch.inconsistent());
-    assertEquals(List.of(1), noted(picture()).stream().map(Inconsistency::quarantined).toList());
+    respondWithout(0);
+    assertEquals(0, verifier.inconsistent());
+    assertEquals(
+        List.of(1), rowsToRecord(snapshot()).stream().map(Inconsistency::quarantined).toList());
 
     state.put(restored.withOrphanPolicy(OrphanPolicy.DELETE));
     assertEquals(List.of(chunk(1)), findings().getFirst().unexpected());
   }
 
-  /// What comes of three answers with all ten chunks.
+  /// Returns the differences found in three rounds in which the node reports all ten chunks.
   private List<ChunkDifference> findings() {
-    return Stream.generate(() -> answerWithout(0)).limit(3).flatMap(List::stream).toList();
+    return Stream.generate(() -> respondWithout(0)).limit(3).flatMap(List::stream).toList();
   }
 
-  private List<Inconsistency> noted(DigestSnapshot now) {
+  private List<Inconsistency> rowsToRecord(DigestSnapshot now) {
     List<Inconsistency> found = new ArrayList<>();
-    watch.collectUpdates(now, 0, found, new ArrayList<>());
+    verifier.collectUpdates(now, 0, found, new ArrayList<>());
     return found;
   }
 
   @Test
-  void anAnswerIsVoidIfTheNodeMayHaveBeenToldToDeleteMeanwhile() {
-    answerWhileDeleting(1, GRACE_ENDS);
-    answerWhileDeleting(2, GRACE_ENDS);
-    assertEquals(0, watch.inconsistent());
+  void responseIsIgnoredIfDeleteMayHaveBeenIssuedConcurrently() {
+    respondWhileDeleting(1, GRACE_END_MILLIS);
+    respondWhileDeleting(2, GRACE_END_MILLIS);
+    assertEquals(0, verifier.inconsistent());
   }
 
   @Test
-  void garbageOfALostNodeKeepsNoOtherFromBeingCompared() {
+  void garbageOnLostNodeDoesNotBlockOtherNodes() {
     discard(100, 130, LOST);
     discard(1, 2, NODE);
-    assertEquals(List.of(chunk(1)), watch.nextProbes(picture(), 0).getFirst().excluded());
+    assertEquals(List.of(chunk(1)), verifier.nextProbes(snapshot(), 0).getFirst().excluded());
   }
 
   @Test
-  void aNodeWithTooMuchGarbageIsNotedAndNotAskedUntilItHasLess() {
-    DigestProbe question = watch.nextProbes(picture(), 0).getFirst();
-    DigestResult right =
-        new DigestResult(question.id(), book.total(PG), List.of(), Optional.empty());
-    watch.onHeartbeat(List.of(PG), List.of(right), 2);
-    assertEquals(List.of(), watch.evaluate(picture(), 0));
+  void nodeWithTooMuchGarbageIsUnverifiedUntilBacklogShrinks() {
+    DigestProbe probe = verifier.nextProbes(snapshot(), 0).getFirst();
+    DigestResult matching =
+        new DigestResult(probe.id(), index.total(PG), List.of(), Optional.empty());
+    verifier.onHeartbeat(List.of(PG), List.of(matching), 2);
+    assertEquals(List.of(), verifier.evaluate(snapshot(), 0));
 
     discard(100, 130, NODE);
-    assertEquals(List.of(), watch.nextProbes(picture(), 0));
-    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 7)), picture().unverified(7, 10));
+    assertEquals(List.of(), verifier.nextProbes(snapshot(), 0));
+    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 7)), snapshot().unverified(7, 10));
     state.put(Inconsistency.unverified(PG, NODE, 7));
-    assertEquals(List.of(), over());
+    assertEquals(List.of(), rowsToClear());
 
     for (int i = 102; i < 130; i++) {
       state.delete(Garbage.key(chunk(i)));
     }
-    assertFalse(picture().digestIndex().isIndexed());
+    assertFalse(snapshot().digestIndex().isIndexed());
     assertEquals(
-        List.of(chunk(100), chunk(101)), watch.nextProbes(picture(), 0).getFirst().excluded());
-    assertEquals(List.of(Inconsistency.key(PG, NODE)), over());
+        List.of(chunk(100), chunk(101)), verifier.nextProbes(snapshot(), 0).getFirst().excluded());
+    assertEquals(List.of(Inconsistency.key(PG, NODE)), rowsToClear());
   }
 
-  private List<RowKey<Inconsistency>> over() {
-    List<RowKey<Inconsistency>> gone = new ArrayList<>();
-    watch.collectUpdates(picture(), 0, new ArrayList<>(), gone);
-    return gone;
+  private List<RowKey<Inconsistency>> rowsToClear() {
+    List<RowKey<Inconsistency>> resolved = new ArrayList<>();
+    verifier.collectUpdates(snapshot(), 0, new ArrayList<>(), resolved);
+    return resolved;
   }
 
   @Test
-  void withTooManyAllocationsAllAreNotedButThoseKnownToDiffer() {
+  void tooManyAllocationsMarkAllButInconsistentNodesUnverified() {
     for (int i = 100; i < 130; i++) {
       state.put(new Allocation(1, chunk(i), 1, PG, 1));
     }
     state.put(new Inconsistency(PG, NODE, 0, true, 0, 0));
-    List<Inconsistency> noted = picture().unverified(0, 10);
-    assertEquals(5, noted.size());
-    assertTrue(noted.stream().noneMatch(row -> row.node() == NODE));
+    List<Inconsistency> unverified = snapshot().unverified(0, 10);
+    assertEquals(5, unverified.size());
+    assertTrue(unverified.stream().noneMatch(row -> row.node() == NODE));
   }
 }

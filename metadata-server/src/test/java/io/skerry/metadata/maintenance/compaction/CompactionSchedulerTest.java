@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Workers get areas one after the other, each for a while, and no area hides another.
+/// Tests that each compaction candidate is leased to one worker at a time and that none is starved.
 final class CompactionSchedulerTest {
   private static final long NOW = 1_000_000_000;
   private static final int MANY = 5_000;
@@ -26,17 +26,17 @@ final class CompactionSchedulerTest {
   private final MemoryStore store = new MemoryStore();
   private final CompactionScheduler scheduler = new CompactionScheduler();
 
-  private CompactionCandidate area(int inode, int pieces, long grownMillis) {
-    CompactionCandidate area =
-        new CompactionCandidate(1, new InodeId(inode), 0, pieces, grownMillis);
-    store.commit(store.appliedIndex() + 1, List.of(new Change.Put(area)));
-    return area;
+  private CompactionCandidate addCandidate(int inode, int addedExtents, long lastAddedMillis) {
+    CompactionCandidate candidate =
+        new CompactionCandidate(1, new InodeId(inode), 0, addedExtents, lastAddedMillis);
+    store.commit(store.appliedIndex() + 1, List.of(new Change.Put(candidate)));
+    return candidate;
   }
 
   @Test
-  void eachAreaIsOneWorkersUntilItsLeaseEnds() {
-    CompactionCandidate first = area(1, 100, 0);
-    CompactionCandidate second = area(2, 100, 0);
+  void candidateIsExclusiveUntilLeaseExpires() {
+    CompactionCandidate first = addCandidate(1, 100, 0);
+    CompactionCandidate second = addCandidate(2, 100, 0);
 
     assertEquals(Optional.of(first), scheduler.take(store, NOW));
     assertEquals(Optional.of(second), scheduler.take(store, NOW));
@@ -50,53 +50,53 @@ final class CompactionSchedulerTest {
   }
 
   @Test
-  void whereSomebodyWritesNobodyWorksUntilItIsWorthIt() {
-    area(1, 100, NOW - 100);
+  void recentlyWrittenRangeWaitsUnlessHeavilyFragmented() {
+    addCandidate(1, 100, NOW - 100);
     assertFalse(scheduler.hasWork(store, NOW));
     assertTrue(scheduler.hasWork(store, NOW + 10_000));
-    CompactionCandidate busy = area(2, MANY, NOW - 100);
+    CompactionCandidate busy = addCandidate(2, MANY, NOW - 100);
     assertEquals(Optional.of(busy), scheduler.take(store, NOW));
   }
 
   @Test
-  void stepsGetSmallerWhereSomebodyComesInBetween() {
-    CompactionCandidate area = area(1, MANY, 0);
+  void taskSizeShrinksAfterConflicts() {
+    CompactionCandidate candidate = addCandidate(1, MANY, 0);
     List<Extent> extents =
         IntStream.range(0, 1_000)
-            .mapToObj(i -> new Extent(1, area.inode(), i, new ChunkId(1, i), 0, 1))
+            .mapToObj(i -> new Extent(1, candidate.inode(), i, new ChunkId(1, i), 0, 1))
             .toList();
     CompactionRange whole = new CompactionRange(extents);
     long now = NOW;
     for (int expected : new int[] {1_000, 512, 256, 128, 64, 32, 32}) {
-      assertEquals(Optional.of(area), scheduler.take(store, now));
-      assertEquals(expected, scheduler.selectSubrange(area, whole).extents().size());
-      scheduler.release(area.key(), /* changed= */ true, now);
+      assertEquals(Optional.of(candidate), scheduler.take(store, now));
+      assertEquals(expected, scheduler.selectSubrange(candidate, whole).extents().size());
+      scheduler.release(candidate.key(), /* changed= */ true, now);
       assertFalse(scheduler.hasWork(store, now));
       now += 1_000;
     }
-    assertEquals(Optional.of(area), scheduler.take(store, now));
-    scheduler.release(area.key(), /* changed= */ false, now);
-    assertEquals(64, scheduler.selectSubrange(area, whole).extents().size());
+    assertEquals(Optional.of(candidate), scheduler.take(store, now));
+    scheduler.release(candidate.key(), /* changed= */ false, now);
+    assertEquals(64, scheduler.selectSubrange(candidate, whole).extents().size());
   }
 
   @Test
-  void moreAreasThanOneLookSeesAreAllReached() {
+  void candidatesBeyondScanLimitAreReached() {
     for (int i = 1; i <= 2 * MANY; i++) {
-      area(i, 100, i == 2 * MANY ? 0 : NOW);
+      addCandidate(i, 100, i == 2 * MANY ? 0 : NOW);
     }
     Optional<CompactionCandidate> found = Optional.empty();
-    for (int look = 0; look < 3 && found.isEmpty(); look++) {
+    for (int scan = 0; scan < 3 && found.isEmpty(); scan++) {
       found = scheduler.take(store, NOW);
     }
     assertEquals(new InodeId(2 * MANY), found.orElseThrow().inode());
   }
 
   @Test
-  void filesThatKeepComingHideNoOlder() {
-    CompactionCandidate old = area(1, 100, 0);
+  void newCandidatesDoNotStarveOlderOnes() {
+    CompactionCandidate old = addCandidate(1, 100, 0);
     int turns = 0;
     for (int inode = 2; inode < 200; inode++) {
-      area(inode, 100, 0);
+      addCandidate(inode, 100, 0);
       if (scheduler.take(store, NOW).equals(Optional.of(old))) {
         scheduler.release(old.key(), /* changed= */ false, NOW);
         turns++;
@@ -106,13 +106,13 @@ final class CompactionSchedulerTest {
   }
 
   @Test
-  void manyAreasThatAreNeverDoneAllGetTheirTurn() {
+  void unfinishedCandidatesAreAllScheduled() {
     Set<CompactionCandidate> waiting = new HashSet<>();
-    IntStream.rangeClosed(1, 300).forEach(inode -> waiting.add(area(inode, 100, 0)));
+    IntStream.rangeClosed(1, 300).forEach(inode -> waiting.add(addCandidate(inode, 100, 0)));
     for (int turn = 0; turn < 900; turn++) {
-      CompactionCandidate area = scheduler.take(store, NOW).orElseThrow();
-      scheduler.release(area.key(), /* changed= */ false, NOW);
-      waiting.remove(area);
+      CompactionCandidate candidate = scheduler.take(store, NOW).orElseThrow();
+      scheduler.release(candidate.key(), /* changed= */ false, NOW);
+      waiting.remove(candidate);
     }
     assertEquals(Set.of(), waiting);
   }

@@ -16,10 +16,10 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/// Chunks are found when they are old enough, each for one worker at a time.
+/// Tests that chunks are scheduled for erasure coding once old enough, on one worker at a time.
 class ErasureCodingSchedulerTest {
   private static final int LENGTH = 1 << 20;
-  private static final long BORN = 1_000_000_000;
+  private static final long CREATED = 1_000_000_000;
   private static final long AGE = 60_000;
   private static final ChunkId FIRST = ChunkId.of(1, 1, 1);
   private static final ChunkId SECOND = ChunkId.of(1, 1, 2);
@@ -32,7 +32,7 @@ class ErasureCodingSchedulerTest {
     store.commit(++index, List.of(change));
   }
 
-  private void code(Optional<Namespace.ErasureRule> rule) {
+  private void setErasureRule(Optional<Namespace.ErasureRule> rule) {
     Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 16 << 20);
     put(
         new Change.Put(
@@ -43,7 +43,7 @@ class ErasureCodingSchedulerTest {
     put(
         new Change.Put(
             new Chunk(
-                id, 1, 3, 1, 1, length, 7, length, BORN, Optional.empty(), Optional.empty())));
+                id, 1, 3, 1, 1, length, 7, length, CREATED, Optional.empty(), Optional.empty())));
   }
 
   private Optional<ChunkId> take(long nowMillis) {
@@ -51,50 +51,51 @@ class ErasureCodingSchedulerTest {
   }
 
   @Test
-  void eachChunkThatIsOldEnoughIsGivenToOneWorkerAtATime() {
+  void oldChunksAreLeasedToOneWorkerAtATime() {
     write(FIRST, LENGTH);
     write(SECOND, LENGTH);
     write(ChunkId.of(1, 1, 3), LENGTH - 1); // too small
-    code(Optional.empty());
-    assertFalse(scheduler.hasWork(store, BORN + AGE));
+    setErasureRule(Optional.empty());
+    assertFalse(scheduler.hasWork(store, CREATED + AGE));
 
-    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
-    assertFalse(scheduler.hasWork(store, BORN + AGE - 1));
-    long now = BORN + 2 * AGE;
-    assertTrue(scheduler.hasWork(store, now), "what nobody wanted before is found at once");
+    setErasureRule(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    assertFalse(scheduler.hasWork(store, CREATED + AGE - 1));
+    long now = CREATED + 2 * AGE;
+    assertTrue(scheduler.hasWork(store, now), "previously ineligible chunks are found immediately");
     assertEquals(Optional.of(FIRST), take(now));
     assertEquals(Optional.of(SECOND), take(now));
     assertEquals(Optional.empty(), take(now));
-    assertEquals(Optional.empty(), take(now + AGE), "both are being worked at");
-    assertEquals(Optional.of(FIRST), take(now + 4 * AGE), "the worker is lost");
+    assertEquals(Optional.empty(), take(now + AGE), "both chunks are leased");
+    assertEquals(Optional.of(FIRST), take(now + 4 * AGE), "the worker's lease expired");
   }
 
   @Test
-  void aChunkThatOnlyOneOfSeveralMembersHasWaits() {
+  void chunkOnOnlyOneOfSeveralMembersIsDeferred() {
     write(FIRST, LENGTH);
-    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    setErasureRule(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
     int pg = store.get(Chunk.key(FIRST)).orElseThrow().pg();
     List<PlacementGroup.Member> members =
         List.of(
             new PlacementGroup.Member(1, PlacementGroup.State.FULL, 1),
             new PlacementGroup.Member(2, PlacementGroup.State.BACKFILLING, 9));
     put(new Change.Put(new PlacementGroup(pg, 9, 2, members)));
-    assertEquals(Optional.empty(), take(BORN + 2 * AGE));
+    assertEquals(Optional.empty(), take(CREATED + 2 * AGE));
 
     put(new Change.Put(new PlacementGroup(pg, 10, List.of(1, 2))));
-    assertEquals(Optional.of(FIRST), take(BORN + 3 * AGE));
+    assertEquals(Optional.of(FIRST), take(CREATED + 3 * AGE));
 
     put(new Change.Put(new PlacementGroup(pg, 11, List.of(1))));
     assertTrue(
-        new ErasureCodingScheduler().hasWork(store, BORN + AGE), "there is nobody else to ask");
+        new ErasureCodingScheduler().hasWork(store, CREATED + AGE),
+        "a single-member placement group needs no second replica");
   }
 
   @Test
-  void chunksForWhichThereAreTooFewNodesAreNotTriedOneByOne() {
+  void lackOfNodesDefersAllAffectedChunks() {
     write(FIRST, LENGTH);
     write(SECOND, LENGTH);
-    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
-    long now = BORN + 2 * AGE;
+    setErasureRule(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    long now = CREATED + 2 * AGE;
 
     scheduler.deferForLackOfSpace(scheduler.take(store, now).orElseThrow(), now);
 
@@ -103,15 +104,15 @@ class ErasureCodingSchedulerTest {
   }
 
   @Test
-  void aSiteWithoutRoomHoldsUpNoOtherNamespace() {
+  void fullSiteDoesNotBlockOtherNamespaces() {
     write(FIRST, LENGTH);
-    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
-    long now = BORN + 2 * AGE;
+    setErasureRule(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    long now = CREATED + 2 * AGE;
     ErasureCodingScheduler.Candidate due = scheduler.take(store, now).orElseThrow();
-    Namespace bound = due.namespace().withSites(SiteReplicas.parse("a=3"), 2);
+    Namespace constrained = due.namespace().withSites(SiteReplicas.parse("a=3"), 2);
 
     scheduler.deferForLackOfSpace(
-        new ErasureCodingScheduler.Candidate(due.chunk(), bound, due.rule()), now);
+        new ErasureCodingScheduler.Candidate(due.chunk(), constrained, due.rule()), now);
 
     write(SECOND, LENGTH);
     assertEquals(Optional.of(SECOND), take(now));

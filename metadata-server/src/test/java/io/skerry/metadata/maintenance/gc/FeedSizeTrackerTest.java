@@ -1,12 +1,12 @@
 package io.skerry.metadata.maintenance.gc;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.gc.TrimFeed;
 import io.skerry.metadata.group.ServiceCommands;
@@ -28,64 +28,64 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// A change feed is bounded in bytes, too.
+/// Tests the byte limit of the change feed.
 class FeedSizeTrackerTest {
   private static final FeedRetention RETENTION = new FeedRetention(Long.MAX_VALUE, 200);
   private static final long BYTES = RETENTION.maxBytes();
 
-  private final Scene fixture = new Scene();
-  private final FeedSizeTracker scale = new FeedSizeTracker(NAMESPACE, BYTES);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final FeedSizeTracker tracker = new FeedSizeTracker(NAMESPACE, BYTES);
 
-  private void files(String prefix, int count) {
+  private void createFiles(String prefix, int count) {
     for (int i = 0; i < count; i++) {
-      fixture.file(ALICE, prefix + i, 0644);
+      fixture.createFile(ALICE, prefix + i, 0644);
     }
   }
 
-  /// Ten directories with long names.
-  private String deep() {
+  /// Creates ten nested directories with long names and returns the path.
+  private String createDeepPath() {
     StringBuilder path = new StringBuilder();
     for (int i = 0; i < 10; i++) {
-      fixture.directory(ALICE, path.append("d".repeat(250)).toString(), 0755);
+      fixture.mkdir(ALICE, path.append("d".repeat(250)).toString(), 0755);
       path.append('/');
     }
     return path.toString();
   }
 
-  private int trimmed(FeedSizeTracker by, int maxRows) {
-    by.measure(fixture.store(), maxRows);
-    fixture.done(new TrimFeed(NAMESPACE, by.trimThrough()));
+  private int trimAndCount(FeedSizeTracker sizeTracker, int maxRows) {
+    sizeTracker.measure(fixture.store(), maxRows);
+    fixture.runOk(new TrimFeed(NAMESPACE, sizeTracker.trimThrough()));
     return fixture.store().all(FeedBatch.class).size();
   }
 
   @Test
-  void usualEventsStayAndLargeOnesPushTheOldestOut() {
-    files("f", 200);
-    assertEquals(200, trimmed(scale, 1_000));
-    assertEquals(0, scale.measure(fixture.store(), 1_000), "each row once");
+  void onlyLargeEventsEvictOlderEvents() {
+    createFiles("f", 200);
+    assertEquals(200, trimAndCount(tracker, 1_000));
+    assertEquals(0, tracker.measure(fixture.store(), 1_000), "each row is measured only once");
 
-    files(deep(), 100);
-    int left = trimmed(scale, 1_000);
-    assertTrue(left * 2_500L < BYTES && left * 3_200L > BYTES, left + " rows");
+    createFiles(createDeepPath(), 100);
+    int remaining = trimAndCount(tracker, 1_000);
+    assertTrue(remaining * 2_500L < BYTES && remaining * 3_200L > BYTES, remaining + " rows");
   }
 
   @Test
-  void aNewLeaderGetsThereInSteps() {
-    files(deep(), 100);
-    scale.measure(fixture.store(), 1_000);
+  void newLeaderMeasuresFeedIncrementally() {
+    createFiles(createDeepPath(), 100);
+    tracker.measure(fixture.store(), 1_000);
     FeedSizeTracker next = new FeedSizeTracker(NAMESPACE, BYTES);
 
-    assertEquals(110, trimmed(next, 1));
+    assertEquals(110, trimAndCount(next, 1));
     for (int step = 0; step < 3; step++) {
-      trimmed(next, 1);
+      trimAndCount(next, 1);
     }
     assertTrue(next.trimThrough() > 0);
-    assertEquals(scale.trimThrough(), next.trimThrough());
+    assertEquals(tracker.trimThrough(), next.trimThrough());
   }
 
-  /// Neither their age nor their number would let an event go.
+  /// The events are within the age and count limits, so only the byte limit applies.
   @Test
-  void aLeaderDropsWhatIsTooManyBytes(@TempDir Path directory) throws Exception {
+  void leaderTrimsFeedToByteLimit(@TempDir Path directory) throws Exception {
     String self = "127.0.0.1:" + TestPorts.next();
     MutualTls tls = TestPki.shared("skerry-test").identity(Role.METADATA, "m1");
     GroupSettings settings =
@@ -94,18 +94,19 @@ class FeedSizeTrackerTest {
     try (RaftTransport transport = new RaftTransport(tls, self);
         GroupReplica replica = GroupReplica.start(settings, transport)) {
       await().atMost(Duration.ofSeconds(30)).until(replica::isLeader);
-      ServiceCommands.submit(replica, Scene.adoption(1));
+      ServiceCommands.submit(replica, MetadataFixture.clusterMapImport(1));
       String path = "";
       for (int depth = 0; depth < 40; depth++) {
         path += "/" + "d".repeat(250);
         ServiceCommands.submit(
-            replica, new MakeDirectory(fixture.tick(), ALICE, Scene.at(path), Mode.of(0755)));
+            replica,
+            new MakeDirectory(fixture.tick(), ALICE, MetadataFixture.at(path), Mode.of(0755)));
       }
       assertTrue(feedBytes(replica) > BYTES);
 
       new FeedTrimmer(replica, RETENTION, InstantSource.system()).run();
-      long left = feedBytes(replica);
-      assertTrue(left <= BYTES && left > BYTES * 3 / 4, left + " bytes");
+      long remaining = feedBytes(replica);
+      assertTrue(remaining <= BYTES && remaining > BYTES * 3 / 4, remaining + " bytes");
     }
   }
 

@@ -1,12 +1,12 @@
 package io.skerry.metadata.maintenance.gc;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.DeleteTree;
@@ -31,25 +31,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
-/// Whether a purge of many steps finds everything without walking over what it has deleted.
+/// Tests that a multi-step purge deletes everything without repeatedly scanning its own tombstones.
 class InodePurgerTest {
   private static final int ROWS = 40;
   private static final int FILES = 1_000;
   private static final int DIRECTORIES = 1_000;
 
-  private final Scene fixture = new Scene();
-  private final Traces traces = new Traces(fixture.store());
-  private final InodePurger.Cursor search = new InodePurger.Cursor();
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final TombstoneCountingReader reader = new TombstoneCountingReader(fixture.store());
+  private final InodePurger.Cursor cursor = new InodePurger.Cursor();
   private final Set<InodeId> open = new HashSet<>();
   private long nanos;
 
-  /// Rows, and the keys of rows that were deleted: a database walks over those, too.
-  private static final class Traces implements StateReader {
+  /// Counts the tombstones that a database would have to skip during scans.
+  private static final class TombstoneCountingReader implements StateReader {
     private final MemoryStore store;
     private final TreeSet<RowKey<?>> deleted = new TreeSet<>();
-    private long walked;
+    private long skippedTombstones;
 
-    Traces(MemoryStore store) {
+    TombstoneCountingReader(MemoryStore store) {
       this.store = store;
     }
 
@@ -67,7 +67,7 @@ class InodePurgerTest {
         if (!inside || (!toTheEnd && key.compareTo(rows.get(rows.size() - 1).key()) > 0)) {
           break;
         }
-        walked++;
+        skippedTombstones++;
       }
       return rows;
     }
@@ -83,12 +83,12 @@ class InodePurgerTest {
   }
 
   private Optional<PurgeStep.Start> next() {
-    return search.next(traces, row -> open.contains(row.inode()));
+    return cursor.next(reader, row -> open.contains(row.inode()));
   }
 
-  /// Purges to the end and answers how many steps it took.
+  /// Runs the purge to completion and returns the number of steps.
   private int purge() {
-    search.begin(nanos += TimeUnit.SECONDS.toNanos(10));
+    cursor.begin(nanos += TimeUnit.SECONDS.toNanos(10));
     for (int steps = 0; ; steps++) {
       Optional<PurgeStep.Start> start = next();
       if (start.isEmpty()) {
@@ -99,25 +99,25 @@ class InodePurgerTest {
   }
 
   private void step(PurgeStep.Start start) {
-    Batch batch = new Batch(traces);
+    Batch batch = new Batch(reader);
     PurgeStep step = new PurgeStep(fixture.tick(), ROWS, start);
     batch.execute(new Submission(Caller.SERVICE, Optional.empty(), step));
-    traces.commit(batch.changes());
+    reader.commit(batch.changes());
   }
 
   private void delete(String path) {
-    fixture.done(new DeleteTree(fixture.tick(), Scene.ADMIN, at(path)));
+    fixture.runOk(new DeleteTree(fixture.tick(), MetadataFixture.ADMIN, at(path)));
   }
 
   @Test
-  void noStepWalksOverWhatAllBeforeItHaveDeleted() {
-    fixture.directory(ALICE, "d", 0755);
+  void stepsDoNotRescanEarlierTombstones() {
+    fixture.mkdir(ALICE, "d", 0755);
     for (int i = 0; i < FILES; i++) {
-      fixture.file(ALICE, "d/f" + i, 0644);
+      fixture.createFile(ALICE, "d/f" + i, 0644);
     }
     for (int i = 0; i < DIRECTORIES; i++) {
-      fixture.directory(ALICE, "d/sub" + i, 0755);
-      fixture.file(ALICE, "d/sub" + i + "/f", 0644);
+      fixture.mkdir(ALICE, "d/sub" + i, 0755);
+      fixture.createFile(ALICE, "d/sub" + i + "/f", 0644);
     }
     delete("d");
 
@@ -127,50 +127,52 @@ class InodePurgerTest {
     assertEquals(List.of(), fixture.store().all(Dentry.class));
     assertEquals(1, fixture.store().all(Inode.class).size());
     assertTrue(steps > FILES / ROWS, () -> steps + " steps");
-    // A step looks for its start and finds it again, over the traces of the step before it.
-    assertTrue(traces.walked <= 4L * ROWS * steps, () -> traces.walked + " in " + steps);
+    // Each step seeks to its start twice, skipping only the previous step's tombstones.
+    assertTrue(
+        reader.skippedTombstones <= 4L * ROWS * steps,
+        () -> reader.skippedTombstones + " tombstones skipped; steps: " + steps);
   }
 
   @Test
-  void stepsAreSmallOnlyWhileOthersWork() {
-    InodePurger.Throttle company = new InodePurger.Throttle();
-    company.begin(1_000);
-    company.step(1_000); // its own step is not counted yet
-    assertFalse(company.isUnderLoad());
-    company.step(1_002);
-    assertFalse(company.isUnderLoad());
-    company.step(1_040);
-    assertTrue(company.isUnderLoad());
+  void throttlesOnlyUnderForegroundLoad() {
+    InodePurger.Throttle throttle = new InodePurger.Throttle();
+    throttle.begin(1_000);
+    throttle.step(1_000); // the purge step itself is not counted yet
+    assertFalse(throttle.isUnderLoad());
+    throttle.step(1_002);
+    assertFalse(throttle.isUnderLoad());
+    throttle.step(1_040);
+    assertTrue(throttle.isUnderLoad());
 
-    company.begin(2_000);
-    assertTrue(company.isUnderLoad(), "until a step shows something else");
-    company.step(2_001);
-    assertFalse(company.isUnderLoad());
+    throttle.begin(2_000);
+    assertTrue(throttle.isUnderLoad(), "the state persists until the next step");
+    throttle.step(2_001);
+    assertFalse(throttle.isUnderLoad());
   }
 
   @Test
-  void othersGetLessOfTheTimeWhileThePurgeStaysBehind() {
+  void throttleDelayShrinksWhileBacklogPersists() {
     long minute = TimeUnit.MINUTES.toNanos(1);
-    InodePurger.Throttle company = new InodePurger.Throttle();
-    assertEquals(0, company.delayNanos(100, 0));
-    company.step(40);
-    assertEquals(900, company.delayNanos(100, minute - 1));
-    assertEquals(200, company.delayNanos(100, minute));
-    company.onIdle();
-    assertEquals(900, company.delayNanos(100, 2 * minute));
+    InodePurger.Throttle throttle = new InodePurger.Throttle();
+    assertEquals(0, throttle.delayNanos(100, 0));
+    throttle.step(40);
+    assertEquals(900, throttle.delayNanos(100, minute - 1));
+    assertEquals(200, throttle.delayNanos(100, minute));
+    throttle.onIdle();
+    assertEquals(900, throttle.delayNanos(100, 2 * minute));
   }
 
   @Test
-  void whatIsOpenIsPassedOverAndFoundLater() {
-    fixture.directory(ALICE, "a", 0755);
-    fixture.file(ALICE, "a/f", 0644);
-    fixture.directory(ALICE, "b", 0755);
-    fixture.file(ALICE, "b/f", 0644);
+  void openInodeIsSkippedAndPurgedLater() {
+    fixture.mkdir(ALICE, "a", 0755);
+    fixture.createFile(ALICE, "a/f", 0644);
+    fixture.mkdir(ALICE, "b", 0755);
+    fixture.createFile(ALICE, "b/f", 0644);
     open.add(fixture.stat("a").id());
     delete("a");
     delete("b");
 
-    search.next(traces, row -> false); // knows the first one
+    cursor.next(reader, row -> false); // positions the cursor at the first inode
     PurgeStep.Start start = next().orElseThrow();
     DetachedInode second = fixture.store().all(DetachedInode.class).get(1);
     assertEquals(second.sequence(), start.sequence());
@@ -182,53 +184,53 @@ class InodePurgerTest {
   }
 
   @Test
-  void manyOpenFilesAreNotLookedAtForEveryStep() {
+  void openInodesAreNotRecheckedAtEveryStep() {
     for (int i = 0; i < FILES; i++) {
       String name = "open" + i;
-      open.add(fixture.directory(ALICE, name, 0755).id());
-      fixture.file(ALICE, name + "/f", 0644);
+      open.add(fixture.mkdir(ALICE, name, 0755).id());
+      fixture.createFile(ALICE, name + "/f", 0644);
       delete(name);
     }
-    fixture.directory(ALICE, "tree", 0755);
+    fixture.mkdir(ALICE, "tree", 0755);
     for (int i = 0; i < FILES; i++) {
-      fixture.file(ALICE, "tree/f" + i, 0644);
+      fixture.createFile(ALICE, "tree/f" + i, 0644);
     }
     delete("tree");
-    AtomicLong looks = new AtomicLong();
+    AtomicLong checks = new AtomicLong();
 
-    search.begin(nanos);
+    cursor.begin(nanos);
     long steps = 0;
-    Optional<PurgeStep.Start> start = search.next(traces, row -> looked(looks, row));
+    Optional<PurgeStep.Start> start = cursor.next(reader, row -> countAndCheckOpen(checks, row));
     while (start.isPresent()) {
       step(start.get());
       steps++;
-      start = search.next(traces, row -> looked(looks, row));
+      start = cursor.next(reader, row -> countAndCheckOpen(checks, row));
     }
     assertEquals(FILES, fixture.store().all(DetachedInode.class).size());
-    assertTrue(looks.get() <= FILES + 2 * steps, () -> looks + " looks");
+    assertTrue(checks.get() <= FILES + 2 * steps, () -> checks + " lease checks");
 
     open.clear();
-    search.begin(nanos + 1);
+    cursor.begin(nanos + 1);
     assertTrue(next().isEmpty(), "the next round is not due");
     purge();
     assertEquals(List.of(), fixture.store().all(DetachedInode.class));
   }
 
-  private boolean looked(AtomicLong looks, DetachedInode row) {
-    looks.incrementAndGet();
+  private boolean countAndCheckOpen(AtomicLong checks, DetachedInode row) {
+    checks.incrementAndGet();
     return open.contains(row.inode());
   }
 
   @Test
-  void aDirectoryWhoseFirstNamesWereSkippedIsSearchedAgain() {
-    fixture.directory(ALICE, "d", 0755);
-    fixture.file(ALICE, "d/a", 0644);
-    fixture.file(ALICE, "d/z", 0644);
+  void directoryWithSkippedEntriesIsRescanned() {
+    fixture.mkdir(ALICE, "d", 0755);
+    fixture.createFile(ALICE, "d/a", 0644);
+    fixture.createFile(ALICE, "d/z", 0644);
     delete("d");
     DetachedInode row = fixture.store().all(DetachedInode.class).get(0);
     Dentry last = fixture.store().all(Dentry.class).get(1);
     PurgeStep.Start tooFar = new PurgeStep.Start(row.sequence(), Optional.of(last.name()));
-    fixture.done(new PurgeStep(fixture.tick(), ROWS, tooFar));
+    fixture.runOk(new PurgeStep(fixture.tick(), ROWS, tooFar));
     assertEquals(1, fixture.store().all(Dentry.class).size());
 
     purge();
@@ -236,19 +238,20 @@ class InodePurgerTest {
   }
 
   @Test
-  void whatStaysOpenMakesNoRoundWalkOverWhatWasPurgedSince() {
+  void longOpenInodeDoesNotCauseTombstoneRescans() {
     for (int i = 0; i < 100; i++) {
-      Inode directory = fixture.directory(ALICE, "d", 0755);
-      fixture.file(ALICE, "d/f", 0644);
+      Inode directory = fixture.mkdir(ALICE, "d", 0755);
+      fixture.createFile(ALICE, "d/f", 0644);
       if (i == 0) {
         open.add(directory.id());
       }
       delete("d");
       purge();
     }
-    traces.walked = 0;
+    reader.skippedTombstones = 0;
     purge();
-    assertTrue(traces.walked <= 1, () -> traces.walked + " traces");
+    assertTrue(
+        reader.skippedTombstones <= 1, () -> reader.skippedTombstones + " tombstones skipped");
 
     open.clear();
     purge();

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.membership.LoneChunks;
+import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.membership.TestChunks;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
@@ -25,60 +25,60 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Which chunks a node is told to delete, and where it fetches those that it owes.
+/// Tests which delete and fetch tasks a storage node is assigned, and the order of fetch sources.
 class NodeTasksTest {
-  private static final ChunkId READ = ChunkId.of(1, 1, 1);
-  private static final ChunkId FREE = ChunkId.of(1, 1, 2);
+  private static final ChunkId LEASED = ChunkId.of(1, 1, 1);
+  private static final ChunkId UNLEASED = ChunkId.of(1, 1, 2);
   private static final long NOT_BEFORE = 1_000_000;
 
   private final MemoryStore store = new MemoryStore();
   private final NodeTasks tasks = new NodeTasks();
 
   @BeforeEach
-  void leaveGarbage() {
+  void addGarbage() {
     List<Integer> nodes = List.of(3, 4);
     store.commit(
         1,
         List.of(
-            new Change.Put(new Garbage(READ, 1, NOT_BEFORE, nodes)),
-            new Change.Put(new Garbage(FREE, 1, NOT_BEFORE, nodes))));
+            new Change.Put(new Garbage(LEASED, 1, NOT_BEFORE, nodes)),
+            new Change.Put(new Garbage(UNLEASED, 1, NOT_BEFORE, nodes))));
   }
 
   private List<ChunkId> deletes(int node, long nowMillis) {
-    return tasks.deletes(store, node, nowMillis, READ::equals).stream()
+    return tasks.deletes(store, node, nowMillis, LEASED::equals).stream()
         .map(Garbage::chunk)
         .toList();
   }
 
   @Test
-  void nothingIsDeletedBeforeItsTimeNorByOthers() {
+  void garbageIsDeletedOnlyWhenDueAndByItsNodes() {
     assertEquals(List.of(), deletes(3, NOT_BEFORE - 1));
     assertEquals(List.of(), deletes(5, NOT_BEFORE));
   }
 
   @Test
-  void whatSomebodyReadsStaysForADay() {
+  void leasedChunkIsRetainedForOneDay() {
     long day = Duration.ofDays(1).toMillis();
-    assertEquals(List.of(FREE), deletes(3, NOT_BEFORE));
-    assertEquals(List.of(FREE), deletes(3, NOT_BEFORE + day));
-    assertEquals(List.of(READ, FREE), deletes(4, NOT_BEFORE + day + 1));
+    assertEquals(List.of(UNLEASED), deletes(3, NOT_BEFORE));
+    assertEquals(List.of(UNLEASED), deletes(3, NOT_BEFORE + day));
+    assertEquals(List.of(LEASED, UNLEASED), deletes(4, NOT_BEFORE + day + 1));
   }
 
   @Test
-  void p10GarbageThatKeepsComingHidesNoOlder() {
+  void p10NewGarbageDoesNotStarveOlderGarbage() {
     assertEquals(List.of(), deletes(3, NOT_BEFORE - 1));
-    Garbage young = new Garbage(ChunkId.of(1, 1, 3), 1, 2 * NOT_BEFORE, List.of(3));
-    store.commit(2, List.of(new Change.Put(young)));
+    Garbage recent = new Garbage(ChunkId.of(1, 1, 3), 1, 2 * NOT_BEFORE, List.of(3));
+    store.commit(2, List.of(new Change.Put(recent)));
 
-    assertEquals(List.of(FREE), deletes(3, NOT_BEFORE));
+    assertEquals(List.of(UNLEASED), deletes(3, NOT_BEFORE));
   }
 
   @Test
-  void debtsThatKeepComingHideNoOlder() {
-    Overlay state = new Overlay(new Scene().store());
+  void newMissingReplicasDoNotStarveOlderOnes() {
+    Overlay state = new Overlay(new MetadataFixture().store());
     state.put(new PlacementGroup(1, 1, List.of(1, 2, 3)));
     for (int count = 1; count <= 3; count++) {
-      Chunk chunk = LoneChunks.of(count, 1, 100);
+      Chunk chunk = TestChunks.of(count, 1, 100);
       state.put(chunk);
       state.put(new MissingReplica(1, 1, chunk.id()));
 
@@ -87,37 +87,39 @@ class NodeTasksTest {
   }
 
   @Test
-  void aSurplusCopyIsNotOneOfADeadChunk() {
+  void deadChunkDeletesExcludeSurplusReplicas() {
     Overlay state = new Overlay(store);
-    Chunk living = LoneChunks.of(9, 1, 100);
-    state.put(living);
-    Garbage dead = store.get(Garbage.key(FREE)).orElseThrow();
-    state.put(new Garbage(living.id(), 1, NOT_BEFORE, List.of(3)));
-    assertEquals(List.of(dead), tasks.deletesOfDeadChunks(state, 3, NOT_BEFORE, READ::equals));
+    Chunk live = TestChunks.of(9, 1, 100);
+    state.put(live);
+    Garbage dead = store.get(Garbage.key(UNLEASED)).orElseThrow();
+    state.put(new Garbage(live.id(), 1, NOT_BEFORE, List.of(3)));
+    assertEquals(List.of(dead), tasks.deletesOfDeadChunks(state, 3, NOT_BEFORE, LEASED::equals));
   }
 
   @Test
-  void aCopyIsFetchedAtTheOwnSiteFirst() {
-    Scene fixture = new Scene();
-    long session = fixture.session(Scene.ALICE);
-    ChunkId id = fixture.chunks(Scene.ALICE, session, 1).getFirst();
-    Inode file = fixture.file(Scene.ALICE, "f", 0644);
-    fixture.done(fixture.commit(Scene.ALICE, session, file, fixture.written(session, id, 0, 9, 3)));
+  void fetchPrefersLocalSite() {
+    MetadataFixture fixture = new MetadataFixture();
+    long session = fixture.openSession(MetadataFixture.ALICE);
+    ChunkId id = fixture.allocateChunks(MetadataFixture.ALICE, session, 1).getFirst();
+    Inode file = fixture.createFile(MetadataFixture.ALICE, "f", 0644);
+    fixture.runOk(
+        fixture.commit(
+            MetadataFixture.ALICE, session, file, fixture.writtenChunk(session, id, 0, 9, 3)));
     Overlay state = new Overlay(fixture.store());
     int pg = state.get(Chunk.key(id)).orElseThrow().pg();
-    state.put(new PlacementGroup(pg, 1, List.of(1, 2, 3))); // 2 stands elsewhere
+    state.put(new PlacementGroup(pg, 1, List.of(1, 2, 3))); // node 2 is remote
     state.put(new MissingReplica(1, pg, id));
 
     assertEquals(List.of(3, 2), tasks.fetches(state, 1).getFirst().sources());
   }
 
   @Test
-  void aNewMemberFetchesFromAnotherAtItsSiteWhatThatHasAndWaitsForNothing() {
-    Overlay state = new Overlay(new Scene().store());
+  void fetchUsesLocalBackfillingPeerOnlyIfItHasTheChunk() {
+    Overlay state = new Overlay(new MetadataFixture().store());
     Member far = new Member(1, State.FULL, 1);
     Member near = new Member(2, State.BACKFILLING, 2);
     state.put(new PlacementGroup(1, 2, 3, List.of(far, near, new Member(4, State.BACKFILLING, 2))));
-    Chunk chunk = LoneChunks.of(1, 1, 100);
+    Chunk chunk = TestChunks.of(1, 1, 100);
     state.put(chunk);
     state.put(new MissingReplica(2, 1, chunk.id()));
     state.put(new MissingReplica(4, 1, chunk.id()));
@@ -129,23 +131,27 @@ class NodeTasksTest {
   }
 
   @Test
-  void p6AFragmentThatANodeHasKeptIsReadBeforeItCounts() {
-    Overlay state = owing(100);
+  void p6ExistingShardIsVerifiedBeforeItCounts() {
+    Overlay state = backfillingState(100);
     state.put(state.get(PlacementGroup.key(2)).orElseThrow().in(2));
     state.delete(PlacementGroup.key(1));
     assertTrue(tasks.fetches(state, 4).getFirst().replace());
-    assertFalse(tasks.fetches(owing(100), 4).getFirst().replace(), "of copies there are others");
+    assertFalse(
+        tasks.fetches(backfillingState(100), 4).getFirst().replace(),
+        "replicas are not reread because other replicas exist");
   }
 
-  /// Node 4 fills for two groups and owes 1,000 chunks to each; the second has one full member.
-  private static Overlay owing(int length) {
-    Overlay state = new Overlay(new Scene().store());
-    Member filling = new Member(4, State.BACKFILLING, 1);
+  /// Returns a state in which node 4 backfills two placement groups and is missing 1,000 chunks of
+  /// each. The second group has only one full member.
+  private static Overlay backfillingState(int length) {
+    Overlay state = new Overlay(new MetadataFixture().store());
+    Member backfilling = new Member(4, State.BACKFILLING, 1);
     Member full = new Member(1, State.FULL, 1);
-    state.put(new PlacementGroup(1, 1, 3, List.of(full, new Member(2, State.FULL, 1), filling)));
-    state.put(new PlacementGroup(2, 1, 3, List.of(full, filling)));
+    state.put(
+        new PlacementGroup(1, 1, 3, List.of(full, new Member(2, State.FULL, 1), backfilling)));
+    state.put(new PlacementGroup(2, 1, 3, List.of(full, backfilling)));
     for (int i = 0; i < 2_000; i++) {
-      Chunk chunk = LoneChunks.of(i + 1, 1 + i % 2, length);
+      Chunk chunk = TestChunks.of(i + 1, 1 + i % 2, length);
       state.put(chunk);
       state.put(new MissingReplica(4, chunk.pg(), chunk.id()));
     }
@@ -153,8 +159,8 @@ class NodeTasksTest {
   }
 
   @Test
-  void groupsAtRiskAreFilledFirstAndHideNoOthers() {
-    Overlay state = owing(16 << 20);
+  void atRiskGroupsArePrioritizedWithoutStarvingOthers() {
+    Overlay state = backfillingState(16 << 20);
     List<Chunk> first =
         Stream.generate(() -> tasks.fetches(state, 4).getFirst().chunk()).limit(5).toList();
     assertEquals(List.of(2, 2, 2, 1, 2), first.stream().map(Chunk::pg).toList());
@@ -162,14 +168,14 @@ class NodeTasksTest {
   }
 
   @Test
-  void moreSmallChunksAreOrderedAtOnceThanLargeOnes() {
-    assertEquals(32, tasks.fetches(owing(16 << 20), 4).size());
-    assertEquals(128, tasks.fetches(owing(8_192), 4).size());
+  void fetchBatchIsLargerForSmallChunks() {
+    assertEquals(32, tasks.fetches(backfillingState(16 << 20), 4).size());
+    assertEquals(128, tasks.fetches(backfillingState(8_192), 4).size());
   }
 
   @Test
-  void aFullNodeIsNotHurriedToFetch() {
-    Overlay state = owing(16 << 20);
+  void fullNodeIsNotPromptedForMoreFetches() {
+    Overlay state = backfillingState(16 << 20);
     Node node = state.get(Node.key(4)).orElseThrow();
     Node full = node.withState(true, node.address(), new Node.Space(1, 0));
     List<NodeTasks.Fetch> fetches = tasks.fetches(state, 4);
@@ -178,19 +184,19 @@ class NodeTasksTest {
   }
 
   @Test
-  void p10GarbageThatComesFasterThanItIsLookedAtHidesNoOlder() {
-    long counter = FREE.low();
+  void p10GarbageOutpacingTheScanDoesNotStarveOlderGarbage() {
+    long counter = UNLEASED.low();
     List<ChunkId> deleted = List.of();
-    for (int beat = 0; beat < 70 && deleted.isEmpty(); beat++) {
-      List<Change> young = new ArrayList<>();
-      while (young.size() < 4_100) {
-        young.add(
+    for (int heartbeat = 0; heartbeat < 70 && deleted.isEmpty(); heartbeat++) {
+      List<Change> recent = new ArrayList<>();
+      while (recent.size() < 4_100) {
+        recent.add(
             new Change.Put(
                 new Garbage(ChunkId.of(1, 1, ++counter), 1, 2 * NOT_BEFORE, List.of(3))));
       }
-      store.commit(2 + beat, young);
-      deleted = deletes(3, NOT_BEFORE - 1 + beat);
+      store.commit(2 + heartbeat, recent);
+      deleted = deletes(3, NOT_BEFORE - 1 + heartbeat);
     }
-    assertEquals(List.of(FREE), deleted);
+    assertEquals(List.of(UNLEASED), deleted);
   }
 }

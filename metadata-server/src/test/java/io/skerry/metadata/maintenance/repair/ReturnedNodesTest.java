@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// After a restore a node that holds chunks of a group which it had joined since the backup comes
-/// back to it, and only then.
+/// Tests that after a restore, a node rejoins a placement group only if it stores chunks of that
+/// group because it became a member after the backup.
 class ReturnedNodesTest {
-  private static final PlacementGroup FILLING = group(State.BACKFILLING);
+  private static final PlacementGroup BACKFILLING = group(State.BACKFILLING);
 
   private static PlacementGroup group(State state) {
     List<Member> members = Stream.of(1, 2, 3).map(node -> new Member(node, state, 7)).toList();
@@ -36,27 +36,27 @@ class ReturnedNodesTest {
     return store;
   }
 
-  private static MemoryStore root(OrphanPolicy older, PlacementGroup group, boolean up) {
+  private static MemoryStore root(OrphanPolicy orphanPolicy, PlacementGroup group, boolean up) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
-    Node.Location place = new Node.Location("a", "r1");
+    Node.Location location = new Node.Location("a", "r1");
     return store(
-        new ClusterIdentity("test", 9, 1, 1, older),
+        new ClusterIdentity("test", 9, 1, 1, orphanPolicy),
         group,
-        new Node(4, "s4", Role.STORAGE, place, "host:4", up, space));
+        new Node(4, "s4", Role.STORAGE, location, "host:4", up, space));
   }
 
   private static List<PlacementGroup> plan(MemoryStore root, Inconsistency found) {
     return ReturnedNodes.plan(new RootGroupSnapshot(1, root), List.of(store(found)));
   }
 
-  private static Inconsistency holds(int node) {
+  private static Inconsistency unexpectedChunksOn(int node) {
     return new Inconsistency(5, node, 0, true, 0, 1);
   }
 
   @Test
-  void itBecomesAMemberThatFills() {
-    MemoryStore root = root(OrphanPolicy.RETAIN, FILLING, true);
-    List<PlacementGroup> changed = plan(root, holds(4));
+  void nodeRejoinsAsBackfillingMember() {
+    MemoryStore root = root(OrphanPolicy.RETAIN, BACKFILLING, true);
+    List<PlacementGroup> changed = plan(root, unexpectedChunksOn(4));
     assertEquals(new Member(4, State.BACKFILLING, 8), changed.getFirst().member(4).orElseThrow());
     Overlay state = new Overlay(root);
     new ChangePlacementGroups(changed).apply(state);
@@ -64,12 +64,16 @@ class ReturnedNodesTest {
   }
 
   @Test
-  void nobodyComesBackWithoutNeed() {
-    assertEquals(List.of(), plan(root(OrphanPolicy.NONE, FILLING, true), holds(4)));
-    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, group(State.FULL), true), holds(4)));
-    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, false), holds(4)));
-    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, true), holds(1)));
-    Inconsistency keeps = new Inconsistency(5, 4, 0, false, 3, 1);
-    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, true), keeps));
+  void nodeDoesNotRejoinUnlessNeeded() {
+    assertEquals(
+        List.of(), plan(root(OrphanPolicy.NONE, BACKFILLING, true), unexpectedChunksOn(4)));
+    assertEquals(
+        List.of(), plan(root(OrphanPolicy.RETAIN, group(State.FULL), true), unexpectedChunksOn(4)));
+    assertEquals(
+        List.of(), plan(root(OrphanPolicy.RETAIN, BACKFILLING, false), unexpectedChunksOn(4)));
+    assertEquals(
+        List.of(), plan(root(OrphanPolicy.RETAIN, BACKFILLING, true), unexpectedChunksOn(1)));
+    Inconsistency retainedOnly = new Inconsistency(5, 4, 0, false, 3, 1);
+    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, BACKFILLING, true), retainedOnly));
   }
 }

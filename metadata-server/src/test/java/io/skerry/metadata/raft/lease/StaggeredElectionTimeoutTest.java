@@ -15,34 +15,38 @@ final class StaggeredElectionTimeoutTest {
   private static final int HEARTBEAT_MILLIS = 200;
   private static final List<String> VOTERS = List.of("c:1", "a:1", "b:1");
 
-  /// After how many milliseconds of silence a follower tries.
-  private static List<Long> tries(int rank) {
-    StaggeredElectionTimeout turns = new StaggeredElectionTimeout(ELECTION, rank);
-    List<Long> tries = new ArrayList<>();
-    Duration silence = Duration.ZERO;
-    for (Optional<Duration> next = turns.nextDelay(silence);
+  /// Returns the times of a follower's election attempts, in milliseconds since its last leader
+  /// contact.
+  private static List<Long> attemptTimes(int rank) {
+    StaggeredElectionTimeout timeout = new StaggeredElectionTimeout(ELECTION, rank);
+    List<Long> attempts = new ArrayList<>();
+    Duration elapsed = Duration.ZERO;
+    for (Optional<Duration> next = timeout.nextDelay(elapsed);
         next.isPresent();
-        next = turns.nextDelay(silence)) {
-      silence = silence.plus(next.get());
-      assertTrue(turns.isDue(silence));
-      tries.add(silence.toMillis());
+        next = timeout.nextDelay(elapsed)) {
+      elapsed = elapsed.plus(next.get());
+      assertTrue(timeout.isDue(elapsed));
+      attempts.add(elapsed.toMillis());
     }
-    assertFalse(turns.isDue(Duration.ofMillis(tries.getFirst() - 1)));
-    return tries;
+    assertFalse(timeout.isDue(Duration.ofMillis(attempts.getFirst() - 1)));
+    return attempts;
   }
 
   @Test
-  void theFirstFindsTheSecondFreeWellBeforeThatOneStands() {
-    assertEquals(List.of(1_020L, 1_120L, 1_220L), tries(0));
-    for (long later = -HEARTBEAT_MILLIS; later <= HEARTBEAT_MILLIS; later++) {
-      long free = later + ELECTION.toMillis();
-      long asked = tries(0).stream().filter(at -> at >= free).findFirst().orElseThrow();
-      assertTrue(later + tries(1).getFirst() - asked >= 100, "heard " + later + " ms later");
+  void firstFollowerCanWinBeforeSecondCampaigns() {
+    assertEquals(List.of(1_020L, 1_120L, 1_220L), attemptTimes(0));
+    for (long offset = -HEARTBEAT_MILLIS; offset <= HEARTBEAT_MILLIS; offset++) {
+      long canVoteAt = offset + ELECTION.toMillis();
+      long requestedAt =
+          attemptTimes(0).stream().filter(at -> at >= canVoteAt).findFirst().orElseThrow();
+      assertTrue(
+          offset + attemptTimes(1).getFirst() - requestedAt >= 100,
+          "the second follower's last heartbeat arrived " + offset + " ms later");
     }
   }
 
   @Test
-  void thoseWhoAreLeftAgreeOnTheirOrderWhichDiffersBetweenGroups() {
+  void followersAgreeOnRanksThatVaryByGroup() {
     assertEquals(0, StaggeredElectionTimeout.rank(0, VOTERS, "a:1", "b:1"));
     assertEquals(1, StaggeredElectionTimeout.rank(0, VOTERS.reversed(), "a:1", "c:1"));
     assertEquals(1, StaggeredElectionTimeout.rank(1, VOTERS, "a:1", "b:1"));

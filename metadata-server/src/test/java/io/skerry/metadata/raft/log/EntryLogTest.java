@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/// The log against a list in memory, with power cuts in the midst of writes, and files that rot.
+/// Checks the log against an in-memory model, with torn writes and corrupt files.
 final class EntryLogTest {
   private static final SegmentSize SMALL = new SegmentSize(8 << 10, 2 << 10);
   private static final int SECTOR = 512;
@@ -36,9 +36,9 @@ final class EntryLogTest {
         Stream.of(Long.getLong("seed", System.nanoTime())));
   }
 
-  /// What the log should hold.
+  /// The expected contents of the log.
   private record Model(long first, List<byte[]> entries) {
-    Model cut(long newFirst, long next) {
+    Model truncate(long newFirst, long next) {
       long from = Math.clamp(newFirst - first, 0, entries.size());
       long to = Math.clamp(next - first, from, entries.size());
       return new Model(newFirst, List.copyOf(entries.subList((int) from, (int) to)));
@@ -66,24 +66,24 @@ final class EntryLogTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
-  void everyPowerCutLeavesTheLogBeforeOrAfterAWrite(long seed) {
-    assertDoesNotThrow(() -> changeAndCut(new SplittableRandom(seed)), "-Dseed=" + seed);
+  void writesAreAtomicAcrossPowerFailure(long seed) {
+    assertDoesNotThrow(() -> runWithPowerFailures(new SplittableRandom(seed)), "-Dseed=" + seed);
   }
 
-  private void changeAndCut(SplittableRandom random) throws IOException {
+  private void runWithPowerFailures(SplittableRandom random) throws IOException {
     Path live = dir.resolve("live");
     Model model = new Model(1, List.of());
     EntryLog log = EntryLog.open(live, SMALL);
     for (int step = 0; step < STEPS; step++) {
-      Map<String, byte[]> before = bytes(live);
+      Map<String, byte[]> before = readFiles(live);
       Model next = change(log, model, random);
       if (random.nextInt(4) == 0) {
-        Path cut = torn(before, bytes(live), random);
-        try (EntryLog found = EntryLog.open(cut, SMALL)) {
+        Path crashed = simulateTornWrite(before, readFiles(live), random);
+        try (EntryLog found = EntryLog.open(crashed, SMALL)) {
           assertTrue(model.sameAs(found) || next.sameAs(found), "step " + step);
           assertUsable(found);
         }
-        delete(cut);
+        delete(crashed);
       }
       model = next;
       if (random.nextInt(20) == 0) {
@@ -93,7 +93,7 @@ final class EntryLogTest {
       assertTrue(model.sameAs(log), "step " + step);
     }
     log.close();
-    assertTrue(bytes(live).size() < 20, "files are used again");
+    assertTrue(readFiles(live).size() < 20, "segment files are recycled");
   }
 
   private static Model change(EntryLog log, Model model, SplittableRandom random)
@@ -102,12 +102,12 @@ final class EntryLogTest {
     return switch (random.nextInt(12)) {
       case 0 -> {
         log.truncateAfter(within - 1);
-        yield model.cut(model.first(), within);
+        yield model.truncate(model.first(), within);
       }
       case 1 -> {
         long first = within + (random.nextInt(5) == 0 ? 1_000 : 0);
         log.truncateBefore(first);
-        yield model.cut(first, Long.MAX_VALUE);
+        yield model.truncate(first, Long.MAX_VALUE);
       }
       case 2 -> {
         long next = model.next() + random.nextInt(50);
@@ -131,26 +131,29 @@ final class EntryLogTest {
     return new LoggedEntry(bytes, random.nextInt(5) == 0);
   }
 
-  /// Of what a write changed only some sectors have reached the disk. Files go after it.
-  private Path torn(Map<String, byte[]> before, Map<String, byte[]> after, SplittableRandom random)
+  /// Simulates a power failure: only a random subset of the written sectors is persisted, and files
+  /// that are deleted after the write still exist.
+  private Path simulateTornWrite(
+      Map<String, byte[]> before, Map<String, byte[]> after, SplittableRandom random)
       throws IOException {
-    Path cut = Files.createDirectory(dir.resolve("cut"));
+    Path crashed = Files.createDirectory(dir.resolve("cut"));
     for (Map.Entry<String, byte[]> file : before.entrySet()) {
-      Files.write(cut.resolve(file.getKey()), file.getValue());
+      Files.write(crashed.resolve(file.getKey()), file.getValue());
     }
     for (Map.Entry<String, byte[]> file : after.entrySet()) {
       byte[] now = file.getValue();
       byte[] old = before.getOrDefault(file.getKey(), new byte[0]);
       byte[] mixed = Arrays.copyOf(old, now.length);
-      for (int at = 0; at < now.length; at += SECTOR) {
-        boolean made = old.length == 0 && at == 0; // a new file is synced before it is used
-        if (made || random.nextBoolean()) {
-          System.arraycopy(now, at, mixed, at, Math.min(SECTOR, now.length - at));
+      for (int offset = 0; offset < now.length; offset += SECTOR) {
+        boolean newFileHeader =
+            old.length == 0 && offset == 0; // a new file is synced before it is used
+        if (newFileHeader || random.nextBoolean()) {
+          System.arraycopy(now, offset, mixed, offset, Math.min(SECTOR, now.length - offset));
         }
       }
-      Files.write(cut.resolve(file.getKey()), mixed);
+      Files.write(crashed.resolve(file.getKey()), mixed);
     }
-    return cut;
+    return crashed;
   }
 
   private static void assertUsable(EntryLog log) throws IOException {
@@ -160,26 +163,26 @@ final class EntryLogTest {
   }
 
   @Test
-  void confirmedEntriesThatRotAreNotTakenForATornEnd() throws IOException {
+  void corruptionOfSyncedEntriesIsNotMistakenForTornWrite() throws IOException {
     SplittableRandom random = new SplittableRandom(7);
     try (EntryLog log = EntryLog.open(dir, SMALL)) {
       for (int i = 0; i < 60; i++) {
         log.append(List.of(entry(500, random)));
       }
     }
-    Map<String, byte[]> whole = bytes(dir);
-    assertTrue(whole.size() > 3);
-    for (String name : whole.keySet()) {
-      byte[] rotten = Optional.ofNullable(whole.get(name)).orElseThrow().clone();
-      rotten[700] ^= 1;
-      Files.write(dir.resolve(name), rotten);
+    Map<String, byte[]> intact = readFiles(dir);
+    assertTrue(intact.size() > 3);
+    for (String name : intact.keySet()) {
+      byte[] corrupt = Optional.ofNullable(intact.get(name)).orElseThrow().clone();
+      corrupt[700] ^= 1;
+      Files.write(dir.resolve(name), corrupt);
       assertThrows(CorruptLogException.class, () -> EntryLog.open(dir, SMALL), name);
-      assertArrayEquals(rotten, Files.readAllBytes(dir.resolve(name)));
+      assertArrayEquals(corrupt, Files.readAllBytes(dir.resolve(name)));
       Files.delete(dir.resolve(name));
-      if (!name.equals(newest(whole))) {
+      if (!name.equals(newest(intact))) {
         assertThrows(CorruptLogException.class, () -> EntryLog.open(dir, SMALL), name);
       }
-      Files.write(dir.resolve(name), Optional.ofNullable(whole.get(name)).orElseThrow());
+      Files.write(dir.resolve(name), Optional.ofNullable(intact.get(name)).orElseThrow());
     }
     try (EntryLog log = EntryLog.open(dir, SMALL)) {
       assertEquals(60, log.last());
@@ -191,7 +194,7 @@ final class EntryLogTest {
   }
 
   @Test
-  void entriesThatNameMembersAreFoundAgain() throws IOException {
+  void configurationIndexesSurviveReopen() throws IOException {
     try (EntryLog log = EntryLog.open(dir, SMALL)) {
       for (int i = 1; i <= 9; i++) {
         log.append(List.of(new LoggedEntry(new byte[] {(byte) i}, i % 3 == 0)));
@@ -204,7 +207,7 @@ final class EntryLogTest {
     }
   }
 
-  private static Map<String, byte[]> bytes(Path directory) throws IOException {
+  private static Map<String, byte[]> readFiles(Path directory) throws IOException {
     Map<String, byte[]> bytes = new TreeMap<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path file : files.toList()) {
@@ -215,7 +218,7 @@ final class EntryLogTest {
   }
 
   private static void delete(Path directory) throws IOException {
-    for (String name : bytes(directory).keySet()) {
+    for (String name : readFiles(directory).keySet()) {
       Files.delete(directory.resolve(name));
     }
     Files.delete(directory);

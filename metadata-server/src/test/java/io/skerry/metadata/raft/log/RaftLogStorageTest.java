@@ -24,17 +24,17 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The latest entries come from memory; nobody can tell.
+/// Tests that the cache of recent entries is transparent and that corruption is reported.
 final class RaftLogStorageTest {
   private static final int ENTRIES = 10;
 
-  private final List<Throwable> damage = new ArrayList<>();
+  private final List<Throwable> fatalErrors = new ArrayList<>();
   private final Path dir;
   private final LogStorage log;
 
   RaftLogStorageTest(@TempDir Path dir) {
     this.dir = dir;
-    log = new RaftLogStorage(dir, damage::add);
+    log = new RaftLogStorage(dir, fatalErrors::add);
   }
 
   @BeforeEach
@@ -61,7 +61,7 @@ final class RaftLogStorageTest {
   }
 
   @Test
-  void anEntryIsWholeThoughItsLastReaderHasUsedItUp() {
+  void consumingEntryBufferDoesNotAffectLaterReads() {
     for (long index = 1; index <= ENTRIES; index++) {
       log.getEntry(index).getData().getShort();
       assertEquals(entry(index, 1), log.getEntry(index));
@@ -69,7 +69,7 @@ final class RaftLogStorageTest {
   }
 
   @Test
-  void whatANewLeaderHasReplacedIsGone() {
+  void suffixTruncationInvalidatesCachedEntries() {
     assertTrue(log.truncateSuffix(ENTRIES - 2));
     assertEquals(1, log.appendEntries(List.of(entry(ENTRIES - 1, 2))));
     assertEquals(entry(ENTRIES - 1, 2), log.getEntry(ENTRIES - 1));
@@ -77,7 +77,7 @@ final class RaftLogStorageTest {
   }
 
   @Test
-  void whatASnapshotHasReplacedIsGone() {
+  void prefixTruncationAndResetInvalidateCachedEntries() {
     assertTrue(log.truncatePrefix(ENTRIES));
     assertNull(log.getEntry(ENTRIES - 1));
     assertTrue(log.appendEntry(entry(ENTRIES + 1, 1)));
@@ -85,23 +85,23 @@ final class RaftLogStorageTest {
     assertNull(log.getEntry(ENTRIES + 1));
   }
 
-  /// Every byte of the first entry and of its length, one after the other.
+  /// Corrupts each byte of the first entry in turn, including its header.
   @Test
-  void anEntryThatRotsWhileTheLogIsOpenEndsTheReplica() throws IOException {
+  void corruptionWhileLogIsOpenIsFatal() throws IOException {
     Path file = dir.resolve(EntryLog.name(0));
-    byte[] whole = Files.readAllBytes(file);
+    byte[] intact = Files.readAllBytes(file);
     int begin = Segment.HEADER_BYTES + Frame.HEADER_BYTES;
-    int length = LoggedEntry.length(ByteBuffer.wrap(whole).getInt(begin));
-    for (int at = begin; at < begin + LoggedEntry.HEADER_BYTES + length; at++) {
-      byte[] rotten = whole.clone();
-      rotten[at] ^= 0x40;
-      Files.write(file, rotten);
+    int length = LoggedEntry.length(ByteBuffer.wrap(intact).getInt(begin));
+    for (int offset = begin; offset < begin + LoggedEntry.HEADER_BYTES + length; offset++) {
+      byte[] corrupt = intact.clone();
+      corrupt[offset] ^= 0x40;
+      Files.write(file, corrupt);
       Throwable thrown = assertThrows(LogEntryCorruptedException.class, () -> log.getEntry(1));
-      assertTrue(String.valueOf(thrown.getMessage()).endsWith("is damaged in segment-0.log"));
-      assertEquals(List.of(thrown), damage);
-      damage.clear();
+      assertTrue(String.valueOf(thrown.getMessage()).endsWith("is corrupt in segment-0.log"));
+      assertEquals(List.of(thrown), fatalErrors);
+      fatalErrors.clear();
     }
-    Files.write(file, whole);
+    Files.write(file, intact);
     assertEquals(entry(1, 1), log.getEntry(1));
   }
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Entries get the time that a thin line needs.
+/// Tests that append timeouts allow for low-bandwidth links.
 final class AppendStreamTest {
   private static Append entries(int bytes) {
     AppendEntriesRequest.Builder request =
@@ -30,10 +30,12 @@ final class AppendStreamTest {
   }
 
   @Test
-  void theTimeOfARequestBeginsWithItsTurnAndGrowsWithItsBytes() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+  void timeoutStartsAtHeadOfQueueAndScalesWithSize() throws IOException {
+    try (ServerSocket unresponsive = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       ManagedChannel channel =
-          NettyChannelBuilder.forAddress(silent.getLocalSocketAddress()).usePlaintext().build();
+          NettyChannelBuilder.forAddress(unresponsive.getLocalSocketAddress())
+              .usePlaintext()
+              .build();
       try {
         AppendStream stream = AppendStream.open(channel, new Endpoint("peer", 1));
         long sent = System.nanoTime();
@@ -41,9 +43,9 @@ final class AppendStreamTest {
         assertFalse(stream.isOverdue(after(sent, 20)));
         assertTrue(stream.isOverdue(after(System.nanoTime(), 21)));
 
-        long answered = System.nanoTime();
+        long respondedAt = System.nanoTime();
         stream.onNext(new Envelope(1, AppendEntriesResponse.getDefaultInstance()));
-        assertFalse(stream.isOverdue(after(answered, 4)));
+        assertFalse(stream.isOverdue(after(respondedAt, 4)));
         assertTrue(stream.isOverdue(after(System.nanoTime(), 5)));
       } finally {
         channel.shutdownNow();

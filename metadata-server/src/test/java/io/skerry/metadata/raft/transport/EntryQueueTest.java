@@ -22,37 +22,37 @@ class EntryQueueTest {
   private final List<Runnable> timers = new ArrayList<>();
   private long now;
   private long committed;
-  private boolean cut;
+  private boolean linkDown;
   private final EntryQueue queue =
       new EntryQueue(this::send, (_, task) -> timers.add(task), () -> now, _ -> committed);
 
   @BeforeEach
-  void theFirstEntryGoesAtOnce() {
+  void sendFirstEntry() {
     queue.add(append(TERM, 1, "a"), true);
-    assertEquals(List.of("a"), contents());
+    assertEquals(List.of("a"), sentPayloads());
     sent.clear();
   }
 
   @Test
-  void entriesOfOneIntervalAreOneMessageThatAnswersAll() {
+  void entriesWithinOneIntervalAreCoalesced() {
     Append second = append(TERM, 2, "b");
     Append third = append(TERM, 3, "cd");
     queue.add(second, true);
     queue.add(third, true);
-    assertEquals(List.of(), contents());
+    assertEquals(List.of(), sentPayloads());
 
     timers.forEach(Runnable::run);
 
-    AppendEntriesRequest whole =
+    AppendEntriesRequest merged =
         append(TERM, 2, "b", "cd").request().toBuilder().setCommittedIndex(2).build();
-    assertEquals(List.of(whole), sent.stream().map(Append::request).toList());
+    assertEquals(List.of(merged), sent.stream().map(Append::request).toList());
     assertEquals(
         List.of(second.callbacks().getFirst(), third.callbacks().getFirst()),
         sent.getFirst().callbacks());
   }
 
   @Test
-  void whatHasWaitedTellsWhatWasCommittedMeanwhile() {
+  void delayedRequestCarriesLatestCommitIndex() {
     queue.add(append(TERM, 2, "b"), true);
     committed = 2;
     timers.forEach(Runnable::run);
@@ -61,61 +61,61 @@ class EntryQueueTest {
   }
 
   @Test
-  void aPeerThatIsNeededGetsAtOnceWhatWaitedToo() {
+  void urgentEntryFlushesQueue() {
     queue.add(append(TERM, 2, "b"), true);
     queue.add(append(TERM, 3, "c"), false);
     queue.add(append(TERM, 4, "d"), false);
     queue.add(append(TERM, 5, "e"), true);
     timers.getFirst().run();
 
-    assertEquals(List.of("bc", "d"), contents());
+    assertEquals(List.of("bc", "d"), sentPayloads());
   }
 
   @Test
-  void afterAQuietIntervalNothingWaits() {
+  void entryIsSentImmediatelyAfterIdleInterval() {
     now += EntryQueue.INTERVAL.toNanos();
     queue.add(append(TERM, 2, "b"), true);
 
-    assertEquals(List.of("b"), contents());
+    assertEquals(List.of("b"), sentPayloads());
   }
 
   @Test
-  void whatDoesNotFollowIsNotJoinedAndDoesNotOvertake() {
+  void nonContiguousRequestsAreSentSeparatelyInOrder() {
     queue.add(append(TERM, 2, "b"), true);
     queue.add(append(TERM, 2, "again"), true);
     queue.add(append(TERM + 1, 3, "later"), true);
     queue.add(append(TERM + 1, 4), true);
 
-    assertEquals(List.of("b", "again", "later", ""), contents());
+    assertEquals(List.of("b", "again", "later", ""), sentPayloads());
   }
 
   @Test
-  void aPeerThatCatchesUpIsNotSlowedDown() {
+  void largeRequestIsNotDelayed() {
     queue.add(append(TERM, 2, "x".repeat(EntryQueue.MAX_BYTES)), true);
 
     assertEquals(1, sent.size());
   }
 
   @Test
-  void aFailureToSendIsTheAnswerOfAllThatWaited() {
+  void sendFailureCompletesAllQueuedCallbacks() {
     List<Append> appends = List.of(append(TERM, 2, "b"), append(TERM, 3, "c"));
     appends.forEach(append -> queue.add(append, true));
     appends.forEach(append -> assertTrue(append.callbacks().getFirst().isPending()));
 
-    cut = true;
+    linkDown = true;
     timers.forEach(Runnable::run);
 
     appends.forEach(append -> assertFalse(append.callbacks().getFirst().isPending()));
   }
 
   private void send(Append append) throws RemotingException {
-    if (cut) {
-      throw new RemotingException("no line");
+    if (linkDown) {
+      throw new RemotingException("link down");
     }
     sent.add(append);
   }
 
-  private List<String> contents() {
+  private List<String> sentPayloads() {
     return sent.stream().map(append -> append.request().getData().toStringUtf8()).toList();
   }
 

@@ -12,57 +12,57 @@ class FastestQuorumTest {
   private final FastestQuorum quorum = new FastestQuorum(() -> others);
 
   @Test
-  void whoAnswersAfterTheMajorityIsSpareUntilHeIsFirst() {
-    assertEquals(List.of(), spare(TERM));
+  void slowerFollowerIsOptionalUntilItRespondsFirst() {
+    assertEquals(List.of(), optionalPeers(TERM));
     quorum.onStored("a", TERM, 7);
     quorum.onStored("b", TERM, 7);
-    assertEquals(List.of("b"), spare(TERM));
+    assertEquals(List.of("b"), optionalPeers(TERM));
 
     quorum.onStored("a", TERM, 9);
     quorum.onStored("b", TERM, 8);
-    assertEquals(List.of("b"), spare(TERM));
+    assertEquals(List.of("b"), optionalPeers(TERM));
 
     quorum.onStored("b", TERM, 10);
-    assertEquals(List.of("a"), spare(TERM));
+    assertEquals(List.of("a"), optionalPeers(TERM));
   }
 
   @Test
-  void aLearnerMakesNoMajority() {
+  void learnerDoesNotCountTowardsQuorum() {
     quorum.onStored("learner", TERM, 7);
-    assertEquals(List.of(), spare(TERM));
+    assertEquals(List.of(), optionalPeers(TERM));
 
     quorum.onStored("b", TERM, 7);
-    assertEquals(List.of("a"), spare(TERM));
+    assertEquals(List.of("a"), optionalPeers(TERM));
   }
 
   @Test
-  void ofFiveVotersTwoFollowersAreNeeded() {
+  void fiveVotersRequireTwoFollowers() {
     others = List.of("a", "b", "c", "d");
     quorum.onStored("c", TERM, 7);
-    assertEquals(List.of(), spare(TERM));
+    assertEquals(List.of(), optionalPeers(TERM));
 
     quorum.onStored("a", TERM, 7);
     quorum.onStored("d", TERM, 7);
-    assertEquals(List.of("b", "d"), spare(TERM));
+    assertEquals(List.of("b", "d"), optionalPeers(TERM));
   }
 
   @Test
-  void nobodyIsSpareByWhatHeldForOtherVotersOrAnotherTerm() {
+  void termOrVoterChangeResetsQuorum() {
     quorum.onStored("a", TERM, 7);
-    assertEquals(List.of(), spare(TERM + 1));
+    assertEquals(List.of(), optionalPeers(TERM + 1));
 
     others = List.of("a", "b", "c");
-    assertEquals(List.of(), spare(TERM));
+    assertEquals(List.of(), optionalPeers(TERM));
 
     others = List.of("b", "c");
-    assertEquals(List.of(), spare(TERM));
+    assertEquals(List.of(), optionalPeers(TERM));
 
     quorum.onStored("c", TERM + 1, 5);
     quorum.onStored("b", TERM, 8);
-    assertEquals(List.of("b"), spare(TERM + 1));
+    assertEquals(List.of("b"), optionalPeers(TERM + 1));
   }
 
-  private List<String> spare(long term) {
+  private List<String> optionalPeers(long term) {
     return others.stream().filter(peer -> quorum.canCommitWithout(peer, term)).toList();
   }
 }

@@ -12,42 +12,42 @@ import org.junit.jupiter.api.Test;
 final class PingTrackerTest {
   private static final List<String> OTHERS = List.of("b", "c");
   private static final List<String> VOTERS = List.of("a", "b", "c");
-  private final PingTracker probes = new PingTracker();
+  private final PingTracker tracker = new PingTracker();
 
   private PeerReachability after(int rounds, Map<String, Boolean> responses) {
     for (int i = 0; i < rounds; i++) {
-      var _ = probes.startRound(OTHERS);
-      responses.forEach(probes::onResponse);
+      var _ = tracker.startRound(OTHERS);
+      responses.forEach(tracker::onResponse);
     }
-    return probes.reachability();
+    return tracker.reachability();
   }
 
   @Test
-  void whoGoesOrComesIsNeitherReachedNorMissedForSomeRounds() {
+  void reachabilityIsUnknownForSomeRoundsAfterChange() {
     Map<String, Boolean> both = Map.of("b", true, "c", true);
     assertEquals(new PeerReachability(Set.of("b", "c"), Set.of()), after(4, both));
     assertEquals(new PeerReachability(Set.of("b"), Set.of()), after(3, Map.of("b", true)));
-    assertEquals(Set.of("c"), probes.unresponsivePeers());
+    assertEquals(Set.of("c"), tracker.unresponsivePeers());
     assertEquals(new PeerReachability(Set.of("b"), Set.of("c")), after(3, Map.of("b", true)));
     assertEquals(new PeerReachability(Set.of("b"), Set.of()), after(3, both));
   }
 
   @Test
-  void aLineThatLeadsOneWayIsBroken() {
+  void oneWayLinkCountsAsUnreachable() {
     assertEquals(
         new PeerReachability(Set.of("b"), Set.of("c")), after(4, Map.of("b", true, "c", false)));
-    assertFalse(probes.isUnreachableFromMajority(VOTERS));
+    assertFalse(tracker.isUnreachableFromMajority(VOTERS));
     assertEquals(Set.of("b", "c"), after(4, Map.of("b", false, "c", false)).unreachable());
-    assertTrue(probes.isUnreachableFromMajority(VOTERS));
+    assertTrue(tracker.isUnreachableFromMajority(VOTERS));
     assertEquals(Set.of("b", "c"), after(6, Map.of("c", false)).unreachable());
-    assertFalse(probes.isUnreachableFromMajority(VOTERS), "nobody else could be elected");
+    assertFalse(tracker.isUnreachableFromMajority(VOTERS), "no other server could be elected");
   }
 
   @Test
-  void learnersAreAskedUntilTheyLeave() {
-    probes.setLearners(List.of("d"));
+  void learnersArePingedUntilRemoved() {
+    tracker.setLearners(List.of("d"));
     assertEquals(Set.of("b", "c", "d"), after(6, Map.of()).unreachable());
-    probes.setLearners(List.of());
+    tracker.setLearners(List.of());
     assertEquals(Set.of("b", "c"), after(1, Map.of()).unreachable());
   }
 }

@@ -48,8 +48,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Raft messages come from metadata servers only, are of a fixed set, and nothing else listens or
-/// reads them.
+/// Tests that the transport accepts only a fixed set of Raft messages, only from metadata servers,
+/// and that JRaft has no listener or deserializer of its own.
 @Timeout(60)
 final class RaftTransportTest {
   private static final String CLUSTER = "skerry-test";
@@ -59,14 +59,14 @@ final class RaftTransportTest {
   private final CountDownLatch connected = new CountDownLatch(1);
   private TestPki pki;
   private RaftTransport transport;
-  private Server port;
+  private Server server;
 
   @BeforeEach
   void listen() throws IOException, GeneralSecurityException {
     pki = TestPki.shared(CLUSTER);
     MutualTls tls = pki.identity(Role.METADATA, "m1");
     transport = new RaftTransport(tls, "127.0.0.1:1");
-    port =
+    server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(tls.serverContext())
             .addService(
@@ -87,12 +87,12 @@ final class RaftTransportTest {
   @AfterEach
   void close() throws InterruptedException {
     transport.close();
-    port.shutdownNow();
-    assertTrue(port.awaitTermination(5, TimeUnit.SECONDS));
+    server.shutdownNow();
+    assertTrue(server.awaitTermination(5, TimeUnit.SECONDS));
   }
 
   @Test
-  void metadataServerIsAnswered() throws Exception {
+  void metadataServerIsAccepted() throws Exception {
     Message response = call(pki.identity(Role.METADATA, "m2"), RaftMethod.PING.descriptor(), PING);
     assertTrue(response instanceof RpcRequests.ErrorResponse);
     assertEquals(0, ((RpcRequests.ErrorResponse) response).getErrorCode());
@@ -111,10 +111,10 @@ final class RaftTransportTest {
   }
 
   @Test
-  void certificateOfAnotherAuthorityIsRefused() throws Exception {
-    MutualTls own = pki.identity(Role.METADATA, "m2");
+  void certificateFromAnotherCaIsRefused() throws Exception {
+    MutualTls trusted = pki.identity(Role.METADATA, "m2");
     MutualTls foreign = new TestPki(CLUSTER).identity(Role.METADATA, "m2");
-    MutualTls mixed = new MutualTls(foreign.key(), foreign.chain(), own.ca());
+    MutualTls mixed = new MutualTls(foreign.key(), foreign.chain(), trusted.ca());
     StatusRuntimeException refused =
         assertThrows(
             StatusRuntimeException.class, () -> call(mixed, RaftMethod.PING.descriptor(), PING));
@@ -122,7 +122,7 @@ final class RaftTransportTest {
   }
 
   @Test
-  void malformedMessagesAreRefusedAndTheServerGoesOn() throws Exception {
+  void serverSurvivesMalformedMessages() throws Exception {
     MutualTls caller = pki.identity(Role.METADATA, "m2");
     for (RaftMethod method : RaftMethod.values()) {
       MethodDescriptor<byte[], byte[]> raw =
@@ -138,7 +138,7 @@ final class RaftTransportTest {
   }
 
   @Test
-  void onlyWhatReplicasNeedIsServed() {
+  void onlyRequiredMethodsAreExposed() {
     assertEquals(
         Set.of(
             "AppendEntries",
@@ -167,13 +167,13 @@ final class RaftTransportTest {
     }
   }
 
-  private static LeaderLeaseTracker book() {
+  private static LeaderLeaseTracker newLeaseTracker() {
     return new LeaderLeaseTracker(LeaseRules.ofElectionMillis(60_000), ClockReading::now);
   }
 
   @Test
-  void voteIsRefusedBeforeRaftSeesItWhileALeaderMayHoldALease() throws Exception {
-    transport.registerLeaseTracker("group-1", book());
+  void voteIsRejectedWhileLeaderMayHoldLease() throws Exception {
+    transport.registerLeaseTracker("group-1", newLeaseTracker());
     MutualTls caller = pki.identity(Role.METADATA, "m2");
     Message vote =
         RpcRequests.RequestVoteRequest.newBuilder()
@@ -193,10 +193,10 @@ final class RaftTransportTest {
   }
 
   @Test
-  void nobodyAsksForVotesRightAfterTheStart() {
+  void votesAreNotRequestedRightAfterStartup() {
     GroupRpcClient client = new GroupRpcClient();
-    client.init(new TransportOptions(transport, book(), List::of));
-    Endpoint peer = new Endpoint("127.0.0.1", port.getPort());
+    client.init(new TransportOptions(transport, newLeaseTracker(), List::of));
+    Endpoint peer = new Endpoint("127.0.0.1", server.getPort());
     Message vote =
         RpcRequests.RequestVoteRequest.newBuilder()
             .setGroupId("group-1")
@@ -209,34 +209,33 @@ final class RaftTransportTest {
             .build();
     RemotingException refused =
         assertThrows(RemotingException.class, () -> client.invokeSync(peer, vote, 5_000));
-    assertTrue(String.valueOf(refused.getMessage()).contains("may not ask for votes yet"));
+    assertTrue(String.valueOf(refused.getMessage()).contains("do not allow requesting votes yet"));
     client.shutdown();
   }
 
   @Test
-  void aVoterIsConnectedThoughNothingIsSentToIt() throws InterruptedException {
+  void votersAreConnectedEagerly() throws InterruptedException {
     GroupRpcClient client = new GroupRpcClient();
-    List<String> others = List.of("127.0.0.1:" + port.getPort());
-    client.init(new TransportOptions(transport, book(), () -> others));
+    List<String> others = List.of("127.0.0.1:" + server.getPort());
+    client.init(new TransportOptions(transport, newLeaseTracker(), () -> others));
     assertTrue(connected.await(30, TimeUnit.SECONDS));
     client.shutdown();
   }
 
   @Test
-  void blockedPeerGetsNothing() {
+  void blockedPeerIsUnreachable() {
     GroupRpcClient client = new GroupRpcClient();
-    client.init(new TransportOptions(transport, book(), List::of));
-    Endpoint peer = new Endpoint("127.0.0.1", port.getPort());
+    client.init(new TransportOptions(transport, newLeaseTracker(), List::of));
+    Endpoint peer = new Endpoint("127.0.0.1", server.getPort());
     transport.block(peer.toString(), true);
     assertThrows(RemotingException.class, () -> client.invokeSync(peer, PING, 5_000));
     assertEquals(false, client.checkConnection(peer, true));
     transport.block(peer.toString(), false);
-    assertTrue(
-        assertAnswered(client, peer) instanceof RpcRequests.ErrorResponse, "traffic flows again");
+    assertTrue(ping(client, peer) instanceof RpcRequests.ErrorResponse, "traffic flows again");
     client.shutdown();
   }
 
-  private static Object assertAnswered(GroupRpcClient client, Endpoint peer) {
+  private static Object ping(GroupRpcClient client, Endpoint peer) {
     try {
       return client.invokeSync(peer, PING, 10_000);
     } catch (InterruptedException | RemotingException e) {
@@ -247,7 +246,7 @@ final class RaftTransportTest {
   private <Q, A> A call(MutualTls caller, MethodDescriptor<Q, A> method, Q request)
       throws IOException {
     ManagedChannel channel =
-        NettyChannelBuilder.forAddress("127.0.0.1", port.getPort())
+        NettyChannelBuilder.forAddress("127.0.0.1", server.getPort())
             .sslContext(caller.clientContext())
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();
@@ -259,7 +258,7 @@ final class RaftTransportTest {
     }
   }
 
-  /// Bytes as they are.
+  /// Passes bytes through unchanged.
   private static final class RawMarshaller implements MethodDescriptor.Marshaller<byte[]> {
     @Override
     public InputStream stream(byte[] value) {

@@ -8,30 +8,30 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
 import org.junit.jupiter.api.Test;
 
-/// Parts come in their order, the last one as often as it is asked for, and never one that a
-/// failure has cut.
+/// Tests that pages are returned in order, that the latest page can be requested again, and that a
+/// failure invalidates the cursor.
 class ServerCursorsTest {
-  private final ServerCursors<String> readings = new ServerCursors<>();
+  private final ServerCursors<String> cursors = new ServerCursors<>();
   private final Letters letters = new Letters();
 
-  /// "a", "b" and "c"; one of them may fail.
+  /// Produces "a", "b" and "c", optionally failing at one of them.
   private static final class Letters implements ServerCursors.Source<String> {
-    private int given;
-    private int failing = -1;
+    private int produced;
+    private int failAt = -1;
     private boolean closed;
 
     @Override
     public String next() {
-      given++;
-      if (given == failing) {
-        throw new IllegalStateException("broken");
+      produced++;
+      if (produced == failAt) {
+        throw new IllegalStateException("injected failure");
       }
-      return String.valueOf((char) ('a' + given - 1));
+      return String.valueOf((char) ('a' + produced - 1));
     }
 
     @Override
     public boolean isFinished() {
-      return given == 3;
+      return produced == 3;
     }
 
     @Override
@@ -40,55 +40,55 @@ class ServerCursorsTest {
     }
   }
 
-  private String part(long number) {
-    return readings.page(7, number, () -> letters);
+  private String page(long number) {
+    return cursors.page(7, number, () -> letters);
   }
 
-  private void lost(long number) {
-    RpcException failure = assertThrows(RpcException.class, () -> part(number));
+  private void assertExpired(long number) {
+    RpcException failure = assertThrows(RpcException.class, () -> page(number));
     assertEquals(ErrorCode.CURSOR_EXPIRED, failure.code());
   }
 
   @Test
-  void aRepeatedQuestionGetsTheSamePart() {
-    assertEquals("a", part(0));
-    assertEquals("a", part(0));
-    assertEquals("b", part(1));
-    lost(0);
-    lost(3);
-    assertEquals("c", part(2));
+  void retryReturnsSamePage() {
+    assertEquals("a", page(0));
+    assertEquals("a", page(0));
+    assertEquals("b", page(1));
+    assertExpired(0);
+    assertExpired(3);
+    assertEquals("c", page(2));
     assertTrue(letters.closed);
-    assertEquals("c", part(2));
-    lost(3);
+    assertEquals("c", page(2));
+    assertExpired(3);
   }
 
   @Test
-  void onlyThoseThatAreUnderWayKeepOthersOut() {
+  void onlyUnfinishedCursorsCountTowardsLimit() {
     for (long id = 0; id < 100; id++) {
       for (int number = 0; number < 3; number++) {
-        readings.page(id, number, Letters::new);
+        cursors.page(id, number, Letters::new);
       }
     }
-    assertEquals("c", readings.page(99, 2, Letters::new));
-    lost(2);
+    assertEquals("c", cursors.page(99, 2, Letters::new));
+    assertExpired(2);
 
     for (long id = 100; id < 108; id++) {
-      readings.page(id, 0, Letters::new);
+      cursors.page(id, 0, Letters::new);
     }
-    assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(RpcException.class, () -> part(0)).code());
+    assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(RpcException.class, () -> page(0)).code());
   }
 
   @Test
-  void whoeverComesInTheMiddleBeginsAnew() {
-    lost(1);
+  void unknownCursorCannotResume() {
+    assertExpired(1);
   }
 
   @Test
-  void behindAFailureNothingIsGiven() {
-    letters.failing = 2;
-    assertEquals("a", part(0));
-    assertThrows(IllegalStateException.class, () -> part(1));
-    lost(1);
-    lost(2);
+  void failureInvalidatesCursor() {
+    letters.failAt = 2;
+    assertEquals("a", page(0));
+    assertThrows(IllegalStateException.class, () -> page(1));
+    assertExpired(1);
+    assertExpired(2);
   }
 }

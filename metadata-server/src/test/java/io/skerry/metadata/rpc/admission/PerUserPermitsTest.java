@@ -7,21 +7,21 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class PerUserPermitsTest {
-  private final PerUserPermits places = new PerUserPermits(80);
+  private final PerUserPermits permits = new PerUserPermits(80);
 
-  private long all(Optional<String> user) {
-    return IntStream.range(0, 100).filter(i -> places.tryAcquire(user, 1)).count();
+  private long acquireAll(Optional<String> user) {
+    return IntStream.range(0, 100).filter(i -> permits.tryAcquire(user, 1)).count();
   }
 
   @Test
-  void aUserLeavesSomeToOthersAndAllOfThemSomeToServers() {
-    assertEquals(60, all(Optional.of("alice")));
-    assertEquals(10, all(Optional.of("bob")));
-    assertEquals(10, all(Optional.empty()));
+  void reservesPermitsForOtherUsersAndServers() {
+    assertEquals(60, acquireAll(Optional.of("alice")));
+    assertEquals(10, acquireAll(Optional.of("bob")));
+    assertEquals(10, acquireAll(Optional.empty()));
 
-    IntStream.range(0, 60).forEach(i -> places.release(Optional.of("alice"), 1));
+    IntStream.range(0, 60).forEach(i -> permits.release(Optional.of("alice"), 1));
 
-    assertEquals(20, places.inUse());
-    assertEquals(50, all(Optional.of("alice")));
+    assertEquals(20, permits.inUse());
+    assertEquals(50, acquireAll(Optional.of("alice")));
   }
 }

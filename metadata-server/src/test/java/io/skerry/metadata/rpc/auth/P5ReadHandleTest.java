@@ -1,14 +1,14 @@
 package io.skerry.metadata.rpc.auth;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.Rename;
@@ -41,17 +41,17 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// P5: what opens a file's further extents is the reader's own, for this version, and for a while.
+/// P5: a read handle is valid only for one principal, one file version and a limited time.
 final class P5ReadHandleTest {
   private static final long INCARNATION = 0x0102030405L;
-  private static final String BOBS = "user/bob";
-  private static final long LIFE = ReadHandles.TTL_MILLIS;
+  private static final String BOB_PRINCIPAL = "user/bob";
+  private static final long TTL_MILLIS = ReadHandles.TTL_MILLIS;
 
   private final KeyStore master =
       new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
   private final KeyRing keys = new KeyRing(master);
   private final List<Secret> macs = List.of(secret(1), secret(2));
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private long millis = 1_000_000;
   private final ReadHandles handles =
       new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION);
@@ -63,147 +63,153 @@ final class P5ReadHandleTest {
   }
 
   @BeforeEach
-  void makeFile() {
-    fixture.directory(ALICE, "open", 0755);
-    fixture.file(ALICE, "open/file", 0644);
+  void createFile() {
+    fixture.mkdir(ALICE, "open", 0755);
+    fixture.createFile(ALICE, "open/file", 0644);
   }
 
   private Inode file() {
     return fixture.stat("open/file");
   }
 
-  private long shown(ByteString handle, String principal, InodeId inode) {
+  private long verifiedVersion(ByteString handle, String principal, InodeId inode) {
     return handles.version(
-        handle, new ReadHandles.Subject(principal, Scene.NAMESPACE, inode), macs);
+        handle, new ReadHandles.Subject(principal, MetadataFixture.NAMESPACE, inode), macs);
   }
 
-  private void refused(ByteString handle, String principal, InodeId inode) {
-    RpcException failure = assertThrows(RpcException.class, () -> shown(handle, principal, inode));
+  private void assertRejected(ByteString handle, String principal, InodeId inode) {
+    RpcException failure =
+        assertThrows(RpcException.class, () -> verifiedVersion(handle, principal, inode));
     assertEquals(ErrorCode.CAPABILITY_REFUSED, failure.code());
   }
 
   @Test
-  void aHandleOpensOneVersionOfOneFileForOnePrincipal() {
-    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+  void handleIsBoundToFileVersionAndPrincipal() {
+    ByteString handle = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
 
-    assertEquals(file().version(), shown(handle, BOBS, file().id()));
+    assertEquals(file().version(), verifiedVersion(handle, BOB_PRINCIPAL, file().id()));
 
-    refused(handle, "user/alice", file().id());
-    refused(handle, "user/bobby", file().id());
-    refused(handle, BOBS, new InodeId(file().id().value() + 1));
-    ReadHandles.Subject elsewhere = new ReadHandles.Subject(BOBS, 2, file().id());
+    assertRejected(handle, "user/alice", file().id());
+    assertRejected(handle, "user/bobby", file().id());
+    assertRejected(handle, BOB_PRINCIPAL, new InodeId(file().id().value() + 1));
+    ReadHandles.Subject elsewhere = new ReadHandles.Subject(BOB_PRINCIPAL, 2, file().id());
     assertThrows(RpcException.class, () -> handles.version(handle, elsewhere, macs));
   }
 
   @Test
-  void noKeyServiceIsAskedOnAConnectionsThread() {
-    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
-    ReadHandles started =
+  void keyServiceIsNotCalledOnEventLoop() {
+    ByteString handle = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
+    ReadHandles restarted =
         new ReadHandles(new KeyRing(master), () -> Instant.ofEpochMilli(millis), INCARNATION);
-    Runnable show = () -> assertTrue(started.verify(handle, BOBS, macs).unexpired());
-    EventLoopStat glance = new EventLoopStat(() -> 0);
+    Runnable verify = () -> assertTrue(restarted.verify(handle, BOB_PRINCIPAL, macs).unexpired());
+    EventLoopStat eventLoop = new EventLoopStat(() -> 0);
 
-    assertThrows(BlockingPolicy.RestartException.class, () -> glance.run(show));
-    show.run();
-    glance.run(show);
+    assertThrows(BlockingPolicy.RestartException.class, () -> eventLoop.run(verify));
+    verify.run();
+    eventLoop.run(verify);
   }
 
   @Test
-  void aHandleExpires() {
-    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+  void handleExpires() {
+    ByteString handle = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
     millis += ReadHandles.TTL_MILLIS - 1;
-    assertEquals(file().version(), shown(handle, BOBS, file().id()));
+    assertEquals(file().version(), verifiedVersion(handle, BOB_PRINCIPAL, file().id()));
 
     millis++;
 
-    refused(handle, BOBS, file().id());
+    assertRejected(handle, BOB_PRINCIPAL, file().id());
   }
 
   @Test
-  void aHandleThatWasTouchedOrMadeUpIsRefused() {
-    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+  void tamperedOrForgedHandleIsRejected() {
+    ByteString handle = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
     for (int i = 0; i < handle.size(); i++) {
       byte[] bytes = handle.toByteArray();
       bytes[i] ^= 1;
-      refused(ByteString.copyFrom(bytes), BOBS, file().id());
+      assertRejected(ByteString.copyFrom(bytes), BOB_PRINCIPAL, file().id());
     }
     for (int length : new int[] {1, 31, 32, 33, 72, 73, 74, handle.size() - 1}) {
-      refused(handle.substring(0, length), BOBS, file().id());
+      assertRejected(handle.substring(0, length), BOB_PRINCIPAL, file().id());
     }
-    refused(ByteString.copyFrom(new byte[100_000]), BOBS, file().id());
+    assertRejected(ByteString.copyFrom(new byte[100_000]), BOB_PRINCIPAL, file().id());
   }
 
   @Test
-  void aHandleOutlivesTheChangeOfSecretsButNotItsSecretNorAnotherIncarnation() {
-    ByteString old = handles.issue(file(), BOBS, macs.subList(0, 1), LIFE);
-    assertEquals(file().version(), shown(old, BOBS, file().id()));
-    ReadHandles.Subject shown = new ReadHandles.Subject(BOBS, Scene.NAMESPACE, file().id());
+  void handleSurvivesRotationButNotSecretRemovalOrRestore() {
+    ByteString old = handles.issue(file(), BOB_PRINCIPAL, macs.subList(0, 1), TTL_MILLIS);
+    assertEquals(file().version(), verifiedVersion(old, BOB_PRINCIPAL, file().id()));
+    ReadHandles.Subject subject =
+        new ReadHandles.Subject(BOB_PRINCIPAL, MetadataFixture.NAMESPACE, file().id());
     List<Secret> later = macs.subList(1, 2);
-    assertThrows(RpcException.class, () -> handles.version(old, shown, later));
+    assertThrows(RpcException.class, () -> handles.version(old, subject, later));
 
     ReadHandles restored =
         new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION + 1);
-    assertThrows(RpcException.class, () -> restored.version(old, shown, macs));
+    assertThrows(RpcException.class, () -> restored.version(old, subject, macs));
   }
 
   @Test
-  void whatWasOpenedIsKnownAfterItsHandleHasExpiredButByItsPrincipalOnly() {
-    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+  void expiredHandleIdentifiesFileOnlyForItsPrincipal() {
+    ByteString handle = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
     millis += 10 * ReadHandles.TTL_MILLIS;
 
-    ReadHandles.VerifiedHandle opened = handles.verify(handle, BOBS, macs);
+    ReadHandles.VerifiedHandle opened = handles.verify(handle, BOB_PRINCIPAL, macs);
     assertEquals(
         new ReadHandles.VerifiedHandle(
-            Scene.NAMESPACE, file().id(), file().version(), false, false),
+            MetadataFixture.NAMESPACE, file().id(), file().version(), false, false),
         opened);
     assertThrows(RpcException.class, () -> handles.verify(handle, "user/alice", macs));
     ReadHandles restored =
         new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION + 1);
-    assertThrows(RpcException.class, () -> restored.verify(handle, BOBS, macs));
+    assertThrows(RpcException.class, () -> restored.verify(handle, BOB_PRINCIPAL, macs));
   }
 
   @Test
-  void aHandleSaysWhetherItsOpenWasForWriting() {
-    ByteString handle = handles.issueWritable(file(), BOBS, macs, LIFE);
+  void handleRecordsWriteAccess() {
+    ByteString handle = handles.issueWritable(file(), BOB_PRINCIPAL, macs, TTL_MILLIS);
     assertEquals(
-        new ReadHandles.VerifiedHandle(Scene.NAMESPACE, file().id(), file().version(), true, true),
-        handles.verify(handle, BOBS, macs));
-    byte[] altered = handles.issue(file(), BOBS, macs, LIFE).toByteArray();
+        new ReadHandles.VerifiedHandle(
+            MetadataFixture.NAMESPACE, file().id(), file().version(), true, true),
+        handles.verify(handle, BOB_PRINCIPAL, macs));
+    byte[] altered = handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS).toByteArray();
     altered[0] = handle.byteAt(0);
     assertThrows(
-        RpcException.class, () -> handles.verify(ByteString.copyFrom(altered), BOBS, macs));
+        RpcException.class,
+        () -> handles.verify(ByteString.copyFrom(altered), BOB_PRINCIPAL, macs));
   }
 
   @Test
-  void theProofOfChunksIsForTheseOfThisVersionOfThisFile() {
+  void chunkProofIsBoundToChunksFileAndVersion() {
     List<ChunkId> chunks = List.of(ChunkId.of(1, 1, 7), ChunkId.of(1, 1, 8));
     ReadHandles.VerifiedHandle opened =
-        new ReadHandles.VerifiedHandle(Scene.NAMESPACE, file().id(), file().version(), true, false);
+        new ReadHandles.VerifiedHandle(
+            MetadataFixture.NAMESPACE, file().id(), file().version(), true, false);
     ByteString proof = handles.chunkProof(file(), chunks, macs.subList(0, 1));
     handles.verifyChunkProof(opened, chunks, proof, macs);
 
     List<List<ChunkId>> others =
         List.of(List.of(), chunks.subList(0, 1), chunks.reversed(), List.of(ChunkId.of(1, 1, 9)));
-    others.forEach(other -> unproven(opened, other, proof));
-    unproven(
+    others.forEach(other -> assertProofRejected(opened, other, proof));
+    assertProofRejected(
         new ReadHandles.VerifiedHandle(2, opened.inode(), opened.version(), true, false),
         chunks,
         proof);
-    unproven(
+    assertProofRejected(
         new ReadHandles.VerifiedHandle(
-            Scene.NAMESPACE, new InodeId(99), opened.version(), true, false),
+            MetadataFixture.NAMESPACE, new InodeId(99), opened.version(), true, false),
         chunks,
         proof);
-    unproven(
+    assertProofRejected(
         new ReadHandles.VerifiedHandle(
-            Scene.NAMESPACE, opened.inode(), opened.version() + 1, true, false),
+            MetadataFixture.NAMESPACE, opened.inode(), opened.version() + 1, true, false),
         chunks,
         proof);
-    unproven(opened, chunks, ByteString.EMPTY);
-    unproven(opened, chunks, handles.issue(file(), BOBS, macs, LIFE));
+    assertProofRejected(opened, chunks, ByteString.EMPTY);
+    assertProofRejected(opened, chunks, handles.issue(file(), BOB_PRINCIPAL, macs, TTL_MILLIS));
   }
 
-  private void unproven(ReadHandles.VerifiedHandle opened, List<ChunkId> chunks, ByteString proof) {
+  private void assertProofRejected(
+      ReadHandles.VerifiedHandle opened, List<ChunkId> chunks, ByteString proof) {
     RpcException failure =
         assertThrows(
             RpcException.class, () -> handles.verifyChunkProof(opened, chunks, proof, macs));
@@ -211,9 +217,9 @@ final class P5ReadHandleTest {
   }
 
   @Test
-  void bytesAreFixed() {
+  void encodingIsStable() {
     ReadHandle handle =
-        new ReadHandle(7, INCARNATION, 3, new InodeId(9), 5, BOBS, 1_000_000, false);
+        new ReadHandle(7, INCARNATION, 3, new InodeId(9), 5, BOB_PRINCIPAL, 1_000_000, false);
 
     assertEquals(
         "03"
@@ -228,101 +234,103 @@ final class P5ReadHandleTest {
     assertEquals(handle, ReadHandle.parse(handle.canonicalBytes()).orElseThrow());
   }
 
-  private static OpenForRead held(Caller caller, Inode file, long version) {
-    FileTarget number = new FileTarget(Scene.NAMESPACE, file.id(), List.of());
-    return new OpenForRead(caller, number, /* held= */ true, 0, 10, version);
+  private static OpenForRead openByHandle(Caller caller, Inode file, long version) {
+    FileTarget target = new FileTarget(MetadataFixture.NAMESPACE, file.id(), List.of());
+    return new OpenForRead(caller, target, /* held= */ true, 0, 10, version);
   }
 
   private void chmod(String path, int mode) {
     OptionalInt none = OptionalInt.empty();
-    OptionalLong never = OptionalLong.empty();
-    fixture.done(
+    OptionalLong unchanged = OptionalLong.empty();
+    fixture.runOk(
         new SetAttributes(
             fixture.tick(),
             ALICE,
             at(path),
-            new AttributeChange(OptionalInt.of(mode), none, none, never, never, false, false)));
+            new AttributeChange(
+                OptionalInt.of(mode), none, none, unchanged, unchanged, false, false)));
   }
 
-  private void refused(ErrorCode expected, OpenForRead query) {
+  private void assertRejected(ErrorCode expected, OpenForRead query) {
     RejectedException refused =
         assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
     assertEquals(expected, refused.code());
   }
 
   @Test
-  void whoHoldsAFileReadsOnAfterTheDoorAboveIsClosedOrTheFileMoved() throws RejectedException {
+  void openFileStaysReadableAfterParentChmodOrRename() throws RejectedException {
     Inode file = file();
     chmod("open", 0700);
-    refused(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("open/file"), 0, 10, 0));
-    assertEquals(file.id(), held(BOB, file, 1).execute(fixture.store()).inode().id());
+    assertRejected(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("open/file"), 0, 10, 0));
+    assertEquals(file.id(), openByHandle(BOB, file, 1).execute(fixture.store()).inode().id());
 
-    Rename away =
+    Rename rename =
         new Rename(fixture.tick(), ALICE, at("open/file"), at("moved"), Rename.RenameMode.REPLACE);
-    fixture.done(away);
+    fixture.runOk(rename);
 
-    assertEquals(file.id(), held(BOB, file, 1).execute(fixture.store()).inode().id());
+    assertEquals(file.id(), openByHandle(BOB, file, 1).execute(fixture.store()).inode().id());
   }
 
   @Test
-  void whatTheFileItselfSaysCountsAtOnce() {
+  void changesToTheFileItselfApplyImmediately() {
     Inode file = file();
-    refused(ErrorCode.VERSION_CONFLICT, held(BOB, file, 2));
+    assertRejected(ErrorCode.VERSION_CONFLICT, openByHandle(BOB, file, 2));
 
     chmod("open/file", 0600);
 
-    refused(ErrorCode.PERMISSION_DENIED, held(BOB, file, 1));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("open/file")));
-    refused(ErrorCode.STALE, held(BOB, file, 1));
-    fixture.directory(ALICE, "other", 0755);
-    refused(ErrorCode.IS_A_DIRECTORY, held(BOB, fixture.stat("other"), 1));
+    assertRejected(ErrorCode.PERMISSION_DENIED, openByHandle(BOB, file, 1));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("open/file")));
+    assertRejected(ErrorCode.STALE, openByHandle(BOB, file, 1));
+    fixture.mkdir(ALICE, "other", 0755);
+    assertRejected(ErrorCode.IS_A_DIRECTORY, openByHandle(BOB, fixture.stat("other"), 1));
   }
 
   @Test
-  void handlesFollowEachOtherWhileAWayToTheFileIsOpen() throws RejectedException {
-    fixture.directory(ALICE, "open/below", 0755);
-    fixture.done(
+  void handleIsRenewedWhileFileIsReachable() throws RejectedException {
+    fixture.mkdir(ALICE, "open/below", 0755);
+    fixture.runOk(
         new Rename(
             fixture.tick(), ALICE, at("open/file"), at("open/below/f"), Rename.RenameMode.REPLACE));
     Inode moved = fixture.stat("open/below/f");
-    readsOn(BOB, moved);
+    assertStillReadable(BOB, moved);
 
-    for (String adapter : List.of("open", "open/below")) {
-      chmod(adapter, 0744);
+    for (String ancestor : List.of("open", "open/below")) {
+      chmod(ancestor, 0744);
       assertEquals(0, ReadHandles.ttlMillis(fixture.store(), BOB, moved));
-      refused(ErrorCode.CAPABILITY_REFUSED, byExpiredHandle(BOB, moved));
-      readsOn(ALICE, moved);
-      chmod(adapter, 0755);
+      assertRejected(ErrorCode.CAPABILITY_REFUSED, byExpiredHandle(BOB, moved));
+      assertStillReadable(ALICE, moved);
+      chmod(ancestor, 0755);
     }
 
     chmod("open", 0700);
-    fixture.done(new MakeLink(fixture.tick(), ALICE, at("open/below/f"), at("second")));
-    readsOn(BOB, fixture.stat("second"));
+    fixture.runOk(new MakeLink(fixture.tick(), ALICE, at("open/below/f"), at("second")));
+    assertStillReadable(BOB, fixture.stat("second"));
   }
 
   @Test
-  void noLinkLeadsRoundAClosedDoorNorRoundOneThatIsRemoved() {
+  void hardLinkCannotBypassInaccessibleOrDeletedParent() {
     chmod("open/file", 0666);
-    fixture.directory(ALICE, "bobs", 0777);
+    fixture.mkdir(ALICE, "bobs", 0777);
     FileTarget old = expired(file());
-    fixture.done(new MakeLink(fixture.tick(), BOB, old, at("bobs/in-time")));
-    fixture.done(new Unlink(fixture.tick(), BOB, at("bobs/in-time")));
+    fixture.runOk(new MakeLink(fixture.tick(), BOB, old, at("bobs/in-time")));
+    fixture.runOk(new Unlink(fixture.tick(), BOB, at("bobs/in-time")));
 
     chmod("open", 0700);
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, old, at("bobs/f")));
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("open")));
-    // Who holds what has been removed gets new handles.
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("open")));
+    // Handles of a deleted file that is still open continue to be renewed.
     FileTarget fresh =
-        new FileTarget(Scene.NAMESPACE, old.base(), List.of(), false, FileTarget.OpenProof.RECENT);
-    fixture.rejected(
+        new FileTarget(
+            MetadataFixture.NAMESPACE, old.base(), List.of(), false, FileTarget.OpenProof.RECENT);
+    fixture.assertRejected(
         ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, fresh, at("bobs/f")));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, old, at("bobs/f")));
   }
 
-  private void readsOn(Caller caller, Inode file) throws RejectedException {
-    assertEquals(LIFE, ReadHandles.ttlMillis(fixture.store(), caller, file));
+  private void assertStillReadable(Caller caller, Inode file) throws RejectedException {
+    assertEquals(TTL_MILLIS, ReadHandles.ttlMillis(fixture.store(), caller, file));
     assertEquals(file.id(), byExpiredHandle(caller, file).execute(fixture.store()).inode().id());
   }
 
@@ -332,29 +340,31 @@ final class P5ReadHandleTest {
 
   private static FileTarget expired(Inode file) {
     return new FileTarget(
-        Scene.NAMESPACE, file.id(), List.of(), false, FileTarget.OpenProof.LEASED);
+        MetadataFixture.NAMESPACE, file.id(), List.of(), false, FileTarget.OpenProof.LEASED);
   }
 
   @Test
-  void aPersonsGrantToReadEndsWithinAMinuteOfTheRightsThatItWasGivenBy() {
-    long grant = grantMillis(300_000, ChunkOperation.READ, BOBS);
+  void userReadAccessEndsWithinOneMinuteOfRevocation() {
+    long grant = capabilityTtlMillis(300_000, ChunkOperation.READ, BOB_PRINCIPAL);
 
     assertTrue(RootGroupCache.MAX_STALENESS.toMillis() + grant <= 60_000);
-    assertTrue(LIFE + grant <= 60_000);
-    assertTrue(RequestMapper.MAX_STALENESS_MILLIS < LIFE, "which is taken off a handle's life");
+    assertTrue(TTL_MILLIS + grant <= 60_000);
+    assertTrue(
+        RequestMapper.MAX_STALENESS_MILLIS < TTL_MILLIS,
+        "the allowed staleness is subtracted from the handle's TTL");
     assertEquals(25_000, grant);
-    assertEquals(25_000, grantMillis(300_000, ChunkOperation.READ, "admin/admin"));
-    assertEquals(10_000, grantMillis(10_000, ChunkOperation.READ, BOBS));
-    assertEquals(300_000, grantMillis(300_000, ChunkOperation.WRITE, BOBS));
-    assertEquals(300_000, grantMillis(300_000, ChunkOperation.READ, "worker/w1"));
-    assertEquals(300_000, grantMillis(300_000, ChunkOperation.READ, "storage/s1"));
+    assertEquals(25_000, capabilityTtlMillis(300_000, ChunkOperation.READ, "admin/admin"));
+    assertEquals(10_000, capabilityTtlMillis(10_000, ChunkOperation.READ, BOB_PRINCIPAL));
+    assertEquals(300_000, capabilityTtlMillis(300_000, ChunkOperation.WRITE, BOB_PRINCIPAL));
+    assertEquals(300_000, capabilityTtlMillis(300_000, ChunkOperation.READ, "worker/w1"));
+    assertEquals(300_000, capabilityTtlMillis(300_000, ChunkOperation.READ, "storage/s1"));
   }
 
-  private long grantMillis(int configured, ChunkOperation operation, String principal) {
-    CapabilityIssuer grants =
+  private long capabilityTtlMillis(int configured, ChunkOperation operation, String principal) {
+    CapabilityIssuer issuer =
         new CapabilityIssuer(keys, () -> Instant.ofEpochMilli(millis), INCARNATION, configured);
-    CapabilityIssuer.ChunkAccess right =
+    CapabilityIssuer.ChunkAccess access =
         new CapabilityIssuer.ChunkAccess(ChunkId.of(1, 1, 7), operation, principal, List.of(1));
-    return grants.expiresAtMillis(right) - millis;
+    return issuer.expiresAtMillis(access) - millis;
   }
 }

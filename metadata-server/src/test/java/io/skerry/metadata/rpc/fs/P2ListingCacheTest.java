@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertSame;
@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.MakeDirectory;
@@ -47,15 +47,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P2, P5: nobody can tell a page that was kept from one that is read from the rows.
+/// P2, P5: a cached listing page is indistinguishable from one read from the store.
 final class P2ListingCacheTest {
   private static final GroupIdentity IDENTITY = new GroupIdentity("test", 1, 7);
   private static final int FILES = 4 * ListingCache.MIN_ENTRIES;
   private static final RootGroupSnapshot ROOT = new RootGroupSnapshot(1, new MemoryStore());
   private static final ListDirectory ALL = listing(ALICE);
 
-  private final ListingCache pages = new ListingCache(1 << 24);
-  private final Scene fixture = new Scene();
+  private final ListingCache cache = new ListingCache(1 << 24);
+  private final MetadataFixture fixture = new MetadataFixture();
 
   @TempDir private Path directory;
   private MetadataStore store;
@@ -63,9 +63,9 @@ final class P2ListingCacheTest {
   @BeforeEach
   void fill() {
     for (String dir : List.of("listed", "other")) {
-      fixture.directory(ALICE, dir, 0704);
+      fixture.mkdir(ALICE, dir, 0704);
       for (int i = 0; i < FILES; i++) {
-        fixture.file(ALICE, dir + "/" + i, 0644);
+        fixture.createFile(ALICE, dir + "/" + i, 0644);
       }
     }
     store = open("store");
@@ -77,7 +77,7 @@ final class P2ListingCacheTest {
   }
 
   @Test
-  void aPageIsKeptFromItsSecondReadingWhileOtherFilesChange() throws RejectedException {
+  void pageIsCachedOnSecondReadAndSurvivesUnrelatedChanges() throws RejectedException {
     ListReply first = list(ALL);
     ListReply second = list(ALL);
 
@@ -89,7 +89,7 @@ final class P2ListingCacheTest {
 
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3})
-  void everyViewGetsThePageOfItsMoment(long seed) throws RejectedException {
+  void pageMatchesEachViewsSnapshot(long seed) throws RejectedException {
     Random random = new Random(seed);
     for (int step = 0; step < 200; step++) {
       ListDirectory query =
@@ -111,21 +111,23 @@ final class P2ListingCacheTest {
   private Command change(Random random) {
     long now = fixture.tick();
     return switch (random.nextInt(5)) {
-      case 0 -> new Unlink(now, ALICE, any(random));
-      case 1 -> new MakeDirectory(now, ALICE, any(random), Mode.of(0755));
-      case 2 -> new MakeLink(now, ALICE, any(random), any(random));
-      case 3 -> new Rename(now, ALICE, any(random), any(random), Rename.RenameMode.EXCHANGE);
-      default -> new Truncate(now, ALICE, any(random), random.nextInt(100));
+      case 0 -> new Unlink(now, ALICE, randomTarget(random));
+      case 1 -> new MakeDirectory(now, ALICE, randomTarget(random), Mode.of(0755));
+      case 2 -> new MakeLink(now, ALICE, randomTarget(random), randomTarget(random));
+      case 3 ->
+          new Rename(
+              now, ALICE, randomTarget(random), randomTarget(random), Rename.RenameMode.EXCHANGE);
+      default -> new Truncate(now, ALICE, randomTarget(random), random.nextInt(100));
     };
   }
 
-  private static FileTarget any(Random random) {
+  private static FileTarget randomTarget(Random random) {
     return at((random.nextBoolean() ? "listed/" : "other/") + random.nextInt(3 * FILES / 2));
   }
 
   @Test
-  void changesThatComeWithACheckpointCount() throws IOException, RejectedException {
-    keep();
+  void loadingCheckpointInvalidatesPages() throws IOException, RejectedException {
+    warmCache();
 
     try (MetadataStore leader = open("leader")) {
       run(leader, new Unlink(fixture.tick(), ALICE, at("listed/0")));
@@ -137,8 +139,8 @@ final class P2ListingCacheTest {
   }
 
   @Test
-  void groupsHaveTheirPresentNames() throws RejectedException {
-    keep();
+  void userGroupNamesAreCurrent() throws RejectedException {
+    warmCache();
     MemoryStore root = new MemoryStore();
     root.commit(2, List.of(new Change.Put(new UserGroup("staff", ALICE.gid()))));
 
@@ -149,14 +151,14 @@ final class P2ListingCacheTest {
   }
 
   @Test
-  void whoMayReadOnlyNamesGetsNoAttributes() throws RejectedException {
-    keep();
+  void callerWithoutSearchPermissionGetsNoAttributes() throws RejectedException {
+    warmCache();
 
     try (StoreView view = store.view()) {
-      RejectedException refusal =
+      RejectedException rejection =
           assertThrows(
-              RejectedException.class, () -> pages.list(listing(BOB), view, view.index(), ROOT));
-      assertEquals(ErrorCode.PERMISSION_DENIED, refusal.code());
+              RejectedException.class, () -> cache.list(listing(BOB), view, view.index(), ROOT));
+      assertEquals(ErrorCode.PERMISSION_DENIED, rejection.code());
     }
     ListReply names = list(new ListDirectory(BOB, at("listed"), Optional.empty(), FILES, true));
     assertEquals(0, names.getEntries(0).getAttributes().getMode());
@@ -166,7 +168,7 @@ final class P2ListingCacheTest {
     return new ListDirectory(caller, at("listed"), Optional.empty(), FILES);
   }
 
-  private void keep() throws RejectedException {
+  private void warmCache() throws RejectedException {
     list(ALL);
     assertSame(list(ALL).getEntries(0), list(ALL).getEntries(0));
   }
@@ -177,14 +179,16 @@ final class P2ListingCacheTest {
     }
   }
 
-  /// Fails unless the reply, and what would be delegated with it, are those of the rows.
+  /// Lists through the cache and asserts that the reply and its delegation keys match an uncached
+  /// read.
   private ListReply list(ListDirectory query, StoreView view, RootGroupSnapshot root)
       throws RejectedException {
-    ReadSet read = new ReadSet(view);
-    ReadSet kept = new ReadSet(view);
-    ListReply reply = pages.list(query, kept, view.index(), root);
-    assertEquals(Replies.page(query.execute(read), root, view.index(), query.namesOnly()), reply);
-    assertEquals(read.dependencies(), kept.dependencies());
+    ReadSet uncached = new ReadSet(view);
+    ReadSet cached = new ReadSet(view);
+    ListReply reply = cache.list(query, cached, view.index(), root);
+    assertEquals(
+        Replies.page(query.execute(uncached), root, view.index(), query.namesOnly()), reply);
+    assertEquals(uncached.dependencies(), cached.dependencies());
     return reply;
   }
 
@@ -194,15 +198,15 @@ final class P2ListingCacheTest {
     return opened;
   }
 
-  private static void run(MetadataStore on, Command command) {
-    try (StoreView view = on.view()) {
+  private static void run(MetadataStore target, Command command) {
+    try (StoreView view = target.view()) {
       Batch batch = new Batch(view);
       batch.execute(new Submission(ALICE, Optional.empty(), command));
-      commit(on, batch.changes());
+      commit(target, batch.changes());
     }
   }
 
-  private static void commit(MetadataStore to, List<Change> changes) {
-    to.commit(to.appliedIndex() + 1, LogEntryCodec.entry(IDENTITY, changes).changes());
+  private static void commit(MetadataStore target, List<Change> changes) {
+    target.commit(target.appliedIndex() + 1, LogEntryCodec.entry(IDENTITY, changes).changes());
   }
 }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.cluster.PauseJob;
@@ -46,74 +46,78 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// P6: what the leader tells a node to delete that has a surplus copy, and one of a dead chunk.
+/// P6: tests the delete tasks for a node that stores a surplus replica and a replica of a dead
+/// chunk.
 final class P6NodeTaskMessagesTest {
   private static final String CLUSTER = "skerry-test";
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final long SURPLUS = 1;
   private static final long DEAD = 2;
 
-  /// No member of placement group 1.
+  /// Not a member of placement group 1.
   private static final int NODE = 4;
 
   private final InstantSource clock = InstantSource.system();
   @TempDir private Path directory;
 
   @Test
-  void surplusCopiesStayWhileComparingIsPaused() throws Exception {
+  void surplusReplicasAreRetainedWhileAntiEntropyIsPaused() throws Exception {
     String self = "127.0.0.1:" + TestPorts.next();
     try (RaftTransport transport =
             new RaftTransport(TestPki.shared(CLUSTER).identity(Role.METADATA, "m1"), self);
-        LocalGroups groups = new LocalGroups(lead(0, transport, self), () -> 1, TIMEOUT)) {
-      groups.openUpTo(1, number -> lead(number, transport, self));
+        LocalGroups groups = new LocalGroups(startLeader(0, transport, self), () -> 1, TIMEOUT)) {
+      groups.openUpTo(1, groupId -> startLeader(groupId, transport, self));
       GroupReplica data = groups.data().getFirst();
       RootGroupCache rows = new RootGroupCache(groups.root(), clock);
-      done(groups.root(), new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
-      done(data, Scene.adoption(1));
-      done(data, P6NodeTaskMessagesTest::leaveGarbage);
-      try (AntiEntropyGroups convergences = new AntiEntropyGroups(groups, rows, clock)) {
-        assertEquals(List.of(SURPLUS, DEAD), deletes(of(groups, rows, convergences), data));
+      commit(groups.root(), new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      commit(data, MetadataFixture.clusterMapImport(1));
+      commit(data, P6NodeTaskMessagesTest::addGarbage);
+      try (AntiEntropyGroups antiEntropy = new AntiEntropyGroups(groups, rows, clock)) {
+        assertEquals(
+            List.of(SURPLUS, DEAD), deletes(taskMessages(groups, rows, antiEntropy), data));
 
-        done(groups.root(), new PauseJob(Scene.ADMIN, Job.ANTI_ENTROPY, TIMEOUT, clock.millis()));
+        commit(
+            groups.root(),
+            new PauseJob(MetadataFixture.ADMIN, Job.ANTI_ENTROPY, TIMEOUT, clock.millis()));
 
-        assertEquals(List.of(DEAD), deletes(of(groups, rows, convergences), data));
+        assertEquals(List.of(DEAD), deletes(taskMessages(groups, rows, antiEntropy), data));
       }
     }
   }
 
-  private static Outcome leaveGarbage(Overlay state) {
-    state.put(new Chunk(chunk(SURPLUS), Scene.NAMESPACE, 1, 1, 1, 9, 0, 9));
+  private static Outcome addGarbage(Overlay state) {
+    state.put(new Chunk(chunk(SURPLUS), MetadataFixture.NAMESPACE, 1, 1, 1, 9, 0, 9));
     state.put(new Garbage(chunk(SURPLUS), 1, 0, List.of(NODE)));
     state.put(new Garbage(chunk(DEAD), 1, 0, List.of(NODE)));
     return Outcome.done();
   }
 
   private static ChunkId chunk(long counter) {
-    return ChunkId.of(Scene.INCARNATION, 1, counter);
+    return ChunkId.of(MetadataFixture.INCARNATION, 1, counter);
   }
 
-  private NodeTaskMessages of(
-      LocalGroups groups, RootGroupCache rows, AntiEntropyGroups convergences) {
+  private NodeTaskMessages taskMessages(
+      LocalGroups groups, RootGroupCache rows, AntiEntropyGroups antiEntropy) {
     KeyStore master = new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
     GroupCalls calls = new GroupCalls(Runnable::run, Runnable::run);
     return new NodeTaskMessages(
         new RequestResolver(groups, rows, new ImportedNamespaces()),
         new Mutations(calls, SessionLeases.of(groups, 20_000), clock),
-        new CapabilityIssuer(new KeyRing(master), clock, Scene.INCARNATION, 60_000),
+        new CapabilityIssuer(new KeyRing(master), clock, MetadataFixture.INCARNATION, 60_000),
         CLUSTER,
-        convergences);
+        antiEntropy);
   }
 
-  private static List<Long> deletes(NodeTaskMessages instructions, GroupReplica data) {
+  private static List<Long> deletes(NodeTaskMessages messages, GroupReplica data) {
     try (View view = data.appliedView()) {
       Node node = view.get(Node.key(NODE)).orElseThrow();
-      return instructions.buildReply(view, data, node).getDeleteList().stream()
+      return messages.buildReply(view, data, node).getDeleteList().stream()
           .map(it -> it.getChunk().getLow())
           .toList();
     }
   }
 
-  private GroupReplica lead(int group, RaftTransport transport, String self) {
+  private GroupReplica startLeader(int group, RaftTransport transport, String self) {
     Path dir = directory.resolve("group-" + group);
     GroupSettings settings =
         new GroupSettings(group, CLUSTER, 7, dir, self, List.of(self), 300, failure -> {})
@@ -123,7 +127,7 @@ final class P6NodeTaskMessagesTest {
     return replica;
   }
 
-  private static void done(GroupReplica replica, Command command) throws Exception {
+  private static void commit(GroupReplica replica, Command command) throws Exception {
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     assertInstanceOf(
         Outcome.Done.class, replica.submit(submission).get(10, TimeUnit.SECONDS).outcome());

@@ -9,15 +9,15 @@ final class ProgressTokensTest {
   private static final byte[] KEY = {1};
 
   @Test
-  void p5NoNodeStopsTheServiceWithAMarkOfItsOwn() {
-    ByteString mark = ProgressTokens.sign(KEY, 4711);
-    assertEquals(4711, ProgressTokens.verifiedIndex(KEY, mark));
-    assertEquals(0, ProgressTokens.verifiedIndex(new byte[] {2}, mark));
-    for (int i = 0; i < mark.size(); i++) {
-      byte[] altered = mark.toByteArray();
+  void p5ForgedTokenIsIgnored() {
+    ByteString token = ProgressTokens.sign(KEY, 4711);
+    assertEquals(4711, ProgressTokens.verifiedIndex(KEY, token));
+    assertEquals(0, ProgressTokens.verifiedIndex(new byte[] {2}, token));
+    for (int i = 0; i < token.size(); i++) {
+      byte[] altered = token.toByteArray();
       altered[i]++;
       assertEquals(0, ProgressTokens.verifiedIndex(KEY, ByteString.copyFrom(altered)));
-      assertEquals(0, ProgressTokens.verifiedIndex(KEY, mark.substring(0, i)));
+      assertEquals(0, ProgressTokens.verifiedIndex(KEY, token.substring(0, i)));
     }
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.cluster;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -10,7 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
@@ -55,19 +55,19 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Keys of namespaces and master keys are changed with real cryptography: what could be opened
-/// before can be opened after, by the new key alone, and what was destroyed by nobody.
+/// Tests namespace and master key rotation with real cryptography. After a rotation, the new key
+/// alone unwraps all existing keys. Erased keys are unrecoverable.
 class KeyRotationTest {
   private static final KeyStoreText.Local FIRST = new KeyStoreText.Local(new byte[32]);
   private static final KeyStoreText.Local SECOND = new KeyStoreText.Local(filled(2));
-  private static final List<RotateMasterKey.Rewrapped> NOTHING = List.of();
+  private static final List<RotateMasterKey.Rewrapped> NO_KEYS = List.of();
 
   private final MemoryStore root = new MemoryStore();
   private KeyRing keys = new KeyRing(store(FIRST));
 
-  private static byte[] filled(int with) {
+  private static byte[] filled(int value) {
     byte[] bytes = new byte[32];
-    Arrays.fill(bytes, (byte) with);
+    Arrays.fill(bytes, (byte) value);
     return bytes;
   }
 
@@ -76,11 +76,11 @@ class KeyRotationTest {
   }
 
   @BeforeEach
-  void found() {
+  void bootstrap() {
     Secret mac = new Secret(Secret.Kind.MAC, 1, store(FIRST).newest().wrap(filled(9)));
-    done(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
+    runOk(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
     Namespace.Policy defaults = new Namespace.Policy(0, 0, 0, 0);
-    done(new CreateNamespace(ADMIN, "demo", "", "", 0, defaults, newKey(), Optional.empty()));
+    runOk(new CreateNamespace(ADMIN, "demo", "", "", 0, defaults, newKey(), Optional.empty()));
   }
 
   private Outcome run(Command command) {
@@ -90,11 +90,11 @@ class KeyRotationTest {
     return outcome;
   }
 
-  private void done(Command command) {
+  private void runOk(Command command) {
     assertInstanceOf(Outcome.Done.class, run(command));
   }
 
-  private void rejected(ErrorCode code, Command command) {
+  private void assertRejected(ErrorCode code, Command command) {
     assertEquals(code, assertInstanceOf(Outcome.Rejected.class, run(command)).code());
   }
 
@@ -106,7 +106,7 @@ class KeyRotationTest {
     return root.get(Namespace.key(1)).orElseThrow();
   }
 
-  private void follow() {
+  private void syncKeys() {
     keys.sync(
         root.all(Namespace.class),
         root.all(RetiredKey.class),
@@ -119,14 +119,14 @@ class KeyRotationTest {
   }
 
   @Test
-  void whoHasFollowedSignsWithoutTheMasterKey(@TempDir Path directory) throws IOException {
+  void syncedKeyRingSignsWithoutMasterKey(@TempDir Path directory) throws IOException {
     Secret mac = root.all(Secret.class).getFirst();
     byte[] expected = keys.capabilityKey(mac, 1);
     Path file = directory.resolve("master.key");
     String first = new KeyStoreText(List.of(FIRST)).text();
     SecretFiles.create(file, first.getBytes(StandardCharsets.US_ASCII));
     keys = new KeyRing(KeyStore.open(file));
-    follow();
+    syncKeys();
 
     Files.writeString(file, new KeyStoreText(List.of(SECOND)).text());
     keys.refresh();
@@ -136,42 +136,42 @@ class KeyRotationTest {
   }
 
   @Test
-  void aFileKeyIsTheSameUnderTheNextKeyOfItsNamespace() {
+  void fileKeySurvivesNamespaceKeyRotation() {
     FileKey before = fileKey();
-    byte[] clear = keys.unwrapFileKey(before, demo());
+    byte[] plaintext = keys.unwrapFileKey(before, demo());
 
-    done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
-    follow();
+    runOk(new RotateNamespaceKey(ADMIN, "demo", newKey()));
+    syncKeys();
 
-    assertArrayEquals(clear, keys.unwrapFileKey(before, demo()));
+    assertArrayEquals(plaintext, keys.unwrapFileKey(before, demo()));
     FileKey after = before.withWrapped(new WrappedKey(2, keys.rewrap(before, demo()).get()));
-    done(new DropRetiredKeys(1, 2));
-    follow();
+    runOk(new DropRetiredKeys(1, 2));
+    syncKeys();
     assertEquals(List.of(), root.all(RetiredKey.class));
-    assertArrayEquals(clear, keys.unwrapFileKey(after, demo()));
-    KeyUnavailableException gone =
+    assertArrayEquals(plaintext, keys.unwrapFileKey(after, demo()));
+    KeyUnavailableException error =
         assertThrows(KeyUnavailableException.class, () -> keys.unwrapFileKey(before, demo()));
-    assertTrue(!gone.destroyed(), "a server that is behind asks again");
+    assertTrue(!error.destroyed(), "the error must be retryable for a lagging server");
   }
 
   @Test
-  void whatIsDestroyedNeverComesBackAndTheNamespaceCanBeUsedAgain() {
+  void erasureIsPermanentButNamespaceIsReusable() {
     FileKey lost = fileKey();
-    rejected(ErrorCode.INVALID_ARGUMENT, new EraseNamespaceKeys(ADMIN, "demo", "Demo"));
-    rejected(ErrorCode.NOT_PERMITTED, new EraseNamespaceKeys(ALICE, "demo", "demo"));
-    done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
-    follow();
+    assertRejected(ErrorCode.INVALID_ARGUMENT, new EraseNamespaceKeys(ADMIN, "demo", "Demo"));
+    assertRejected(ErrorCode.NOT_PERMITTED, new EraseNamespaceKeys(ALICE, "demo", "demo"));
+    runOk(new RotateNamespaceKey(ADMIN, "demo", newKey()));
+    syncKeys();
 
-    done(new EraseNamespaceKeys(ADMIN, "demo", "demo"));
-    follow();
+    runOk(new EraseNamespaceKeys(ADMIN, "demo", "demo"));
+    syncKeys();
 
     assertTrue(root.all(RetiredKey.class).stream().allMatch(RetiredKey::isDestroyed));
     assertTrue(
         assertThrows(KeyUnavailableException.class, () -> keys.unwrapFileKey(lost, demo()))
             .destroyed());
     assertTrue(assertThrows(KeyUnavailableException.class, this::fileKey).destroyed());
-    done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
-    follow();
+    runOk(new RotateNamespaceKey(ADMIN, "demo", newKey()));
+    syncKeys();
     FileKey fresh = fileKey();
     assertEquals(3, fresh.wrapped().version());
     assertEquals(32, keys.unwrapFileKey(fresh, demo()).length);
@@ -182,24 +182,24 @@ class KeyRotationTest {
   }
 
   @Test
-  void everythingIsUnderTheNewMasterKeyAtOnceOrNothing() {
-    done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
+  void masterKeyRotationIsAtomic() {
+    runOk(new RotateNamespaceKey(ADMIN, "demo", newKey()));
     FileKey file = fileKey();
-    byte[] clear = keys.unwrapFileKey(file, demo());
-    WrappedKey early = newKey();
+    byte[] plaintext = keys.unwrapFileKey(file, demo());
+    WrappedKey stale = newKey();
     keys = new KeyRing(store(FIRST, SECOND));
-    ActiveMasterKey use = new ActiveMasterKey(2, SECOND.name(), 5);
-    rejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, use, NOTHING));
+    ActiveMasterKey active = new ActiveMasterKey(2, SECOND.name(), 5);
+    assertRejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, active, NO_KEYS));
 
-    done(new RotateMasterKey(ADMIN, use, rewrapped()));
+    runOk(new RotateMasterKey(ADMIN, active, rewrapped()));
 
-    keys = new KeyRing(store(SECOND)); // the first one is gone
-    follow();
+    keys = new KeyRing(store(SECOND)); // without the first master key
+    syncKeys();
     assertEquals(SECOND.name(), keys.activeMasterKey(root.all(Secret.class)).name());
-    assertArrayEquals(clear, keys.unwrapFileKey(file, demo()));
+    assertArrayEquals(plaintext, keys.unwrapFileKey(file, demo()));
     assertEquals(2, keys.availableMasterKeys().version());
-    rejected(ErrorCode.RETRY, new RotateNamespaceKey(ADMIN, "demo", early));
-    rejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, use, rewrapped()));
+    assertRejected(ErrorCode.RETRY, new RotateNamespaceKey(ADMIN, "demo", stale));
+    assertRejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, active, rewrapped()));
   }
 
   private List<RotateMasterKey.Rewrapped> rewrapped() {
@@ -207,53 +207,60 @@ class KeyRotationTest {
     root.all(Secret.class).forEach(row -> all.add(row.wrapped()));
     root.all(Namespace.class).forEach(row -> all.add(row.wrappedKey()));
     root.all(RetiredKey.class).forEach(row -> all.add(row.wrapped()));
-    MasterKey present = keys.activeMasterKey(root.all(Secret.class));
+    MasterKey current = keys.activeMasterKey(root.all(Secret.class));
     MasterKey newest = keys.newestMasterKey();
     return all.stream()
-        .map(was -> new RotateMasterKey.Rewrapped(was, keys.rewrap(was, present, newest)))
+        .map(
+            wrapped ->
+                new RotateMasterKey.Rewrapped(wrapped, keys.rewrap(wrapped, current, newest)))
         .toList();
   }
 
-  /// The data group's side: what group 0 says of the namespace.
-  private static void adopt(Scene fixture, Namespace anew) {
-    ImportClusterMap now = Scene.adoption(1);
-    fixture.done(new ImportClusterMap(5, 1, now.cluster(), 0, List.of(), List.of(), List.of(anew)));
+  /// Imports a namespace row as if it came from the root group.
+  private static void importNamespace(MetadataFixture fixture, Namespace namespace) {
+    ImportClusterMap map = MetadataFixture.clusterMapImport(1);
+    fixture.runOk(
+        new ImportClusterMap(5, 1, map.cluster(), 0, List.of(), List.of(), List.of(namespace)));
   }
 
   @Test
-  void nothingIsWrittenUnderAKeyThatWasDestroyed() {
-    Scene fixture = new Scene();
-    Inode file = fixture.file(ALICE, "f", 0644);
-    long session = fixture.session(ALICE);
-    List<ChunkId> chunks = fixture.chunks(ALICE, session, 2);
-    Namespace demo = Scene.adoption(1).namespaces().get(0);
+  void commitWithErasedKeyIsRejected() {
+    MetadataFixture fixture = new MetadataFixture();
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    long session = fixture.openSession(ALICE);
+    List<ChunkId> chunks = fixture.allocateChunks(ALICE, session, 2);
+    Namespace demo = MetadataFixture.clusterMapImport(1).namespaces().get(0);
 
-    adopt(fixture, demo.withKey(new byte[0], 1));
-    adopt(fixture, demo.withKey(new byte[40], 2));
+    importNamespace(fixture, demo.withKey(new byte[0], 1));
+    importNamespace(fixture, demo.withKey(new byte[40], 2));
 
-    NewChunk first = fixture.written(session, chunks.get(0), 0, 10, 3);
-    fixture.rejected(ErrorCode.KEY_DESTROYED, fixture.commit(ALICE, session, file, first));
+    NewChunk first = fixture.writtenChunk(session, chunks.get(0), 0, 10, 3);
+    fixture.assertRejected(ErrorCode.KEY_DESTROYED, fixture.commit(ALICE, session, file, first));
     AllocationRequest none = new AllocationRequest(session, 0, 0, List.of(), 0);
-    fixture.done(new OpenForWrite(fixture.tick(), ALICE, Scene.at("f"), fixture.key(), none));
-    assertEquals(1, fixture.store().all(FileKey.class).size(), "the lost key went");
-    fixture.done(fixture.commit(ALICE, session, fixture.stat("f"), first));
+    fixture.runOk(
+        new OpenForWrite(fixture.tick(), ALICE, MetadataFixture.at("f"), fixture.key(), none));
+    assertEquals(
+        1, fixture.store().all(FileKey.class).size(), "the unrecoverable file key must be deleted");
+    fixture.runOk(fixture.commit(ALICE, session, fixture.stat("f"), first));
   }
 
   @Test
-  void aFileKeyFromBeforeARotationIsAskedForAgain() {
-    Scene fixture = new Scene();
-    adopt(fixture, Scene.adoption(1).namespaces().get(0).withKey(new byte[40], 2));
+  void fileKeyWrappedBeforeRotationCausesRetry() {
+    MetadataFixture fixture = new MetadataFixture();
+    importNamespace(
+        fixture, MetadataFixture.clusterMapImport(1).namespaces().get(0).withKey(new byte[40], 2));
     Command late =
         new CreateFile(
             fixture.tick(),
             ALICE,
-            Scene.at("f"),
+            MetadataFixture.at("f"),
             Mode.of(0644),
-            new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0)));
+            new CreateFile.Empty(
+                MetadataFixture.KEY, new AllocationRequest(0, 0, 0, List.of(), 0)));
 
-    Outcome.Rejected refusal = assertInstanceOf(Outcome.Rejected.class, fixture.run(late));
+    Outcome.Rejected rejection = assertInstanceOf(Outcome.Rejected.class, fixture.run(late));
 
-    assertEquals(ErrorCode.RETRY, refusal.code());
+    assertEquals(ErrorCode.RETRY, rejection.code());
     assertEquals(List.of(), fixture.store().all(FileKey.class));
   }
 }

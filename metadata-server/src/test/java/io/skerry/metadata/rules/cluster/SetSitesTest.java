@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.policy.UpdateNamespace;
 import io.skerry.metadata.model.Namespace;
@@ -15,34 +15,36 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Nobody's contents get into placement groups that still write to a site that is not theirs.
+/// Tests that data is never assigned to placement groups that still write to a site outside its
+/// site constraint.
 class SetSitesTest {
-  private static final SiteReplicas HERE = SiteReplicas.parse("a=2");
-  private static final SiteReplicas THERE = SiteReplicas.parse("b=2");
+  private static final SiteReplicas SITE_A = SiteReplicas.parse("a=2");
+  private static final SiteReplicas SITE_B = SiteReplicas.parse("b=2");
 
-  private final Overlay state = new Overlay(new Scene().store());
+  private final Overlay state = new Overlay(new MetadataFixture().store());
   private final UpdateNamespace move =
-      NamespaceUpdates.of(Scene.ADMIN, "demo", NamespaceUpdate.builder().sites(THERE));
+      NamespaceUpdates.of(MetadataFixture.ADMIN, "demo", NamespaceUpdate.builder().sites(SITE_B));
 
   @BeforeEach
-  void bind() {
-    state.put(state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow().withSites(HERE, 2));
-    state.put(new PlacementGroup(3, 1, List.of(2, 4)).constrainedTo(HERE));
+  void setUp() {
+    state.put(
+        state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow().withSites(SITE_A, 2));
+    state.put(new PlacementGroup(3, 1, List.of(2, 4)).constrainedTo(SITE_A));
   }
 
   @Test
-  void theSitesOfAnotherNamespaceAreRefused() {
-    state.put(Scene.adoption(1).namespaces().getLast().withSites(THERE, 2));
+  void siteConstraintOfAnotherNamespaceIsRejected() {
+    state.put(MetadataFixture.clusterMapImport(1).namespaces().getLast().withSites(SITE_B, 2));
 
     assertThrows(RejectedException.class, () -> move.execute(state));
   }
 
   @Test
-  void sitesAreClosedToNewNamespacesUntilTheirGroupsHaveArrived() throws RejectedException {
+  void targetSitesAreBlockedUntilMigrationCompletes() throws RejectedException {
     var _ = move.execute(state);
-    assertThrows(RejectedException.class, () -> SiteRules.requireMigrationComplete(state, THERE));
+    assertThrows(RejectedException.class, () -> SiteRules.requireMigrationComplete(state, SITE_B));
 
-    state.put(new PlacementGroup(3, 9, List.of(1, 3)).constrainedTo(THERE));
-    SiteRules.requireMigrationComplete(state, THERE);
+    state.put(new PlacementGroup(3, 9, List.of(1, 3)).constrainedTo(SITE_B));
+    SiteRules.requireMigrationComplete(state, SITE_B);
   }
 }

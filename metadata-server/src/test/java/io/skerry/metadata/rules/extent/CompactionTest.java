@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.extent;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.compaction.AdvanceCompactionCandidate;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
@@ -33,36 +33,37 @@ import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Files that fall into pieces are found by what is written to them, and a worker's steps come to
-/// an end: few extents, no dead bytes to speak of, and not much written for that.
+/// Tests that writes mark fragmented files as compaction candidates, and that compaction terminates
+/// with few extents, few dead bytes and low write amplification.
 final class CompactionTest {
   private static final Caller WORKER = new Caller("worker/w1", 0, 0, List.of(), true);
   private static final int CHUNK = 16 << 20;
   private static final int PAGE = 4_096;
 
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private Inode file;
   private long session;
   private long worker;
 
   @BeforeEach
-  void makeFile() {
-    file = fixture.file(ALICE, "f", 0640);
-    session = fixture.session(ALICE);
-    worker = fixture.session(WORKER);
+  void setUp() {
+    file = fixture.createFile(ALICE, "f", 0640);
+    session = fixture.openSession(ALICE);
+    worker = fixture.openSession(WORKER);
   }
 
   private void write(long offset, int length) {
-    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
-    fixture.done(
-        fixture.commit(ALICE, session, file, fixture.written(session, chunk, offset, length, 3)));
+    ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
+    fixture.runOk(
+        fixture.commit(
+            ALICE, session, file, fixture.writtenChunk(session, chunk, offset, length, 3)));
   }
 
   private List<Extent> extents() {
     return fixture.store().scan(Extent.of(NAMESPACE, file.id()), 1 << 20);
   }
 
-  private List<CompactionCandidate> marks() {
+  private List<CompactionCandidate> candidates() {
     return fixture.store().all(CompactionCandidate.class);
   }
 
@@ -72,28 +73,29 @@ final class CompactionTest {
         .sum();
   }
 
-  /// Does what a worker would do until nothing is left.
+  /// Acts as a worker until no compaction candidate remains.
   ///
-  /// @return bytes written again
+  /// @return the number of bytes rewritten
   private long compact() {
     long written = 0;
-    for (int step = 0; !marks().isEmpty(); step++) {
-      assertTrue(step < 1_000, "no end: " + marks());
-      CompactionCandidate mark = marks().get(0);
-      CompactionRange.SearchResult look = CompactionRange.search(fixture.store(), mark, CHUNK);
-      if (look.found().isPresent()) {
-        CompactionRange stretch = look.found().get();
-        fixture.done(replacing(stretch.extents(), (int) (stretch.end() - stretch.start())));
-        written += stretch.end() - stretch.start();
+    for (int step = 0; !candidates().isEmpty(); step++) {
+      assertTrue(step < 1_000, "compaction does not terminate: " + candidates());
+      CompactionCandidate candidate = candidates().get(0);
+      CompactionRange.SearchResult search =
+          CompactionRange.search(fixture.store(), candidate, CHUNK);
+      if (search.found().isPresent()) {
+        CompactionRange range = search.found().get();
+        fixture.runOk(replacing(range.extents(), (int) (range.end() - range.start())));
+        written += range.end() - range.start();
       } else {
-        fixture.done(new AdvanceCompactionCandidate(mark, look.next()));
+        fixture.runOk(new AdvanceCompactionCandidate(candidate, search.next()));
       }
     }
     return written;
   }
 
   private ReplaceExtents replacing(List<Extent> extents, int length) {
-    ChunkId chunk = fixture.chunks(WORKER, worker, 1).get(0);
+    ChunkId chunk = fixture.allocateChunks(WORKER, worker, 1).get(0);
     long offset = extents.get(0).offset();
     return new ReplaceExtents(
         fixture.tick(),
@@ -103,16 +105,16 @@ final class CompactionTest {
         file.id(),
         extents,
         file.fileKey(),
-        fixture.written(worker, chunk, offset, length, 3));
+        fixture.writtenChunk(worker, chunk, offset, length, 3));
   }
 
   @Test
-  void pagesWrittenHereAndThereComeTogetherAgain() {
+  void randomPageWritesAreMerged() {
     long bytes = 4L * CHUNK + 5 * CHUNK / 2;
     for (long offset = 0; offset < bytes; offset += CHUNK) {
       write(offset, (int) Math.min(CHUNK, bytes - offset));
     }
-    assertEquals(List.of(), marks(), "a file in large pieces is left alone");
+    assertEquals(List.of(), candidates(), "a file with large extents is not a candidate");
     Random random = new Random(5);
     for (int i = 0; i < 1_500; i++) {
       write(random.nextInt((int) (bytes / PAGE)) * (long) PAGE, PAGE);
@@ -126,12 +128,14 @@ final class CompactionTest {
     assertTrue(written <= bytes, written + " bytes written for a file of " + bytes);
     assertTrue(deadBytes() < 1 << 20, () -> deadBytes() + " dead bytes are left");
     Inode after = fixture.stat("f");
-    assertEquals(before.withExtras(after.extras()), after, "nobody can see it");
-    assertTrue(after.extras().layout() > 0, "but who has the extents loads them again");
+    assertEquals(
+        before.withExtras(after.extras()), after, "compaction must not change visible attributes");
+    assertTrue(
+        after.extras().layout() > 0, "the layout version must change to invalidate cached extents");
   }
 
   @Test
-  void aFileThatGrowsLineByLineIsNotWrittenAgainAndAgain() {
+  void smallAppendsHaveBoundedWriteAmplification() {
     long written = 0;
     int lines = 6_000;
     int line = 200;
@@ -148,26 +152,27 @@ final class CompactionTest {
   }
 
   @Test
-  void whatIsLeftOfAMostlyDeadChunkIsWrittenAgain() {
+  void mostlyDeadChunkIsRewritten() {
     write(0, CHUNK);
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
-    assertEquals(1, marks().size());
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
+    assertEquals(1, candidates().size());
 
     assertEquals(1 << 20, compact());
     assertEquals(0, deadBytes());
   }
 
   @Test
-  void whatCloneAndFileShareIsNotWrittenForOneOfThem() {
+  void chunkSharedWithCloneIsNotRewritten() {
     write(0, CHUNK);
-    fixture.done(new CloneFile(fixture.tick(), ALICE, at("f"), at("g"), Mode.of(0644), Scene.KEY));
-    fixture.done(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
+    fixture.runOk(
+        new CloneFile(fixture.tick(), ALICE, at("f"), at("g"), Mode.of(0644), MetadataFixture.KEY));
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
 
     assertEquals(0, compact());
   }
 
   @Test
-  void pagesWithHolesBetweenStayApart() {
+  void extentsSeparatedByHolesAreNotMerged() {
     for (int i = 0; i < 500; i++) {
       write(3L * i * PAGE, PAGE);
     }
@@ -176,39 +181,39 @@ final class CompactionTest {
   }
 
   @Test
-  void whateverDiffersIsNotReplaced() {
+  void replacementRequiresMatchingExtents() {
     write(0, 10);
     write(10, 10);
     write(30, 10);
-    List<Extent> seen = extents();
-    List<Extent> run = seen.subList(0, 2);
-    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(seen, 40));
-    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(run, 19));
-    fixture.rejected(ErrorCode.INVALID_ARGUMENT, replacing(List.of(), 20, run.get(0)));
+    List<Extent> original = extents();
+    List<Extent> run = original.subList(0, 2);
+    fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, replacing(original, 40));
+    fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, replacing(run, 19));
+    fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, replacing(List.of(), 20, run.get(0)));
 
     write(5, 2);
-    fixture.rejected(ErrorCode.VERSION_CONFLICT, replacing(run, 20));
+    fixture.assertRejected(ErrorCode.VERSION_CONFLICT, replacing(run, 20));
 
-    List<Extent> now = extents();
-    List<Extent> hidden = new ArrayList<>(now.subList(0, 4));
-    hidden.remove(1);
-    fixture.rejected(ErrorCode.VERSION_CONFLICT, replacing(hidden, 20));
-    fixture.done(replacing(now.subList(0, 4), 20));
+    List<Extent> current = extents();
+    List<Extent> incomplete = new ArrayList<>(current.subList(0, 4));
+    incomplete.remove(1);
+    fixture.assertRejected(ErrorCode.VERSION_CONFLICT, replacing(incomplete, 20));
+    fixture.runOk(replacing(current.subList(0, 4), 20));
     assertEquals(2, extents().size());
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
-    fixture.rejected(ErrorCode.STALE, replacing(now.subList(0, 4), 20));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
+    fixture.assertRejected(ErrorCode.STALE, replacing(current.subList(0, 4), 20));
   }
 
   @Test
-  void aWorkerScattersNoBytes() {
+  void replacementWithExtentMappingsIsRejected() {
     write(0, 10);
-    ChunkId id = fixture.chunks(WORKER, worker, 1).get(0);
+    ChunkId id = fixture.allocateChunks(WORKER, worker, 1).get(0);
     NewChunk chunk =
         fixture
-            .written(worker, id, 0, 10, 3)
+            .writtenChunk(worker, id, 0, 10, 3)
             .withMappings(List.of(new NewChunk.ExtentMapping(5, 50)));
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         new ReplaceExtents(
             fixture.tick(),
@@ -221,68 +226,76 @@ final class CompactionTest {
             chunk));
   }
 
-  private ReplaceExtents replacing(List<Extent> none, int length, Extent like) {
-    ReplaceExtents some = replacing(List.of(like), length);
+  private ReplaceExtents replacing(List<Extent> extents, int length, Extent template) {
+    ReplaceExtents command = replacing(List.of(template), length);
     return new ReplaceExtents(
-        some.nowNanos(), WORKER, worker, NAMESPACE, file.id(), none, file.fileKey(), some.chunk());
+        command.nowNanos(),
+        WORKER,
+        worker,
+        NAMESPACE,
+        file.id(),
+        extents,
+        file.fileKey(),
+        command.chunk());
   }
 
   @Test
-  void whoOutrunsTheWorkersIsSlowedDownAndNeverRefused() {
+  void writerIsThrottledWhenCompactionLags() {
     for (int i = 0; i < 20; i++) {
       write((long) i * PAGE, PAGE);
     }
     long now = fixture.nowMillis();
-    CompactionCandidate crowded =
+    CompactionCandidate backlog =
         new CompactionCandidate(NAMESPACE, file.id(), 0, Fragmentation.THROTTLE_EXTENTS + 1, now);
-    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(crowded)));
-    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
-    NewChunk more = fixture.written(session, chunk, 1 << 20, PAGE, 3);
+    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(backlog)));
+    ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
+    NewChunk more = fixture.writtenChunk(session, chunk, 1 << 20, PAGE, 3);
 
-    fixture.rejected(ErrorCode.RETRY, fixture.commit(ALICE, session, file, more));
+    fixture.assertRejected(ErrorCode.RETRY, fixture.commit(ALICE, session, file, more));
     while (fixture.nowMillis() < now + 50) {
       fixture.tick();
     }
-    fixture.done(fixture.commit(ALICE, session, file, more));
+    fixture.runOk(fixture.commit(ALICE, session, file, more));
   }
 
   @Test
-  void marksGoWithTheirFile() {
+  void candidatesAreDeletedWithFile() {
     for (int i = 0; i < 200; i++) {
       write((long) i * PAGE, PAGE);
     }
-    assertEquals(1, marks().size());
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
-    while (fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
+    assertEquals(1, candidates().size());
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
+    while (fixture.runOk(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING)).ids().get(0)
         == 1) {
-      // in steps
+      // Repeat until the purge is complete.
     }
-    assertEquals(List.of(), marks());
+    assertEquals(List.of(), candidates());
     assertEquals(List.of(), extents());
   }
 
   @Test
-  void whatWasErasedIsLeftAloneThoughTheNamespaceHasAKeyAgain() {
+  void dataWithErasedKeyIsSkippedAfterKeyRotation() {
     for (int i = 0; i < 64; i++) {
       write((long) i * PAGE, PAGE);
     }
-    assertEquals(1, marks().size());
-    adoptKey(new byte[0], 1);
-    adoptKey(new byte[40], 2);
+    assertEquals(1, candidates().size());
+    importKey(new byte[0], 1);
+    importKey(new byte[40], 2);
     AllocationRequest none = new AllocationRequest(session, 0, 7, List.of(), 0);
-    fixture.done(new OpenForWrite(fixture.tick(), ALICE, at("f"), fixture.key(), none));
+    fixture.runOk(new OpenForWrite(fixture.tick(), ALICE, at("f"), fixture.key(), none));
     file = fixture.stat("f");
     for (int i = 64; i < 100; i++) {
       write((long) i * PAGE, PAGE);
     }
 
-    assertEquals(36L * PAGE, compact(), "only what was written under the new key");
+    assertEquals(36L * PAGE, compact(), "only data encrypted with the new key is compacted");
   }
 
-  private void adoptKey(byte[] key, int version) {
+  private void importKey(byte[] key, int version) {
     Namespace demo = fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow();
     List<Namespace> changed = List.of(demo.withKey(key, version));
-    fixture.done(
-        new ImportClusterMap(5, 1, Scene.adoption(1).cluster(), 0, List.of(), List.of(), changed));
+    fixture.runOk(
+        new ImportClusterMap(
+            5, 1, MetadataFixture.clusterMapImport(1).cluster(), 0, List.of(), List.of(), changed));
   }
 }

@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.extent;
 
-import static io.skerry.metadata.command.Scene.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.Overlay;
@@ -14,26 +14,28 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// Jumping finds what looking at every extent finds.
+/// Compares [ExtentSearch] with a linear scan.
 class ExtentSearchTest {
   @ParameterizedTest(name = "seed {0}")
   @ValueSource(longs = {1, 2, 3, 4, 5})
-  void amongPiecesAndHolesOfEverySize(long seed) {
+  void searchMatchesLinearScan(long seed) {
     Random random = new Random(seed);
-    Scene fixture = new Scene();
-    Inode file = fixture.file(ALICE, "f", 0644);
+    MetadataFixture fixture = new MetadataFixture();
+    Inode file = fixture.createFile(ALICE, "f", 0644);
     Overlay state = new Overlay(fixture.store());
     List<Extent> all = new ArrayList<>();
     long end = 0;
     while (all.size() < 500) {
       long offset = end + (random.nextBoolean() ? 0 : size(random));
-      all.add(new Extent(Scene.NAMESPACE, file.id(), offset, new ChunkId(1, 1), 0, size(random)));
+      all.add(
+          new Extent(
+              MetadataFixture.NAMESPACE, file.id(), offset, new ChunkId(1, 1), 0, size(random)));
       state.put(all.getLast());
       end = all.getLast().end();
     }
 
-    for (Extent at : all) {
-      for (long start : new long[] {at.offset(), at.end() - 1, at.end()}) {
+    for (Extent extent : all) {
+      for (long start : new long[] {extent.offset(), extent.end() - 1, extent.end()}) {
         ExtentSearch search = new ExtentSearch(state, file, start, /* seam= */ 0);
         List<Extent> found = new ArrayList<>();
         while (!search.isExhausted()) {
@@ -44,7 +46,7 @@ class ExtentSearchTest {
     }
   }
 
-  /// Mostly up to 8 KiB, now and then up to a chunk's.
+  /// Returns a size that is usually at most 8 KiB, and occasionally up to the maximum chunk size.
   private static int size(Random random) {
     return 1 + random.nextInt(1 << random.nextInt(random.nextInt(30) == 0 ? 27 : 14));
   }

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.feed;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CommitFile;
@@ -41,14 +41,14 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Everybody waits while a command is executed: none reads a number of rows that is the product of
-/// two which its sender chooses. A row that is asked for by its key counts once for each batch.
+/// Commands execute serially, so the number of rows that one reads must never be the product of two
+/// caller-controlled values. A point lookup counts once per batch.
 class BoundedWorkTest {
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
   private long rows;
   private long scans;
 
-  private final class Counting implements StateReader {
+  private final class CountingReader implements StateReader {
     @Override
     public <R extends Row> Optional<R> get(RowKey<R> key) {
       rows++;
@@ -64,17 +64,18 @@ class BoundedWorkTest {
     }
   }
 
-  private Outcome counted(Command command) {
-    return new Batch(new Counting()).execute(new Submission(ALICE, Optional.empty(), command));
+  private Outcome runCountingReads(Command command) {
+    return new Batch(new CountingReader())
+        .execute(new Submission(ALICE, Optional.empty(), command));
   }
 
-  private CommitFile pieces(long session, int count, long first, int stride) {
+  private CommitFile oneByteWrites(long session, int count, long first, int stride) {
     NewChunk[] chunks = new NewChunk[count];
     for (int i = 0; i < count; i++) {
       chunks[i] =
-          fixture.written(
+          fixture.writtenChunk(
               session,
-              fixture.chunks(ALICE, session, 1).getFirst(),
+              fixture.allocateChunks(ALICE, session, 1).getFirst(),
               first + (long) i * stride,
               1,
               3);
@@ -83,46 +84,48 @@ class BoundedWorkTest {
   }
 
   private static FileTarget in(InodeId directory, String name) {
-    return new FileTarget(Scene.NAMESPACE, directory, List.of(new Name(name)));
+    return new FileTarget(MetadataFixture.NAMESPACE, directory, List.of(new Name(name)));
   }
 
-  /// Directories below each other; answers the lowest.
-  private InodeId chain(String top, int depth) {
-    InodeId at = fixture.directory(ALICE, top, 0755).id();
+  /// Creates nested directories and returns the deepest.
+  private InodeId nestDirectories(String top, int depth) {
+    InodeId current = fixture.mkdir(ALICE, top, 0755).id();
     for (int i = 1; i < depth; i++) {
-      at =
+      current =
           new InodeId(
               fixture
-                  .done(new MakeDirectory(fixture.tick(), ALICE, in(at, "d"), Mode.of(0755)))
+                  .runOk(new MakeDirectory(fixture.tick(), ALICE, in(current, "d"), Mode.of(0755)))
                   .ids()
                   .get(0));
     }
-    return at;
+    return current;
   }
 
   @Test
-  void scatteredWritesIntoAFileOfManyPiecesLookAtEachAboutOnce() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    long session = fixture.session(ALICE);
-    fixture.done(pieces(session, 1_500, 0, 2));
-    CommitFile scattered = pieces(session, 500, 0, 6);
+  void scatteredWritesReadEachExtentAboutOnce() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    long session = fixture.openSession(ALICE);
+    fixture.runOk(oneByteWrites(session, 1_500, 0, 2));
+    CommitFile scattered = oneByteWrites(session, 500, 0, 6);
 
-    assertInstanceOf(Outcome.Done.class, counted(scattered));
+    assertInstanceOf(Outcome.Done.class, runCountingReads(scattered));
 
     assertTrue(rows < 20_000, rows + " rows");
-    fixture.done(scattered);
-    assertEquals(1_500, fixture.store().scan(Extent.of(Scene.NAMESPACE, file.id()), 9_999).size());
+    fixture.runOk(scattered);
+    assertEquals(
+        1_500, fixture.store().scan(Extent.of(MetadataFixture.NAMESPACE, file.id()), 9_999).size());
   }
 
   @Test
-  void scatteredWritesDoNotPayForThoseBeforeThemInTheirBatch() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    long session = fixture.session(ALICE);
-    fixture.done(pieces(session, 1, 0, 1));
-    shatter(file, 50_000);
-    Batch batch = new Batch(new Counting());
+  void scatteredWriteCostIsIndependentOfEarlierWritesInBatch() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    long session = fixture.openSession(ALICE);
+    fixture.runOk(oneByteWrites(session, 1, 0, 1));
+    splitIntoExtents(file, 50_000);
+    Batch batch = new Batch(new CountingReader());
 
-    for (CommitFile commit : List.of(pieces(session, 200, 0, 250), pieces(session, 200, 9, 250))) {
+    for (CommitFile commit :
+        List.of(oneByteWrites(session, 200, 0, 250), oneByteWrites(session, 200, 9, 250))) {
       Submission submission = new Submission(ALICE, Optional.empty(), commit);
       assertInstanceOf(Outcome.Done.class, batch.execute(submission));
     }
@@ -130,12 +133,13 @@ class BoundedWorkTest {
     assertTrue(rows < 400 * 60 && scans < 400 * 4, rows + " rows in " + scans + " scans");
   }
 
-  /// Extents of one byte, one behind the other, all in the file's first chunk.
-  private void shatter(Inode file, int extents) {
+  /// Gives the file contiguous one-byte extents that all reference its first chunk.
+  private void splitIntoExtents(Inode file, int extents) {
     Chunk chunk = fixture.store().all(Chunk.class).getFirst();
     List<Change> changes = new ArrayList<>();
     for (int i = 0; i < extents; i++) {
-      changes.add(new Change.Put(new Extent(Scene.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
+      changes.add(
+          new Change.Put(new Extent(MetadataFixture.NAMESPACE, file.id(), i, chunk.id(), 0, 1)));
     }
     changes.add(new Change.Put(chunk.withLiveBytes(extents)));
     changes.add(new Change.Put(fixture.stat("f").withContent(extents, 0, 0)));
@@ -143,61 +147,64 @@ class BoundedWorkTest {
   }
 
   @Test
-  void aPlaceAmongManyPiecesIsFoundWithoutThoseBeforeIt() throws Exception {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    long session = fixture.session(ALICE);
-    fixture.done(pieces(session, 1, 0, 1));
-    shatter(file, 50_000);
+  void offsetLookupSkipsPrecedingExtents() throws Exception {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    long session = fixture.openSession(ALICE);
+    fixture.runOk(oneByteWrites(session, 1, 0, 1));
+    splitIntoExtents(file, 50_000);
 
-    assertInstanceOf(Outcome.Done.class, counted(pieces(session, 1, 40_000, 1)));
+    assertInstanceOf(Outcome.Done.class, runCountingReads(oneByteWrites(session, 1, 40_000, 1)));
     OpenForRead read = new OpenForRead(ALICE, at("f"), 40_000, 1, 0);
-    assertEquals(40_000, read.execute(new Counting()).extents().getFirst().offset());
+    assertEquals(40_000, read.execute(new CountingReader()).extents().getFirst().offset());
 
     assertTrue(rows < 300, rows + " rows");
   }
 
   @Test
-  void theChunksOfACommitCoverSoManyExtentsTogether() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    long session = fixture.session(ALICE);
-    fixture.done(pieces(session, 1, 0, 1));
+  void overwriteLimitAppliesToWholeCommit() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    long session = fixture.openSession(ALICE);
+    fixture.runOk(oneByteWrites(session, 1, 0, 1));
     int each = FileContent.MAX_OVERWRITTEN / 2 + 1;
-    shatter(file, 2 * each);
-    List<ChunkId> chunks = fixture.chunks(ALICE, session, 2);
-    NewChunk first = fixture.written(session, chunks.get(0), 0, each, 3);
-    NewChunk second = fixture.written(session, chunks.get(1), each, each, 3);
+    splitIntoExtents(file, 2 * each);
+    List<ChunkId> chunks = fixture.allocateChunks(ALICE, session, 2);
+    NewChunk first = fixture.writtenChunk(session, chunks.get(0), 0, each, 3);
+    NewChunk second = fixture.writtenChunk(session, chunks.get(1), each, each, 3);
 
-    fixture.rejected(ErrorCode.FILE_TOO_LARGE, fixture.commit(ALICE, session, file, first, second));
+    fixture.assertRejected(
+        ErrorCode.FILE_TOO_LARGE, fixture.commit(ALICE, session, file, first, second));
 
-    fixture.done(fixture.commit(ALICE, session, file, first));
-    fixture.done(fixture.commit(ALICE, session, file, second));
+    fixture.runOk(fixture.commit(ALICE, session, file, first));
+    fixture.runOk(fixture.commit(ALICE, session, file, second));
   }
 
   @Test
-  void aChangeOfAFileIsNotToldForAnyNumberOfDeepNames() {
-    fixture.file(ALICE, "f", 0644);
+  void feedWorkIsBoundedForManyDeepHardLinks() {
+    fixture.createFile(ALICE, "f", 0644);
     for (int i = 0; i < 80; i++) {
-      fixture.done(new MakeLink(fixture.tick(), ALICE, at("f"), in(chain("c" + i, 100), "f")));
+      fixture.runOk(
+          new MakeLink(fixture.tick(), ALICE, at("f"), in(nestDirectories("c" + i, 100), "f")));
     }
 
-    assertInstanceOf(Outcome.Done.class, counted(new Truncate(fixture.tick(), ALICE, at("f"), 1)));
+    assertInstanceOf(
+        Outcome.Done.class, runCountingReads(new Truncate(fixture.tick(), ALICE, at("f"), 1)));
 
     assertTrue(rows < FeedWriter.MAX_DIRECTORIES + FeedWriter.MAX_DEPTH, rows + " rows");
   }
 
   @Test
-  void deepFilesAreAppendedAFewAtATime() {
-    fixture.file(ALICE, "f", 0644);
-    InodeId bottom = chain("c", 400);
+  void concatenateLimitsTotalDepthOfSources() {
+    fixture.createFile(ALICE, "f", 0644);
+    InodeId bottom = nestDirectories("c", 400);
     List<FileTarget> sources = IntStream.range(0, 300).mapToObj(i -> in(bottom, "s" + i)).toList();
     CreateFile.Empty empty =
-        new CreateFile.Empty(Scene.KEY, new AllocationRequest(0, 0, 0, List.of(), 0));
+        new CreateFile.Empty(MetadataFixture.KEY, new AllocationRequest(0, 0, 0, List.of(), 0));
     sources.forEach(
         source ->
-            fixture.done(new CreateFile(fixture.tick(), ALICE, source, Mode.of(0644), empty)));
+            fixture.runOk(new CreateFile(fixture.tick(), ALICE, source, Mode.of(0644), empty)));
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT, new Concatenate(fixture.tick(), ALICE, at("f"), sources));
-    fixture.done(new Concatenate(fixture.tick(), ALICE, at("f"), sources.subList(0, 200)));
+    fixture.runOk(new Concatenate(fixture.tick(), ALICE, at("f"), sources.subList(0, 200)));
   }
 }

@@ -1,15 +1,15 @@
 package io.skerry.metadata.rules.inode;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.DeleteTree;
@@ -31,29 +31,29 @@ import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Bob's tree "t" goes only if he could remove each name in it.
+/// P5: bob can delete the tree `t` only if bob could delete each of its entries individually.
 class P5TreeRemovalTest {
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
   @BeforeEach
-  void bobHasATreeAndAliceSomethingPrivateInABoxOfHis() {
-    fixture.directory(BOB, "t", 0777);
-    fixture.directory(BOB, "box", 0777);
-    fixture.directory(ALICE, "box/private", 0700);
-    fixture.file(ALICE, "box/private/f", 0600);
+  void setUp() {
+    fixture.mkdir(BOB, "t", 0777);
+    fixture.mkdir(BOB, "box", 0777);
+    fixture.mkdir(ALICE, "box/private", 0700);
+    fixture.createFile(ALICE, "box/private/f", 0600);
   }
 
-  private DeleteTree removal(Optional<TreeDeleteCheck> inspected) {
-    return new DeleteTree(fixture.tick(), BOB, at("t"), /* forGood= */ false, inspected);
+  private DeleteTree removal(Optional<TreeDeleteCheck> priorCheck) {
+    return new DeleteTree(fixture.tick(), BOB, at("t"), /* forGood= */ false, priorCheck);
   }
 
   private Rename move(String from, String to) {
     return new Rename(fixture.tick(), BOB, at(from), at(to), Rename.RenameMode.NO_REPLACE);
   }
 
-  private void makeLarge() {
+  private void growTree() {
     for (int i = 0; i < TreeDeleteCheck.MAX_ROWS + 300; i++) {
-      fixture.directory(BOB, "t/m" + i, 0755);
+      fixture.mkdir(BOB, "t/m" + i, 0755);
     }
   }
 
@@ -61,108 +61,108 @@ class P5TreeRemovalTest {
     return removal(Optional.empty()).prepare(fixture.store()).map(DeleteTree.Prepared::priorCheck);
   }
 
-  private DeleteTree prepared(Optional<TreeDeleteCheck> begun) {
-    Optional<DeleteTree.Prepared> step = removal(begun).prepare(fixture.store());
+  private DeleteTree prepared(Optional<TreeDeleteCheck> partialCheck) {
+    Optional<DeleteTree.Prepared> step = removal(partialCheck).prepare(fixture.store());
     if (step.isEmpty()) {
-      return removal(begun);
+      return removal(partialCheck);
     }
-    Optional<TreeDeleteCheck> known = Optional.of(step.get().priorCheck());
-    return step.get().finished() ? removal(known) : prepared(known);
+    Optional<TreeDeleteCheck> check = Optional.of(step.get().priorCheck());
+    return step.get().finished() ? removal(check) : prepared(check);
   }
 
   @Test
-  void aDirectoryThatHeCannotEmptyKeepsAllOfTheTreeAndIsNamed() {
-    fixture.done(move("box", "t/box"));
+  void protectedSubdirectoryBlocksDeletionAndIsReported() {
+    fixture.runOk(move("box", "t/box"));
 
     assertEquals(
         Outcome.rejected(
             ErrorCode.PERMISSION_DENIED,
-            "Permission denied: its directory box/private may not be emptied; nothing was removed"),
+            "Permission denied: subdirectory box/private cannot be emptied; nothing was removed"),
         fixture.run(removal(Optional.empty())));
     assertTrue(fixture.exists("t/box/private/f"));
-    fixture.done(new DeleteTree(fixture.tick(), ADMIN, at("t")));
+    fixture.runOk(new DeleteTree(fixture.tick(), ADMIN, at("t")));
   }
 
   @Test
-  void emptyOpenAndOwnDirectoriesGo() {
-    fixture.directory(ALICE, "t/empty", 0700);
-    fixture.directory(ALICE, "t/open", 0777);
-    fixture.file(ALICE, "t/open/f", 0600);
-    fixture.directory(BOB, "t/own", 0555);
-    fixture.file(ADMIN, "t/own/f", 0600);
+  void emptyWritableAndOwnedDirectoriesAreDeleted() {
+    fixture.mkdir(ALICE, "t/empty", 0700);
+    fixture.mkdir(ALICE, "t/open", 0777);
+    fixture.createFile(ALICE, "t/open/f", 0600);
+    fixture.mkdir(BOB, "t/own", 0555);
+    fixture.createFile(ADMIN, "t/own/f", 0600);
 
-    fixture.done(removal(Optional.empty()));
+    fixture.runOk(removal(Optional.empty()));
   }
 
   @Test
-  void aStickyDirectoryKeepsWhatBelongsToOthers() {
-    fixture.directory(ALICE, "t/tmp", 01777);
-    fixture.file(BOB, "t/tmp/his", 0644);
-    fixture.file(ALICE, "t/tmp/hers", 0666);
+  void stickyDirectoryProtectsFilesOfOtherUsers() {
+    fixture.mkdir(ALICE, "t/tmp", 01777);
+    fixture.createFile(BOB, "t/tmp/his", 0644);
+    fixture.createFile(ALICE, "t/tmp/hers", 0666);
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, removal(Optional.empty()));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("t/tmp/hers")));
-    fixture.done(removal(Optional.empty()));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, removal(Optional.empty()));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("t/tmp/hers")));
+    fixture.runOk(removal(Optional.empty()));
   }
 
   @Test
-  void whatAliceHasPutIntoTheTrashHeDoesNotDestroyThere() {
-    Namespace demo = fixture.store().get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
+  void treeTrashedByAnotherUserCannotBeEmptied() {
+    Namespace demo = fixture.store().get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
     fixture.store().commit(1_000, List.of(new Change.Put(demo.withTrashSeconds(3_600))));
-    long number = fixture.done(new DeleteTree(fixture.tick(), ALICE, at("box"))).ids().get(1);
+    long entryId = fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("box"))).ids().get(1);
 
-    assertEquals(Outcome.done(0L), fixture.run(emptying(BOB, number)));
-    assertEquals(Outcome.done(1L), fixture.run(emptying(ALICE, number)));
+    assertEquals(Outcome.done(0L), fixture.run(emptyTrash(BOB, entryId)));
+    assertEquals(Outcome.done(1L), fixture.run(emptyTrash(ALICE, entryId)));
   }
 
-  private EmptyTrash emptying(Caller caller, long number) {
-    return new EmptyTrash(fixture.tick(), caller, Scene.NAMESPACE, List.of(number));
+  private EmptyTrash emptyTrash(Caller caller, long entryId) {
+    return new EmptyTrash(fixture.tick(), caller, MetadataFixture.NAMESPACE, List.of(entryId));
   }
 
   @Test
-  void aLargeTreeGoesOnlyAfterItsInspection() {
-    makeLarge();
+  void largeTreeRequiresPriorCheck() {
+    growTree();
 
-    fixture.rejected(ErrorCode.RETRY, removal(Optional.empty()));
-    fixture.done(prepared(Optional.empty()));
+    fixture.assertRejected(ErrorCode.RETRY, removal(Optional.empty()));
+    fixture.runOk(prepared(Optional.empty()));
     assertFalse(fixture.exists("t"));
   }
 
   @Test
-  void theFilesOfDirectoriesWithoutOthersAreNotLookedAt() {
+  void checkSkipsFilesOfLeafDirectories() {
     for (int i = 0; i < TreeDeleteCheck.MAX_ROWS + 300; i++) {
-      fixture.file(BOB, "t/f" + i, 0644);
+      fixture.createFile(BOB, "t/f" + i, 0644);
     }
 
-    fixture.done(removal(Optional.empty()));
+    fixture.runOk(removal(Optional.empty()));
   }
 
   @Test
-  void whatIsRenamedToWhereTheInspectionHasBeenIsFound() {
-    makeLarge();
-    fixture.done(move("box", "t/z"));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(Optional.empty()));
+  void renameBehindCheckCursorIsDetected() {
+    growTree();
+    fixture.runOk(move("box", "t/z"));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, prepared(Optional.empty()));
 
-    Optional<TreeDeleteCheck> begun = firstStep();
-    fixture.done(move("t/z", "t/a"));
+    Optional<TreeDeleteCheck> partialCheck = firstStep();
+    fixture.runOk(move("t/z", "t/a"));
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(begun));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, prepared(partialCheck));
   }
 
   @Test
-  void whatIsMovedInAfterTheInspectionIsFound() {
-    makeLarge();
+  void moveIntoTreeAfterCheckIsDetected() {
+    growTree();
     DeleteTree removal = prepared(Optional.empty());
-    fixture.done(move("box", "t/m7/box"));
+    fixture.runOk(move("box", "t/m7/box"));
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, removal);
-    fixture.done(move("t/m7/box", "box"));
-    fixture.done(removal);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, removal);
+    fixture.runOk(move("t/m7/box", "box"));
+    fixture.runOk(removal);
   }
 
   @Test
-  void whatIsMovedInByTheSameBatchIsFound() {
-    makeLarge();
+  void moveIntoTreeInSameBatchIsDetected() {
+    growTree();
     DeleteTree removal = prepared(Optional.empty());
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE);
 
@@ -175,39 +175,39 @@ class P5TreeRemovalTest {
   }
 
   @Test
-  void whatIsMadeOrClosedAfterTheInspectionIsFound() {
-    makeLarge();
-    fixture.directory(ALICE, "t/tmp", 01777);
-    fixture.directory(ALICE, "t/late", 0700);
+  void creationOrPermissionChangeAfterCheckIsDetected() {
+    growTree();
+    fixture.mkdir(ALICE, "t/tmp", 01777);
+    fixture.mkdir(ALICE, "t/late", 0700);
     DeleteTree removal = prepared(Optional.empty());
 
     for (String path : List.of("t/tmp/hers", "t/late/hers")) {
-      fixture.file(ALICE, path, 0666);
-      fixture.rejected(ErrorCode.PERMISSION_DENIED, removal);
-      fixture.done(new Unlink(fixture.tick(), ALICE, at(path)));
+      fixture.createFile(ALICE, path, 0666);
+      fixture.assertRejected(ErrorCode.PERMISSION_DENIED, removal);
+      fixture.runOk(new Unlink(fixture.tick(), ALICE, at(path)));
     }
-    fixture.done(change("t", OptionalInt.of(01777), OptionalInt.of(ALICE.uid())));
+    fixture.runOk(change("t", OptionalInt.of(01777), OptionalInt.of(ALICE.uid())));
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
   }
 
   @Test
-  void touchingALargeDirectoryDoesNotBeginTheInspectionAnew() {
-    makeLarge();
+  void harmlessChmodDoesNotRestartCheck() {
+    growTree();
     DeleteTree removal = prepared(Optional.empty());
-    fixture.done(change("t", OptionalInt.of(0755), OptionalInt.empty()));
+    fixture.runOk(change("t", OptionalInt.of(0755), OptionalInt.empty()));
 
-    fixture.done(removal);
+    fixture.runOk(removal);
   }
 
   @Test
-  void whatHasGoneForGoodMeanwhileIsNotInTheWay() {
-    makeLarge();
+  void permanentlyDeletedSubtreeDoesNotBlockDeletion() {
+    growTree();
     DeleteTree removal = prepared(Optional.empty());
-    fixture.done(move("box", "t/box"));
-    fixture.done(new DeleteTree(fixture.tick(), ADMIN, at("t/box"), /* forGood= */ true));
+    fixture.runOk(move("box", "t/box"));
+    fixture.runOk(new DeleteTree(fixture.tick(), ADMIN, at("t/box"), /* forGood= */ true));
 
-    fixture.done(removal);
+    fixture.runOk(removal);
   }
 
   private SetAttributes change(String path, OptionalInt mode, OptionalInt uid) {
@@ -216,18 +216,18 @@ class P5TreeRemovalTest {
   }
 
   @Test
-  void anInspectionCountsNeitherForAnotherTreeNorAcrossLostEvents() {
-    makeLarge();
+  void checkIsInvalidForAnotherTreeOrAfterFeedTrim() {
+    growTree();
     DeleteTree removal = prepared(Optional.empty());
-    fixture.done(move("t", "aside"));
-    fixture.done(move("box", "t"));
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, removal);
+    fixture.runOk(move("t", "aside"));
+    fixture.runOk(move("box", "t"));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, removal);
 
-    fixture.done(move("t", "aside/z"));
-    fixture.done(move("aside", "t"));
-    fixture.done(new TrimFeed(Scene.NAMESPACE, Long.MAX_VALUE));
+    fixture.runOk(move("t", "aside/z"));
+    fixture.runOk(move("aside", "t"));
+    fixture.runOk(new TrimFeed(MetadataFixture.NAMESPACE, Long.MAX_VALUE));
 
-    fixture.rejected(ErrorCode.RETRY, removal);
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
+    fixture.assertRejected(ErrorCode.RETRY, removal);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
   }
 }

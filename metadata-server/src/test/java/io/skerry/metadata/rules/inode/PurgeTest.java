@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.inode;
 
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeSymbolicLink;
@@ -34,31 +34,34 @@ import org.junit.jupiter.api.Test;
 class PurgeTest {
   private static final int ROWS = 40;
 
-  private final Scene fixture = new Scene();
-  private final long session = fixture.session(ALICE);
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final long session = fixture.openSession(ALICE);
 
   private Inode fileOf(String path, int chunks) {
-    Inode file = fixture.file(ALICE, path, 0644);
+    Inode file = fixture.createFile(ALICE, path, 0644);
     List<NewChunk> written = new ArrayList<>();
     List<ChunkId> ids = new ArrayList<>();
     while (ids.size() < chunks) {
-      ids.addAll(fixture.chunks(ALICE, session, Math.min(1_000, chunks - ids.size())));
+      ids.addAll(fixture.allocateChunks(ALICE, session, Math.min(1_000, chunks - ids.size())));
     }
     for (ChunkId id : ids) {
-      written.add(fixture.written(session, id, 10L * written.size(), 10, 3));
+      written.add(fixture.writtenChunk(session, id, 10L * written.size(), 10, 3));
     }
-    fixture.done(fixture.commit(ALICE, session, file, written.toArray(NewChunk[]::new)));
+    fixture.runOk(fixture.commit(ALICE, session, file, written.toArray(NewChunk[]::new)));
     return file;
   }
 
-  /// Purges to the end and answers how many steps it took.
+  /// Runs the purge to completion and returns the number of steps.
   private int purge() {
     for (int steps = 1; ; steps++) {
       long before = fixture.store().rows().size();
-      long left =
-          fixture.done(new PurgeStep(fixture.tick(), ROWS, PurgeStep.Start.BEGINNING)).ids().get(0);
+      long remaining =
+          fixture
+              .runOk(new PurgeStep(fixture.tick(), ROWS, PurgeStep.Start.BEGINNING))
+              .ids()
+              .get(0);
       assertTrue(Math.abs(before - fixture.store().rows().size()) <= 2 * ROWS);
-      if (left == 0) {
+      if (remaining == 0) {
         return steps;
       }
     }
@@ -77,14 +80,14 @@ class PurgeTest {
   }
 
   @Test
-  void aTreeGoesInBoundedStepsAndNothingIsForgotten() {
-    fixture.directory(ALICE, "d", 0755);
+  void treeIsPurgedCompletelyInBoundedSteps() {
+    fixture.mkdir(ALICE, "d", 0755);
     for (int i = 0; i < 30; i++) {
-      fixture.directory(ALICE, "d/sub" + i, 0755);
+      fixture.mkdir(ALICE, "d/sub" + i, 0755);
       fileOf("d/sub" + i + "/f", 2);
-      fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("d/sub" + i + "/link"), "f"));
+      fixture.runOk(new MakeSymbolicLink(fixture.tick(), ALICE, at("d/sub" + i + "/link"), "f"));
     }
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d")));
     assertFalse(fixture.exists("d"));
 
     assertTrue(purge() > 5);
@@ -93,9 +96,9 @@ class PurgeTest {
   }
 
   @Test
-  void aLongFileIsDetachedAndPurgedInSteps() {
+  void fileWithManyExtentsIsDetachedAndPurgedInSteps() {
     fileOf("long", Inodes.MAX_IMMEDIATE_EXTENTS + 1);
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("long")));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("long")));
     assertEquals(1, fixture.store().all(DetachedInode.class).size());
     assertFalse(fixture.exists("long"));
 
@@ -105,29 +108,29 @@ class PurgeTest {
   }
 
   @Test
-  void whatIsDetachedCannotBeReachedByNumber() {
-    fixture.directory(ALICE, "d", 0755);
-    Inode inner = fixture.directory(ALICE, "d/inner", 0755);
-    fixture.file(ALICE, "d/inner/f", 0644);
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
+  void detachedTreeIsUnreachableByInodeId() {
+    fixture.mkdir(ALICE, "d", 0755);
+    Inode inner = fixture.mkdir(ALICE, "d/inner", 0755);
+    fixture.createFile(ALICE, "d/inner/f", 0644);
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d")));
 
     FileTarget target = new FileTarget(NAMESPACE, inner.id(), at("late").names());
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.STALE, new MakeDirectory(fixture.tick(), ALICE, target, Mode.of(0755)));
   }
 
   @Test
-  void removeDirectoryTakesEmptyOnesOnly() {
-    fixture.directory(ALICE, "d", 0755);
-    fixture.file(ALICE, "d/f", 0644);
+  void removeDirectoryRequiresEmptyDirectory() {
+    fixture.mkdir(ALICE, "d", 0755);
+    fixture.createFile(ALICE, "d/f", 0644);
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.DIRECTORY_NOT_EMPTY, new RemoveDirectory(fixture.tick(), ALICE, at("d")));
-    fixture.rejected(ErrorCode.IS_A_DIRECTORY, new Unlink(fixture.tick(), ALICE, at("d")));
-    fixture.rejected(
+    fixture.assertRejected(ErrorCode.IS_A_DIRECTORY, new Unlink(fixture.tick(), ALICE, at("d")));
+    fixture.assertRejected(
         ErrorCode.NOT_A_DIRECTORY, new RemoveDirectory(fixture.tick(), ALICE, at("d/f")));
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("d/f")));
-    fixture.done(new RemoveDirectory(fixture.tick(), ALICE, at("d")));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("d/f")));
+    fixture.runOk(new RemoveDirectory(fixture.tick(), ALICE, at("d")));
     assertEmpty();
   }
 }

@@ -1,16 +1,16 @@
 package io.skerry.metadata.rules.path;
 
-import static io.skerry.metadata.command.Scene.ADMIN;
-import static io.skerry.metadata.command.Scene.ALICE;
-import static io.skerry.metadata.command.Scene.BOB;
-import static io.skerry.metadata.command.Scene.NAMESPACE;
-import static io.skerry.metadata.command.Scene.at;
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Scene;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeLink;
@@ -37,9 +37,9 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Hard links, symbolic links and special files.
+/// Tests hard links, symbolic links and special files.
 class LinkTest {
-  private final Scene fixture = new Scene();
+  private final MetadataFixture fixture = new MetadataFixture();
 
   private static FileTarget followed(String path) {
     return new FileTarget(NAMESPACE, InodeId.ROOT, at(path).names(), true);
@@ -49,99 +49,100 @@ class LinkTest {
     return new Lookup(caller, target).execute(fixture.store());
   }
 
-  private void refused(ErrorCode code, Caller caller, FileTarget target) {
+  private void assertLookupFails(ErrorCode code, Caller caller, FileTarget target) {
     assertEquals(code, assertThrows(RejectedException.class, () -> find(caller, target)).code());
   }
 
   private void link(Caller caller, String existing, String name) {
-    fixture.done(new MakeLink(fixture.tick(), caller, at(existing), at(name)));
+    fixture.runOk(new MakeLink(fixture.tick(), caller, at(existing), at(name)));
   }
 
-  private void symbolic(String name, String text) {
-    fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at(name), text));
+  private void symlink(String name, String target) {
+    fixture.runOk(new MakeSymbolicLink(fixture.tick(), ALICE, at(name), target));
   }
 
   @Test
-  void aFileLivesAsLongAsItHasAName() {
-    long session = fixture.session(ALICE);
-    Inode file = fixture.file(ALICE, "f", 0644);
-    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
-    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 10, 2)));
-    fixture.directory(ALICE, "d", 0755);
+  void fileIsDeletedWithLastLink() {
+    long session = fixture.openSession(ALICE);
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
+    fixture.runOk(
+        fixture.commit(ALICE, session, file, fixture.writtenChunk(session, chunk, 0, 10, 2)));
+    fixture.mkdir(ALICE, "d", 0755);
     link(ALICE, "f", "d/g");
 
     assertEquals(2, fixture.stat("d/g").links());
     assertEquals(file.id(), fixture.stat("d/g").id());
-    fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
+    fixture.runOk(new Unlink(fixture.tick(), ALICE, at("f")));
     assertEquals(1, fixture.stat("d/g").links());
     assertTrue(fixture.store().get(Chunk.key(chunk)).isPresent());
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
-    fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.runOk(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
     assertFalse(fixture.store().get(Chunk.key(chunk)).isPresent());
   }
 
   @Test
-  void purgingATreeTakesOneNameOfAFileOnly() {
-    fixture.directory(ALICE, "d", 0755);
-    fixture.file(ALICE, "d/f", 0644);
+  void purgePreservesLinksOutsideTree() {
+    fixture.mkdir(ALICE, "d", 0755);
+    fixture.createFile(ALICE, "d/f", 0644);
     link(ALICE, "d/f", "kept");
-    fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
-    fixture.done(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d")));
+    fixture.runOk(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
 
     assertEquals(1, fixture.stat("kept").links());
   }
 
   @Test
-  void directoriesAndFilesOfOthersAreNotLinked() {
-    fixture.directory(ALICE, "d", 0777);
-    fixture.file(ALICE, "secret", 0644);
-    fixture.file(ALICE, "shared", 0666);
-    fixture.file(ALICE, "program", 04777);
+  void linksToDirectoriesAndProtectedFilesAreRejected() {
+    fixture.mkdir(ALICE, "d", 0777);
+    fixture.createFile(ALICE, "secret", 0644);
+    fixture.createFile(ALICE, "shared", 0666);
+    fixture.createFile(ALICE, "program", 04777);
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), ALICE, at("d"), at("e")));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), BOB, at("secret"), at("mine")));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.NOT_PERMITTED, new MakeLink(fixture.tick(), BOB, at("program"), at("mine")));
     link(BOB, "shared", "mine");
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.ALREADY_EXISTS, new MakeLink(fixture.tick(), ALICE, at("secret"), at("mine")));
     FileTarget elsewhere = new FileTarget(2, InodeId.ROOT, List.of(new Name("x")));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.CROSS_NAMESPACE, new MakeLink(fixture.tick(), ALICE, at("secret"), elsewhere));
   }
 
   @Test
-  void aFileHasAtMostSoManyNames() {
-    Inode file = fixture.file(ALICE, "f", 0644);
+  void linkCountIsLimited() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
     fixture
         .store()
         .commit(
             fixture.store().appliedIndex() + 1,
             List.of(new io.skerry.metadata.state.Change.Put(file.withLinks(MakeLink.MAX_LINKS))));
 
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.TOO_MANY_LINKS, new MakeLink(fixture.tick(), ALICE, at("f"), at("g")));
   }
 
   @Test
-  void renamingOneNameOverAnotherOfTheSameFileDoesNothing() {
-    fixture.file(ALICE, "f", 0644);
+  void renameBetweenLinksOfSameFileIsNoOp() {
+    fixture.createFile(ALICE, "f", 0644);
     link(ALICE, "f", "g");
-    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("g"), Rename.RenameMode.REPLACE));
+    fixture.runOk(new Rename(fixture.tick(), ALICE, at("f"), at("g"), Rename.RenameMode.REPLACE));
 
     assertEquals(2, fixture.stat("f").links());
     assertTrue(fixture.exists("g"));
   }
 
   @Test
-  void exchangeSwapsWhateverIsThere() {
-    Inode file = fixture.file(ALICE, "f", 0644);
-    fixture.directory(ALICE, "d", 0755);
-    Inode inner = fixture.directory(ALICE, "d/sub", 0755);
-    fixture.file(ALICE, "d/sub/x", 0644);
-    fixture.done(
+  void exchangeSwapsFileAndDirectory() {
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    fixture.mkdir(ALICE, "d", 0755);
+    Inode inner = fixture.mkdir(ALICE, "d/sub", 0755);
+    fixture.createFile(ALICE, "d/sub/x", 0644);
+    fixture.runOk(
         new Rename(fixture.tick(), ALICE, at("f"), at("d/sub"), Rename.RenameMode.EXCHANGE));
 
     assertEquals(inner.id(), fixture.stat("f").id());
@@ -150,44 +151,44 @@ class LinkTest {
     assertEquals(4, fixture.stat("").links());
     assertEquals(2, fixture.stat("d").links());
     assertTrue(fixture.exists("f/x"));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.NOT_FOUND,
         new Rename(fixture.tick(), ALICE, at("f"), at("none"), Rename.RenameMode.EXCHANGE));
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         new Rename(fixture.tick(), ALICE, at("f/x"), at("f"), Rename.RenameMode.EXCHANGE));
   }
 
   @Test
-  void linksInsidePathsAreFollowed() throws RejectedException {
-    fixture.directory(ALICE, "a", 0755);
-    fixture.directory(ALICE, "a/b", 0755);
-    Inode file = fixture.file(ALICE, "a/f", 0644);
-    symbolic("a/b/up", "../f");
-    symbolic("absolute", "/demo/a/b/up");
-    symbolic("dots", "a/./b/../../a/");
+  void symlinksInPathsAreFollowed() throws RejectedException {
+    fixture.mkdir(ALICE, "a", 0755);
+    fixture.mkdir(ALICE, "a/b", 0755);
+    Inode file = fixture.createFile(ALICE, "a/f", 0644);
+    symlink("a/b/up", "../f");
+    symlink("absolute", "/demo/a/b/up");
+    symlink("dots", "a/./b/../../a/");
 
     assertEquals(file.id(), find(ALICE, followed("a/b/up")).id());
     assertEquals(file.id(), find(ALICE, followed("absolute")).id());
     assertEquals(file.id(), find(ALICE, at("dots/f")).id());
     assertEquals(FileType.DIRECTORY, find(ALICE, followed("dots")).type());
     assertEquals(FileType.SYMBOLIC_LINK, find(ALICE, at("absolute")).type());
-    refused(ErrorCode.NOT_A_DIRECTORY, ALICE, at("absolute/x"));
+    assertLookupFails(ErrorCode.NOT_A_DIRECTORY, ALICE, at("absolute/x"));
   }
 
   @Test
-  void linksThatLeadNowhereSaySo() {
-    symbolic("self", "self");
-    symbolic("none", "nothing/here");
-    symbolic("away", "/elsewhere/f");
-    symbolic("file", "plain/");
-    fixture.file(ALICE, "plain", 0644);
+  void unresolvableSymlinksReturnSpecificErrors() {
+    symlink("self", "self");
+    symlink("none", "nothing/here");
+    symlink("away", "/elsewhere/f");
+    symlink("file", "plain/");
+    fixture.createFile(ALICE, "plain", 0644);
 
-    refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("self"));
-    refused(ErrorCode.NOT_FOUND, ALICE, followed("none"));
-    refused(ErrorCode.CROSS_NAMESPACE, ALICE, followed("away"));
-    refused(ErrorCode.NOT_A_DIRECTORY, ALICE, followed("file"));
-    fixture.rejected(
+    assertLookupFails(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("self"));
+    assertLookupFails(ErrorCode.NOT_FOUND, ALICE, followed("none"));
+    assertLookupFails(ErrorCode.CROSS_NAMESPACE, ALICE, followed("away"));
+    assertLookupFails(ErrorCode.NOT_A_DIRECTORY, ALICE, followed("file"));
+    fixture.assertRejected(
         ErrorCode.SYMBOLIC_LINK_LOOP, new Truncate(fixture.tick(), ALICE, at("self"), 0));
     RejectedException unfollowed =
         assertThrows(
@@ -197,39 +198,40 @@ class LinkTest {
   }
 
   @Test
-  void fortyLinksAreFollowedAndNoMore() throws RejectedException {
-    Inode file = fixture.file(ALICE, "l0", 0644);
+  void atMostFortySymlinksAreFollowed() throws RejectedException {
+    Inode file = fixture.createFile(ALICE, "l0", 0644);
     for (int i = 1; i <= LinkWalk.MAX_LINKS + 1; i++) {
-      symbolic("l" + i, "l" + (i - 1));
+      symlink("l" + i, "l" + (i - 1));
     }
 
     assertEquals(file.id(), find(ALICE, followed("l" + LinkWalk.MAX_LINKS)).id());
-    refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("l" + (LinkWalk.MAX_LINKS + 1)));
+    assertLookupFails(
+        ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("l" + (LinkWalk.MAX_LINKS + 1)));
   }
 
   @Test
-  void linksIntoLinksCostNoMoreThanALongPath() {
-    fixture.directory(ALICE, "d", 0755);
+  void nestedSymlinkExpansionIsBounded() {
+    fixture.mkdir(ALICE, "d", 0755);
     for (int i = 0; i < 20; i++) {
-      symbolic("d/l" + i, "./".repeat(500) + (i == 19 ? "." : "l" + (i + 1)));
+      symlink("d/l" + i, "./".repeat(500) + (i == 19 ? "." : "l" + (i + 1)));
     }
 
-    refused(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("d/l0"));
+    assertLookupFails(ErrorCode.SYMBOLIC_LINK_LOOP, ALICE, followed("d/l0"));
   }
 
   @Test
-  void p5LinksDoNotLeadAroundAClosedDirectory() {
-    fixture.directory(ALICE, "closed", 0700);
-    fixture.file(ALICE, "closed/f", 0666);
-    symbolic("door", "closed/f");
+  void p5SymlinkDoesNotBypassDirectoryPermissions() {
+    fixture.mkdir(ALICE, "closed", 0700);
+    fixture.createFile(ALICE, "closed/f", 0666);
+    symlink("link", "closed/f");
 
-    refused(ErrorCode.PERMISSION_DENIED, BOB, followed("door"));
+    assertLookupFails(ErrorCode.PERMISSION_DENIED, BOB, followed("link"));
   }
 
   @Test
-  void aNewFileAppearsWhereADanglingLinkPoints() {
-    fixture.directory(ALICE, "d", 0755);
-    symbolic("link", "d/new");
+  void createFollowsDanglingSymlink() {
+    fixture.mkdir(ALICE, "d", 0755);
+    symlink("link", "d/new");
     AllocationRequest none = new AllocationRequest(0, 0, 0, List.of(), 0);
     CreateFile create =
         new CreateFile(
@@ -237,21 +239,22 @@ class LinkTest {
             ALICE,
             followed("link"),
             Mode.of(0644),
-            new CreateFile.Empty(Scene.KEY, none));
-    fixture.done(create);
+            new CreateFile.Empty(MetadataFixture.KEY, none));
+    fixture.runOk(create);
 
     assertEquals(FileType.REGULAR, fixture.stat("d/new").type());
-    fixture.rejected(ErrorCode.ALREADY_EXISTS, create);
+    fixture.assertRejected(ErrorCode.ALREADY_EXISTS, create);
   }
 
   @Test
-  void onlyAdministratorsMakeDevices() {
-    fixture.done(new MakeNode(fixture.tick(), BOB, at("p"), FileType.FIFO, new Mode(0666, 022), 9));
-    fixture.rejected(
+  void onlyAdministratorsCreateDevices() {
+    fixture.runOk(
+        new MakeNode(fixture.tick(), BOB, at("p"), FileType.FIFO, new Mode(0666, 022), 9));
+    fixture.assertRejected(
         ErrorCode.NOT_PERMITTED,
         new MakeNode(
             fixture.tick(), BOB, at("c"), FileType.CHARACTER_DEVICE, Mode.of(0666), 5L << 32 | 1));
-    fixture.done(
+    fixture.runOk(
         new MakeNode(
             fixture.tick(),
             ADMIN,
@@ -263,23 +266,24 @@ class LinkTest {
     assertEquals(0644, fixture.stat("p").ownership().mode());
     assertEquals(0, fixture.stat("p").extras().device());
     assertEquals(5L << 32 | 1, fixture.stat("c").extras().device());
-    fixture.rejected(ErrorCode.NO_SUCH_DEVICE, new Truncate(fixture.tick(), BOB, at("p"), 0));
+    fixture.assertRejected(ErrorCode.NO_SUCH_DEVICE, new Truncate(fixture.tick(), BOB, at("p"), 0));
   }
 
   @Test
-  void aHoleGivesItsBytesBackAndKeepsTheSize() {
-    long session = fixture.session(ALICE);
-    Inode file = fixture.file(ALICE, "f", 0644);
-    ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
-    fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, chunk, 0, 100, 2)));
-    fixture.done(new PunchHole(fixture.tick(), ALICE, at("f"), 20, 30));
+  void punchHoleFreesBytesAndKeepsSize() {
+    long session = fixture.openSession(ALICE);
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
+    fixture.runOk(
+        fixture.commit(ALICE, session, file, fixture.writtenChunk(session, chunk, 0, 100, 2)));
+    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at("f"), 20, 30));
 
     assertEquals(70, fixture.store().get(Chunk.key(chunk)).orElseThrow().liveBytes());
     assertEquals(100, fixture.stat("f").size());
-    fixture.done(new PunchHole(fixture.tick(), ALICE, at("f"), 0, Long.MAX_VALUE));
+    fixture.runOk(new PunchHole(fixture.tick(), ALICE, at("f"), 0, Long.MAX_VALUE));
     assertFalse(fixture.store().get(Chunk.key(chunk)).isPresent());
     assertEquals(100, fixture.stat("f").size());
-    fixture.rejected(
+    fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT, new PunchHole(fixture.tick(), ALICE, at("f"), 0, 0));
   }
 }

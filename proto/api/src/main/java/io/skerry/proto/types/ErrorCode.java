@@ -76,7 +76,7 @@ public enum ErrorCode {
   LOCK_LOST(54, "EIO", Status.Code.FAILED_PRECONDITION, false, "Lock lost"),
   /// The change feed was trimmed past the reader's cursor. The reader must list the current state
   /// and resume from there.
-  CURSOR_EXPIRED(55, "EIO", Status.Code.OUT_OF_RANGE, false, "Change feed cursor expired"),
+  CURSOR_EXPIRED(55, "EIO", Status.Code.OUT_OF_RANGE, false, "Cursor expired"),
   /// Every version of the key that wraps the file key was destroyed. The file is permanently
   /// unreadable.
   KEY_DESTROYED(56, "EIO", Status.Code.FAILED_PRECONDITION, false, "Key destroyed"),

@@ -11,13 +11,13 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/// Digests of sets of chunks: fixed values, computed independently, and that order plays no part.
+/// Tests chunk set digests against independently computed values, and for order independence.
 class ChunkDigestTest {
   private static final ChunkId FIRST = ChunkId.of(0xabcdef012345L, 1, 41);
   private static final ChunkId SECOND = ChunkId.of(0xabcdef012345L, 1, 42);
 
   @Test
-  void valuesAreFixed() {
+  void matchesKnownValues() {
     ChunkDigest first = ChunkDigest.of(FIRST, 65_536, 0x11223344);
     ChunkDigest second = ChunkDigest.of(SECOND, 0, 0xffffffff);
     assertEquals(new ChunkDigest(1, 0xd42fbe40947c2e94L, 0xaf2196a9700e4b54L), first);
@@ -28,7 +28,7 @@ class ChunkDigestTest {
   }
 
   @Test
-  void everyFieldCounts() {
+  void everyFieldAffectsDigest() {
     ChunkDigest digest = ChunkDigest.of(FIRST, 5, 6);
     assertNotEquals(digest, ChunkDigest.of(SECOND, 5, 6));
     assertNotEquals(digest, ChunkDigest.of(FIRST, 6, 6));
@@ -36,13 +36,13 @@ class ChunkDigestTest {
   }
 
   @Test
-  void orderPlaysNoPart(TestReporter reporter) {
+  void digestIsOrderIndependent(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    assertDoesNotThrow(() -> addAndTakeAway(new Random(seed)), "-Dseed=" + seed);
+    assertDoesNotThrow(() -> addAndSubtract(new Random(seed)), "-Dseed=" + seed);
   }
 
-  private static void addAndTakeAway(Random random) {
+  private static void addAndSubtract(Random random) {
     List<ChunkDigest> chunks = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
       chunks.add(ChunkDigest.of(ChunkId.of(1, 1, i), random.nextInt(), random.nextInt()));
@@ -50,10 +50,10 @@ class ChunkDigestTest {
     ChunkDigest all = chunks.stream().reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
     Collections.shuffle(chunks, random);
     assertEquals(all, chunks.stream().reduce(ChunkDigest.EMPTY, ChunkDigest::plus));
-    ChunkDigest left = all;
+    ChunkDigest remaining = all;
     for (ChunkDigest chunk : chunks) {
-      left = left.minus(chunk);
+      remaining = remaining.minus(chunk);
     }
-    assertEquals(ChunkDigest.EMPTY, left);
+    assertEquals(ChunkDigest.EMPTY, remaining);
   }
 }

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Bytes that two releases must compute alike, written down once.
+/// Test vectors for encodings that must be identical across releases.
 class ContractVectorsTest {
   private static final ChunkId CHUNK = ChunkId.of(0x0102030405L, 7, 9);
 

@@ -21,41 +21,42 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 final class ErrorTrailerTest {
-  private static final InetAddress HERE = InetAddress.getLoopbackAddress();
+  private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
 
   @Test
-  void aClosedPortIsToldInTheSystemsWords() throws IOException {
-    try (Socket taken = new Socket()) {
-      taken.bind(new InetSocketAddress(HERE, 0));
+  void closedPortReportsOsError() throws IOException {
+    try (Socket bound = new Socket()) {
+      bound.bind(new InetSocketAddress(LOOPBACK, 0));
 
-      String reason = ErrorTrailer.reason(call(taken.getLocalSocketAddress(), 60_000));
+      String reason = ErrorTrailer.reason(call(bound.getLocalSocketAddress(), 60_000));
 
-      assertTrue(reason.matches("Connection refused: .*:" + taken.getLocalPort()), reason);
+      assertTrue(reason.matches("Connection refused: .*:" + bound.getLocalPort()), reason);
     }
   }
 
   @Test
-  void aSilentPeerHasNotAnswered() throws IOException {
-    try (ServerSocket silent = new ServerSocket(0, 1, HERE)) {
+  void unresponsivePeerReportsTimeout() throws IOException {
+    try (ServerSocket unresponsive = new ServerSocket(0, 1, LOOPBACK)) {
       assertEquals(
-          "no answer in time", ErrorTrailer.reason(call(silent.getLocalSocketAddress(), 100)));
+          "request timed out",
+          ErrorTrailer.reason(call(unresponsive.getLocalSocketAddress(), 100)));
     }
   }
 
   @Test
-  void aPeerSpeaksForItself() {
+  void peerErrorMessageIsPreserved() {
     assertEquals("full", ErrorTrailer.reason(ErrorTrailer.exception(ErrorCode.BUSY, "full")));
     assertEquals(
         ErrorCode.BUSY.text(), ErrorTrailer.reason(ErrorTrailer.exception(ErrorCode.BUSY, "")));
   }
 
   @Test
-  void anyOtherFailureHasOneLine() {
+  void otherFailuresAreReducedToOneLine() {
     Status closed = Status.UNAVAILABLE.withCause(new ClosedChannelException());
 
     assertEquals("UNAVAILABLE", ErrorTrailer.reason(closed.asException()));
     assertEquals("closed", ErrorTrailer.reason(closed.withDescription("closed\nby").asException()));
-    assertEquals("no call", ErrorTrailer.reason(new IllegalStateException("no call")));
+    assertEquals("local failure", ErrorTrailer.reason(new IllegalStateException("local failure")));
   }
 
   private static StatusRuntimeException call(SocketAddress address, long millis) {

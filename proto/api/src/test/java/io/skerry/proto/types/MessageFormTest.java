@@ -64,7 +64,7 @@ final class MessageFormTest {
           Rows.getDescriptor());
 
   @Test
-  void everyFileIsLookedAt() throws IOException {
+  void coversEveryProtoFile() throws IOException {
     try (Stream<Path> files = Files.walk(SOURCES)) {
       assertEquals(
           files
@@ -117,8 +117,9 @@ final class MessageFormTest {
 
   private static void add(Descriptor message, List<String> lines) {
     for (FieldDescriptor field : message.getFields()) {
-      String form = field.getNumber() + ":" + field.getName() + ':' + type(field) + label(field);
-      lines.add(message.getFullName() + ' ' + form);
+      String signature =
+          field.getNumber() + ":" + field.getName() + ':' + type(field) + label(field);
+      lines.add(message.getFullName() + ' ' + signature);
     }
     message.getNestedTypes().forEach(nested -> add(nested, lines));
     message.getEnumTypes().forEach(nested -> add(nested, lines));

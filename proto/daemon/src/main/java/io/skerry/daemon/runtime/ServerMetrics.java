@@ -51,8 +51,8 @@ public final class ServerMetrics implements AutoCloseable {
 
   /// Registers a value that only increases.
   public void counter(String name, String help, DoubleSupplier value) {
-    // Micrometer references the state object weakly, but the function strongly.
-    FunctionCounter.builder(name, this, _ -> value.getAsDouble())
+    // Micrometer references the state object weakly, so use one that outlives the counter.
+    FunctionCounter.builder(name, registry, _ -> value.getAsDouble())
         .description(help)
         .tags(labels)
         .register(registry);

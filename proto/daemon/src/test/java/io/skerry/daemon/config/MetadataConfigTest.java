@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/// Pins the names and defaults of `conf/metadata.yaml`, and what is said of a bad one.
+/// Pins the keys, defaults and validation errors of `conf/metadata.yaml`.
 final class MetadataConfigTest {
   private static final String REQUIRED =
       """
@@ -35,7 +35,7 @@ final class MetadataConfigTest {
   }
 
   @Test
-  void everythingElseHasItsDefault() {
+  void optionalKeysHaveDefaults() {
     MetadataConfig config = read(REQUIRED);
 
     assertEquals("a", config.site());
@@ -63,7 +63,7 @@ final class MetadataConfigTest {
   }
 
   @Test
-  void relativePathsCountFromTheNodesFolder() {
+  void relativePathsResolveAgainstNodeDirectory() {
     MetadataConfig config = read(REQUIRED);
 
     assertEquals(Path.of("/home/m1/data"), config.dataDir());
@@ -72,7 +72,7 @@ final class MetadataConfigTest {
   }
 
   @Test
-  void templateWritesEveryKeyAndReadsBackTheSame() {
+  void templateContainsEveryKeyAndRoundTrips() {
     MetadataConfig config =
         read(REQUIRED + "bootstrap: /a \"b\"\\c\nsite: 010\nrack: 'null'\naudit: all\n");
 
@@ -90,35 +90,35 @@ final class MetadataConfigTest {
   }
 
   @Test
-  void badFilesAreRefusedInOneLineThatNamesTheKey() {
-    assertRefused("unknown key \"lisen\"", REQUIRED + "lisen: 1\n");
-    assertRefused("missing key \"cluster\"", REQUIRED.replace("cluster: c1\n", ""));
-    assertRefused("dataGroups", REQUIRED + "dataGroups: 0\n");
-    assertRefused("audit: must be one of admin, writes, all", REQUIRED + "audit: 3\n");
-    assertRefused("learner: must be one of true, false", REQUIRED + "learner: maybe\n");
-    assertRefused("dataGroups: must be a whole number", REQUIRED + "dataGroups: many\n");
-    assertRefused(
+  void validationErrorsAreOneLineAndIdentifyKey() {
+    assertRejected("unknown key \"lisen\"", REQUIRED + "lisen: 1\n");
+    assertRejected("missing key \"cluster\"", REQUIRED.replace("cluster: c1\n", ""));
+    assertRejected("dataGroups", REQUIRED + "dataGroups: 0\n");
+    assertRejected("audit: must be one of admin, writes, all", REQUIRED + "audit: 3\n");
+    assertRejected("learner: must be one of true, false", REQUIRED + "learner: maybe\n");
+    assertRejected("dataGroups: must be a whole number", REQUIRED + "dataGroups: many\n");
+    assertRejected(
         "listen: \"1001\" is not host:port",
         REQUIRED.replace("listen: \"127.0.0.1:1001\"\nadvertise", "listen: \"1001\"\nadvertise"));
-    assertRefused(
+    assertRejected(
         "initialPeers: must include this server", REQUIRED.replace("node: m1,", "node: m2,"));
-    assertRefused("invalid YAML", "initialPeers: [\n");
-    assertRefused(
+    assertRejected("invalid YAML", "initialPeers: [\n");
+    assertRejected(
         "test.yaml:14: nodeLease: not a duration: \"30\" (use", REQUIRED + "nodeLease: 30");
-    assertRefused("nodeLease: must be between 2s and 10m, not 1s", REQUIRED + "nodeLease: 1s");
-    assertRefused("nodeOutTimeout: must not be less", REQUIRED + "nodeOutTimeout: 5s");
-    assertRefused("minFreeSpace: not a size", REQUIRED + "minFreeSpace: 8EiB");
-    assertRefused("duplicate key \"tls.ca\"", REQUIRED + "tls.ca: other.pem");
-    assertRefused("site: must be a single", REQUIRED + "site: [a]");
-    assertRefused("rebalance.KEY", REQUIRED + "rebalance: 3");
-    assertRefused("rack: YAML aliases", REQUIRED + "site: &x a\nrack: *x");
-    assertRefused("only one YAML document", REQUIRED + "---\naudit: all");
-    assertRefused("missing key \"initialPeers[0].node\"", REQUIRED.replace("node: m1,", ""));
-    assertRefused("duplicate key \"cluster\"", REQUIRED + "cluster: c2\n");
-    assertRefused("cluster \"C 1\"", REQUIRED.replace("cluster: c1", "cluster: C 1"));
+    assertRejected("nodeLease: must be between 2s and 10m, not 1s", REQUIRED + "nodeLease: 1s");
+    assertRejected("nodeOutTimeout: must not be less", REQUIRED + "nodeOutTimeout: 5s");
+    assertRejected("minFreeSpace: not a size", REQUIRED + "minFreeSpace: 8EiB");
+    assertRejected("duplicate key \"tls.ca\"", REQUIRED + "tls.ca: other.pem");
+    assertRejected("site: must be a single", REQUIRED + "site: [a]");
+    assertRejected("rebalance.KEY", REQUIRED + "rebalance: 3");
+    assertRejected("rack: YAML aliases", REQUIRED + "site: &x a\nrack: *x");
+    assertRejected("only one YAML document", REQUIRED + "---\naudit: all");
+    assertRejected("missing key \"initialPeers[0].node\"", REQUIRED.replace("node: m1,", ""));
+    assertRejected("duplicate key \"cluster\"", REQUIRED + "cluster: c2\n");
+    assertRejected("cluster \"C 1\"", REQUIRED.replace("cluster: c1", "cluster: C 1"));
   }
 
-  private static void assertRefused(String expected, String yaml) {
+  private static void assertRejected(String expected, String yaml) {
     String message =
         String.valueOf(assertThrows(ConfigException.class, () -> read(yaml)).getMessage());
     assertTrue(message.contains(expected), message);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 final class StorageConfigTest {
   private static final Path BASE = Path.of("/srv/s1");
-  private static final String LEAST =
+  private static final String MINIMAL =
       """
       cluster: skerry-test
       node: s1
@@ -26,8 +26,8 @@ final class StorageConfigTest {
       """;
 
   @Test
-  void keysAndDefaultsAreThese() throws Exception {
-    StorageConfig config = ConfigBinder.parse(StorageConfig.class, "f", LEAST, BASE);
+  void appliesDefaultsAndRoundTrips() throws Exception {
+    StorageConfig config = ConfigBinder.parse(StorageConfig.class, "f", MINIMAL, BASE);
 
     assertEquals(
         new StorageConfig(
@@ -57,51 +57,51 @@ final class StorageConfigTest {
   }
 
   @Test
-  void dataMayLieOnSeveralDisks() throws Exception {
+  void supportsMultipleDataDirectories() throws Exception {
     assertEquals(
         List.of(Path.of("/mnt/1"), Path.of("/srv/s1/2")),
         ConfigBinder.parse(
                 StorageConfig.class,
                 "f",
-                LEAST.replace("dataDir: data", "dataDir: [/mnt/1, 2]"),
+                MINIMAL.replace("dataDir: data", "dataDir: [/mnt/1, 2]"),
                 BASE)
             .dataDir());
-    assertRefused("dataDir: must not be empty", LEAST.replace("dataDir: data", "dataDir: []"));
-    assertRefused(
+    assertRejected("dataDir: must not be empty", MINIMAL.replace("dataDir: data", "dataDir: []"));
+    assertRejected(
         "dataDir: /mnt/1 and /mnt/1/x overlap; use one directory per disk",
-        LEAST.replace("dataDir: data", "dataDir: [/mnt/1, /mnt/1/x]"));
+        MINIMAL.replace("dataDir: data", "dataDir: [/mnt/1, /mnt/1/x]"));
   }
 
   @Test
-  void anUnknownKeyIsNamed() {
-    long lines = LEAST.lines().count();
-    assertRefused(
+  void reportsUnknownKey() {
+    long lines = MINIMAL.lines().count();
+    assertRejected(
         "f:" + (lines + 1) + ": unknown key \"colour\"; valid keys: cluster, node,",
-        LEAST + "colour: blue\n");
-    assertRefused(
+        MINIMAL + "colour: blue\n");
+    assertRejected(
         "f:" + lines + ": unknown key \"tls.password\"",
-        LEAST.replace("{cert", "{password: x, cert"));
+        MINIMAL.replace("{cert", "{password: x, cert"));
   }
 
   @Test
-  void aMissingKeyIsNamed() {
-    assertRefused("f: missing key \"node\"", LEAST.replace("node: s1\n", ""));
+  void reportsMissingKey() {
+    assertRejected("f: missing key \"node\"", MINIMAL.replace("node: s1\n", ""));
   }
 
   @Test
-  void aBadAddressIsNamed() {
-    assertRefused(
+  void reportsInvalidAddress() {
+    assertRejected(
         "listen: \"127.0.0.1\" is not host:port",
-        LEAST.replace("listen: 127.0.0.1:7001", "listen: 127.0.0.1"));
-    assertRefused(
+        MINIMAL.replace("listen: 127.0.0.1:7001", "listen: 127.0.0.1"));
+    assertRejected(
         "metadataServers[1]: \"m2.example:x\" is not host:port",
-        LEAST.replace("m2.example:6001", "m2.example:x"));
+        MINIMAL.replace("m2.example:6001", "m2.example:x"));
   }
 
-  private static void assertRefused(String message, String yaml) {
-    ConfigException refusal =
+  private static void assertRejected(String message, String yaml) {
+    ConfigException error =
         assertThrows(
             ConfigException.class, () -> ConfigBinder.parse(StorageConfig.class, "f", yaml, BASE));
-    assertTrue(String.valueOf(refusal.getMessage()).contains(message), refusal.getMessage());
+    assertTrue(String.valueOf(error.getMessage()).contains(message), error.getMessage());
   }
 }

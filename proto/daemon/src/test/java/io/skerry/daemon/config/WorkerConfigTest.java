@@ -8,9 +8,9 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// What `worker.yaml` may say.
+/// Tests parsing and validation of `worker.yaml`.
 final class WorkerConfigTest {
-  private static final String GOOD =
+  private static final String VALID =
       """
       cluster: skerry-1
       node: w1
@@ -19,7 +19,7 @@ final class WorkerConfigTest {
       tls: {certificate: conf/tls/certificate.pem, key: conf/tls/key.pem, ca: /ca.pem}
       """;
 
-  private static String refusal(String yaml) {
+  private static String parseError(String yaml) {
     ConfigException e =
         assertThrows(
             ConfigException.class,
@@ -28,8 +28,8 @@ final class WorkerConfigTest {
   }
 
   @Test
-  void aFileIsReadWithDefaults() {
-    WorkerConfig config = ConfigBinder.parse(WorkerConfig.class, "f", GOOD, Path.of("/node"));
+  void appliesDefaults() {
+    WorkerConfig config = ConfigBinder.parse(WorkerConfig.class, "f", VALID, Path.of("/node"));
     assertEquals("a", config.site());
     assertEquals(7003, config.statusListen().port());
     assertEquals(List.of("127.0.0.1:7000"), config.metadataAddresses());
@@ -38,29 +38,29 @@ final class WorkerConfigTest {
   }
 
   @Test
-  void anUnknownKeyIsNamed() {
-    int line = (int) (GOOD + "nodes: 1\n").lines().count();
+  void reportsUnknownKey() {
+    int line = (int) (VALID + "nodes: 1\n").lines().count();
     assertEquals(
         "f:"
             + line
             + ": unknown key \"nodes\"; valid keys: cluster, node, site, statusListen,"
             + " metadataServers, tls.certificate, tls.key, tls.ca",
-        refusal(GOOD + "nodes: 1\n"));
+        parseError(VALID + "nodes: 1\n"));
   }
 
   @Test
-  void aMissingKeyIsNamed() {
-    assertEquals("f: missing key \"cluster\"", refusal(GOOD.replace("cluster: skerry-1", "")));
+  void reportsMissingKey() {
+    assertEquals("f: missing key \"cluster\"", parseError(VALID.replace("cluster: skerry-1", "")));
   }
 
   @Test
-  void anAddressWithoutPortIsRefused() {
-    assertTrue(refusal(GOOD.replace(":7000", "")).contains("is not host:port"));
+  void rejectsAddressWithoutPort() {
+    assertTrue(parseError(VALID.replace(":7000", "")).contains("is not host:port"));
   }
 
   @Test
-  void whatIsNotYamlIsRefused() {
-    assertTrue(refusal("metadataServers: [").startsWith("f:1: invalid YAML"));
-    assertEquals("f: the file is empty", refusal(""));
+  void rejectsInvalidYaml() {
+    assertTrue(parseError("metadataServers: [").startsWith("f:1: invalid YAML"));
+    assertEquals("f: the file is empty", parseError(""));
   }
 }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/// A node finds the metadata servers again though those of its configuration are gone.
+/// Tests that a node can find the metadata servers after all configured ones have been replaced.
 @Isolated
 class PersistedServerListTest {
   private static final List<String> CONFIGURED = List.of("h:1", "h:2");
@@ -42,7 +42,7 @@ class PersistedServerListTest {
     return events.list.stream().filter(event -> event.getLevel().equals(Level.WARN)).count();
   }
 
-  private PersistedServerList started() {
+  private PersistedServerList load() {
     return new PersistedServerList(CONFIGURED, directory);
   }
 
@@ -51,20 +51,20 @@ class PersistedServerListTest {
   }
 
   @Test
-  void whatIsToldComesFirstAndSurvivesARestart() {
-    PersistedServerList servers = started();
+  void discoveredServersComeFirstAndSurviveRestart() {
+    PersistedServerList servers = load();
     assertEquals(CONFIGURED, servers.all());
     servers.update(list(4, "h:3", "h:2"));
     assertEquals(List.of("h:3", "h:2", "h:1"), servers.all());
-    PersistedServerList later = started();
-    assertEquals(List.of("h:3", "h:2", "h:1"), later.all());
-    later.update(list(3, "h:1", "h:2")); // of a server that has just started
-    assertEquals(List.of("h:3", "h:2", "h:1"), later.all());
+    PersistedServerList reloaded = load();
+    assertEquals(List.of("h:3", "h:2", "h:1"), reloaded.all());
+    reloaded.update(list(3, "h:1", "h:2")); // stale list from a restarted server
+    assertEquals(List.of("h:3", "h:2", "h:1"), reloaded.all());
   }
 
   @Test
-  void whoKnowsNothingIsNotBelieved() {
-    PersistedServerList servers = started();
+  void ignoresEmptyUnversionedOrInvalidLists() {
+    PersistedServerList servers = load();
     servers.update(ServerList.getDefaultInstance());
     servers.update(list(0, "h:9"));
     servers.update(list(5, "no address", "h:port"));
@@ -73,22 +73,22 @@ class PersistedServerListTest {
   }
 
   @Test
-  void aDamagedFileIsAsGoodAsNone() throws IOException {
+  void skipsCorruptLines() throws IOException {
     Files.writeString(directory.resolve("metadata-servers"), "???\n\nnonsense\nh:7\n");
-    PersistedServerList servers = started();
+    PersistedServerList servers = load();
     assertEquals(List.of("h:7", "h:1", "h:2"), servers.all());
     servers.update(list(1, "h:8"));
     assertEquals(List.of("h:8", "h:1", "h:2"), servers.all());
   }
 
   @Test
-  void aFolderThatIsGoneCostsOnlyTheMemory() throws IOException {
-    PersistedServerList servers = started();
+  void updateAppliesInMemoryIfSaveFails() throws IOException {
+    PersistedServerList servers = load();
     Files.delete(directory);
     servers.update(list(2, "h:3"));
     assertEquals(List.of("h:3", "h:1", "h:2"), servers.all());
     assertEquals(1, warnings());
     Files.createDirectory(directory);
-    assertEquals(CONFIGURED, started().all());
+    assertEquals(CONFIGURED, load().all());
   }
 }

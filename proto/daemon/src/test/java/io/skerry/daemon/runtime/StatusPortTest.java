@@ -22,20 +22,20 @@ final class StatusPortTest {
     return socket;
   }
 
-  private static String answer(Socket socket) throws IOException {
+  private static String readResponse(Socket socket) throws IOException {
     return new String(socket.getInputStream().readAllBytes(), UTF_8);
   }
 
   @Test
-  void halfRequestsAreEndedAndOthersAnswered() throws Exception {
+  void incompleteRequestsAreClosedAndOthersServed() throws Exception {
     try (StatusPort port =
             new StatusPort(
                 new HostPort("127.0.0.1", freePort()), () -> Map.of("status", "failed"), () -> "");
         Socket one = send(port, "GET /");
         Socket two = send(port, "GET /");
-        Socket whole = send(port, "GET /health HTTP/1.0\r\n\r\n")) {
-      assertTrue(answer(whole).startsWith("HTTP/1.1 503"));
-      assertEquals("", answer(one) + answer(two));
+        Socket complete = send(port, "GET /health HTTP/1.0\r\n\r\n")) {
+      assertTrue(readResponse(complete).startsWith("HTTP/1.1 503"));
+      assertEquals("", readResponse(one) + readResponse(two));
     }
   }
 

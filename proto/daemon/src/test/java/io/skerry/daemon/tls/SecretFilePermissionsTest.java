@@ -12,22 +12,22 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class SecretFilePermissionsTest {
-  private static boolean open(Path file, String mode) throws IOException {
+  private static boolean isExposedWithMode(Path file, String mode) throws IOException {
     return SecretFilePermissions.isAccessibleToOthers(
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode)));
   }
 
   @Test
-  void onlyRootLendsASecretAndOnlyToAGroupThatReads(@TempDir Path dir) throws IOException {
+  void groupAccessIsAllowedOnlyForReadOnlyRootOwnedFiles(@TempDir Path dir) throws IOException {
     Path key = Files.createFile(dir.resolve("key"));
-    assertFalse(open(key, "rw-------"));
+    assertFalse(isExposedWithMode(key, "rw-------"));
     for (String mode : List.of("rw-r-----", "r--rw----", "r--r--r--")) {
-      assertTrue(open(key, mode), mode);
+      assertTrue(isExposedWithMode(key, mode), mode);
     }
     if (Files.getAttribute(key, "unix:uid").equals(0)) {
-      assertFalse(open(key, "r--r-----"));
+      assertFalse(isExposedWithMode(key, "r--r-----"));
       Files.setAttribute(key, "unix:uid", 4711);
     }
-    assertTrue(open(key, "r--r-----"));
+    assertTrue(isExposedWithMode(key, "r--r-----"));
   }
 }

@@ -58,4 +58,10 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
     }
     return hex.toString();
   }
+
+  /// Omits the secret, so that a token cannot leak into a log.
+  @Override
+  public String toString() {
+    return "JoinToken[cluster=" + cluster + "]";
+  }
 }

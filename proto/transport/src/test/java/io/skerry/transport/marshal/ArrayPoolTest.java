@@ -8,26 +8,26 @@ import org.junit.jupiter.api.Test;
 final class ArrayPoolTest {
   private final ArrayPool pool = new ArrayPool(1 << 20);
 
-  private byte[] returned(int length) {
+  private byte[] acquireAndRelease(int length) {
     byte[] array = pool.acquire(length);
     pool.release(array);
     return array;
   }
 
   @Test
-  void oneLargeMessageSpoilsNothing() {
-    byte[] usual = returned(1_000);
-    assertNotSame(returned(500_000), pool.acquire(500_000));
-    assertSame(usual, pool.acquire(1_000));
+  void singleLargeArrayDoesNotDisplacePooledArrays() {
+    byte[] typical = acquireAndRelease(1_000);
+    assertNotSame(acquireAndRelease(500_000), pool.acquire(500_000));
+    assertSame(typical, pool.acquire(1_000));
   }
 
   @Test
-  void whatIsAskedForFromNowOnIsKept() {
-    byte[] large = returned(500_000);
-    assertSame(large, returned(500_000));
+  void poolAdaptsToRequestedSize() {
+    byte[] large = acquireAndRelease(500_000);
+    assertSame(large, acquireAndRelease(500_000));
     for (int i = 0; i < 20; i++) {
-      assertNotSame(large, returned(1_000));
+      assertNotSame(large, acquireAndRelease(1_000));
     }
-    assertSame(returned(1_000), pool.acquire(1_000));
+    assertSame(acquireAndRelease(1_000), pool.acquire(1_000));
   }
 }

@@ -26,7 +26,8 @@ import java.util.Random;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 
-/// What the marshaller writes, the generated code reads, and the other way round.
+/// Tests that the marshaller is wire-compatible with the generated protobuf code in both
+/// directions.
 final class BulkMarshallerTest {
   private static final ArrayPool NO_POOL = new ArrayPool(0);
   private static final BulkMarshaller<WriteFrame> FRAMES =
@@ -58,11 +59,11 @@ final class BulkMarshallerTest {
     return blocks.build();
   }
 
-  private static void assertSame(BlockRun expected, BlockRun found) {
-    assertEquals(message(expected), message(found));
+  private static void assertRunEquals(BlockRun expected, BlockRun actual) {
+    assertEquals(message(expected), message(actual));
   }
 
-  private static <M extends MessageLite> byte[] drained(
+  private static <M extends MessageLite> byte[] serialize(
       BulkMarshaller<M> marshaller, BulkMessage<M> message) throws IOException {
     InputStream stream = marshaller.stream(message);
     assertTrue(stream instanceof KnownLength);
@@ -75,20 +76,20 @@ final class BulkMarshallerTest {
   }
 
   @Test
-  void blocksInFramesAreThoseOfTheDescribedMessage() throws Exception {
+  void framesMatchGeneratedEncoding() throws Exception {
     for (int length : new int[] {17, 4112, 262_208}) {
-      byte[] around = random(length + 20);
-      BlockRun run = new BlockRun(length, new int[] {-1, 0, 77}, around, 11, length);
-      byte[] bytes = drained(FRAMES, BulkMessage.of(WriteFrame.getDefaultInstance(), run));
+      byte[] backing = random(length + 20);
+      BlockRun run = new BlockRun(length, new int[] {-1, 0, 77}, backing, 11, length);
+      byte[] bytes = serialize(FRAMES, BulkMessage.of(WriteFrame.getDefaultInstance(), run));
       WriteFrame generated = WriteFrame.newBuilder().setBlocks(message(run)).build();
       assertEquals(generated, WriteFrame.parseFrom(bytes));
-      assertSame(
+      assertRunEquals(
           run, FRAMES.parse(new ByteArrayInputStream(generated.toByteArray())).run().orElseThrow());
     }
   }
 
   @Test
-  void whatAnArrayHadBeforeIsNoPartOfAMessage() throws Exception {
+  void reusedArrayDoesNotLeakOldData() throws Exception {
     ArrayPool pool = new ArrayPool(1 << 20);
     BulkMarshaller<ReadFrame> marshaller =
         new BulkMarshaller<>(ReadFrame.getDefaultInstance(), ReadFrame.BLOCKS_FIELD_NUMBER, pool);
@@ -100,40 +101,40 @@ final class BulkMarshallerTest {
 
     BlockRun second = marshaller.parse(marshaller.stream(message)).run().orElseThrow();
 
-    assertSame(run, second);
+    assertRunEquals(run, second);
     Assertions.assertSame(first, second.bytes());
   }
 
   @Test
-  void blocksThatWereCompressedSayTheirLengths() throws Exception {
+  void compressedBlocksIncludeLengths() throws Exception {
     BlockRun run =
         new BlockRun(3, new int[] {1, 2}, random(60), 0, 60).withLengths(new int[] {20, 40});
-    byte[] bytes = drained(FRAMES, BulkMessage.of(WriteFrame.getDefaultInstance(), run));
+    byte[] bytes = serialize(FRAMES, BulkMessage.of(WriteFrame.getDefaultInstance(), run));
     WriteFrame generated = WriteFrame.newBuilder().setBlocks(message(run)).build();
     assertEquals(generated, WriteFrame.parseFrom(bytes));
-    assertSame(run, FRAMES.parse(new ByteArrayInputStream(bytes)).run().orElseThrow());
+    assertRunEquals(run, FRAMES.parse(new ByteArrayInputStream(bytes)).run().orElseThrow());
   }
 
   @Test
-  void theOtherFieldsStayWithTheBlocks() throws Exception {
+  void envelopeFieldsArePreserved() throws Exception {
     BlockRun run = new BlockRun(0, new int[] {5}, random(100), 0, 100);
     PutRequest envelope =
         PutRequest.newBuilder()
             .setHeader(WriteHeader.newBuilder().setBlockBytes(65_536))
             .setEnd(WriteEnd.newBuilder().setLength(84).setChecksum(9))
             .build();
-    byte[] bytes = drained(PUTS, BulkMessage.of(envelope, run));
+    byte[] bytes = serialize(PUTS, BulkMessage.of(envelope, run));
     PutRequest whole = envelope.toBuilder().setBlocks(message(run)).build();
     assertEquals(whole, PutRequest.parseFrom(bytes));
-    BulkMessage<PutRequest> back = PUTS.parse(new ByteArrayInputStream(whole.toByteArray()));
-    assertEquals(envelope, back.envelope());
-    assertSame(run, back.run().orElseThrow());
+    BulkMessage<PutRequest> parsed = PUTS.parse(new ByteArrayInputStream(whole.toByteArray()));
+    assertEquals(envelope, parsed.envelope());
+    assertRunEquals(run, parsed.run().orElseThrow());
   }
 
   @Test
   void messagesWithoutBlocksPassUnchanged() throws Exception {
     WriteFrame end = WriteFrame.newBuilder().setEnd(WriteEnd.newBuilder().setLength(3)).build();
-    assertArrayEquals(end.toByteArray(), drained(FRAMES, BulkMessage.of(end)));
+    assertArrayEquals(end.toByteArray(), serialize(FRAMES, BulkMessage.of(end)));
     assertEquals(end, FRAMES.parse(new ByteArrayInputStream(end.toByteArray())).envelope());
     assertTrue(FRAMES.parse(new ByteArrayInputStream(new byte[0])).run().isEmpty());
   }
@@ -143,15 +144,15 @@ final class BulkMarshallerTest {
     byte[] payload = {0x1a, 2, 8, 9};
     byte[] checksums = {0x15, 1, 0, 0, 0, 0x15, 2, 0, 0, 0};
     byte[] first = {0x08, 7};
-    byte[] run = joined(payload, checksums, first);
-    byte[] frame = joined(new byte[] {0x10, 4}, new byte[] {0x0a, (byte) run.length}, run);
+    byte[] run = concat(payload, checksums, first);
+    byte[] frame = concat(new byte[] {0x10, 4}, new byte[] {0x0a, (byte) run.length}, run);
     BulkMessage<ReadFrame> read = READS.parse(new ByteArrayInputStream(frame));
     assertEquals(ReadFrame.parseFrom(frame).getBlocks(), message(read.run().orElseThrow()));
     assertEquals(4, read.envelope().getChunkLength());
     assertEquals(7, read.run().orElseThrow().firstBlock());
   }
 
-  private static byte[] joined(byte[]... parts) {
+  private static byte[] concat(byte[]... parts) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
     for (byte[] part : parts) {
       all.writeBytes(part);
@@ -160,13 +161,13 @@ final class BulkMarshallerTest {
   }
 
   @Test
-  void malformedMessagesAreRefusedAndNothingLargeIsAllocated() {
+  void rejectsMalformedMessagesWithoutLargeAllocations() {
     BlockRun run = new BlockRun(1, new int[] {1}, random(50), 0, 50);
     byte[] good = WriteFrame.newBuilder().setBlocks(message(run)).build().toByteArray();
     List<byte[]> bad =
         List.of(
             Arrays.copyOf(good, good.length - 1),
-            joined(good, good),
+            concat(good, good),
             new byte[] {0x12, 6, 0x12, (byte) 0xfc, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07},
             new byte[] {0x12, 6, 0x1a, (byte) 0xff, (byte) 0xff, (byte) 0xff, (byte) 0xff, 0x07},
             new byte[] {0x12, 5, 0x12, 3, 1, 2, 3},

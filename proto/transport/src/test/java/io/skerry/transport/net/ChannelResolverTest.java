@@ -35,26 +35,27 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Two servers on one port of two addresses, which say who they are, and a DNS that the test sets.
+/// Uses a fake DNS and two servers that listen on the same port of different addresses. Each server
+/// responds with its address.
 @Timeout(60)
 final class ChannelResolverTest {
   private static final String FIRST = "127.0.0.2";
   private static final String SECOND = "127.0.0.3";
   private static final String SERVER = ServerNames.ofRole(Role.METADATA);
-  private static final StringValue NOTHING = StringValue.getDefaultInstance();
-  private static final MethodDescriptor<StringValue, StringValue> WHO =
-      MethodDescriptor.newBuilder(ProtoUtils.marshaller(NOTHING), ProtoUtils.marshaller(NOTHING))
+  private static final StringValue EMPTY = StringValue.getDefaultInstance();
+  private static final MethodDescriptor<StringValue, StringValue> IDENTIFY =
+      MethodDescriptor.newBuilder(ProtoUtils.marshaller(EMPTY), ProtoUtils.marshaller(EMPTY))
           .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
-          .setFullMethodName("Test/Who")
+          .setFullMethodName("Test/Identify")
           .build();
   private static final DnsCache.Lookup UNKNOWN =
       name -> {
         throw new UnknownHostException(name);
       };
 
-  private final Deque<Runnable> endings = new ArrayDeque<>();
+  private final Deque<Runnable> cleanups = new ArrayDeque<>();
   private volatile DnsCache.Lookup dns = name -> InetAddress.getAllByName(FIRST);
-  private final DnsCache names = new DnsCache(name -> dns.addresses(name));
+  private final DnsCache dnsCache = new DnsCache(name -> dns.addresses(name));
   private int port;
 
   @BeforeEach
@@ -64,109 +65,110 @@ final class ChannelResolverTest {
           NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
               .addService(
                   ServerServiceDefinition.builder("Test")
-                      .addMethod(WHO, (call, headers) -> answering(call, host))
+                      .addMethod(IDENTIFY, (call, headers) -> respondWithHost(call, host))
                       .build())
               .build()
               .start();
       port = server.getPort();
-      endings.push(server::shutdownNow);
+      cleanups.push(server::shutdownNow);
     }
   }
 
   @AfterEach
   void stop() {
-    endings.forEach(Runnable::run);
+    cleanups.forEach(Runnable::run);
   }
 
   @Test
-  void aNameKeepsItsAddressWhileTheDnsFailsOrHangs() throws Exception {
-    assertEquals(FIRST, who(stream(named())));
+  void usesCachedAddressWhileDnsFailsOrHangs() throws Exception {
+    assertEquals(FIRST, identify(stream(channelByName())));
     dns = UNKNOWN;
-    assertEquals(FIRST, who(stream(named())));
+    assertEquals(FIRST, identify(stream(channelByName())));
 
     CompletableFuture<InetAddress[]> never = new CompletableFuture<>();
-    endings.push(() -> never.cancel(false));
+    cleanups.push(() -> never.cancel(false));
     dns = name -> never.join();
-    assertEquals(FIRST, who(stream(named())));
+    assertEquals(FIRST, identify(stream(channelByName())));
   }
 
   @Test
-  void aNameThatHasNoAddressYetIsAskedForAgain() throws Exception {
+  void retriesUnresolvedName() throws Exception {
     dns = UNKNOWN;
-    ManagedChannel channel = named();
-    StatusException failure = assertThrows(StatusException.class, () -> who(stream(channel)));
-    assertEquals("UNAVAILABLE: no address was found for skerry_m1_1", failure.getMessage());
+    ManagedChannel channel = channelByName();
+    StatusException failure = assertThrows(StatusException.class, () -> identify(stream(channel)));
+    assertEquals("UNAVAILABLE: cannot resolve host skerry_m1_1", failure.getMessage());
 
     dns = name -> InetAddress.getAllByName(SECOND);
     assertEquals(
         SECOND,
-        who(
+        identify(
             ClientCalls.blockingBidiStreamingCall(
-                channel, WHO, CallOptions.DEFAULT.withWaitForReady())));
+                channel, IDENTIFY, CallOptions.DEFAULT.withWaitForReady())));
   }
 
   @Test
-  void aStreamLeavesAServerThatAnswersAtTheFormerAddress() throws Exception {
-    ManagedChannel channel = named();
+  void addressChangeCancelsOpenStreams() throws Exception {
+    ManagedChannel channel = channelByName();
     var stream = stream(channel);
-    assertEquals(FIRST, who(stream));
+    assertEquals(FIRST, identify(stream));
 
     dns = name -> InetAddress.getAllByName(SECOND);
-    CountDownLatch left = new CountDownLatch(1);
-    channel.notifyWhenStateChanged(ConnectivityState.READY, left::countDown);
-    left.await();
-    StatusException ended = assertThrows(StatusException.class, () -> who(stream));
+    CountDownLatch disconnected = new CountDownLatch(1);
+    channel.notifyWhenStateChanged(ConnectivityState.READY, disconnected::countDown);
+    disconnected.await();
+    StatusException failure = assertThrows(StatusException.class, () -> identify(stream));
 
-    assertEquals(Status.Code.CANCELLED, ended.getStatus().getCode());
-    assertEquals(SECOND, who(stream(channel)));
+    assertEquals(Status.Code.CANCELLED, failure.getStatus().getCode());
+    assertEquals(SECOND, identify(stream(channel)));
   }
 
   @Test
-  void javasProxyIsTakenOnlyOnRequest() throws Exception {
-    ProxySelector usual = ProxySelector.getDefault();
-    endings.push(() -> ProxySelector.setDefault(usual));
-    endings.push(() -> System.clearProperty("skerry.proxy"));
-    ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(FIRST, 1))); // nobody is there
+  void jvmProxyIsOptIn() throws Exception {
+    ProxySelector original = ProxySelector.getDefault();
+    cleanups.push(() -> ProxySelector.setDefault(original));
+    cleanups.push(() -> System.clearProperty("skerry.proxy"));
+    // No proxy listens on this port.
+    ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(FIRST, 1)));
 
-    assertEquals(FIRST, who(stream(named())));
-    assertEquals(FIRST, who(stream(channel(FIRST))));
+    assertEquals(FIRST, identify(stream(channelByName())));
+    assertEquals(FIRST, identify(stream(channel(FIRST))));
     System.setProperty("skerry.proxy", "true");
     StatusException failure =
-        assertThrows(StatusException.class, () -> who(stream(channel(FIRST))));
+        assertThrows(StatusException.class, () -> identify(stream(channel(FIRST))));
     assertEquals(Status.Code.UNAVAILABLE, failure.getStatus().getCode());
   }
 
-  private ManagedChannel named() {
+  private ManagedChannel channelByName() {
     return channel("skerry_m1_1");
   }
 
   private ManagedChannel channel(String host) {
     ManagedChannel channel =
-        ChannelResolver.builderFor(new HostPort(host, port), SERVER, names)
+        ChannelResolver.builderFor(new HostPort(host, port), SERVER, dnsCache)
             .overrideAuthority(SERVER)
             .usePlaintext()
             .build();
-    endings.push(channel::shutdownNow);
+    cleanups.push(channel::shutdownNow);
     return channel;
   }
 
   private static BlockingClientCall<StringValue, StringValue> stream(ManagedChannel channel) {
-    return ClientCalls.blockingBidiStreamingCall(channel, WHO, CallOptions.DEFAULT);
+    return ClientCalls.blockingBidiStreamingCall(channel, IDENTIFY, CallOptions.DEFAULT);
   }
 
-  private static String who(BlockingClientCall<StringValue, StringValue> stream)
+  private static String identify(BlockingClientCall<StringValue, StringValue> stream)
       throws InterruptedException, StatusException {
-    stream.write(NOTHING);
+    stream.write(EMPTY);
     return stream.read().getValue();
   }
 
-  private static ServerCall.Listener<StringValue> answering(
+  private static ServerCall.Listener<StringValue> respondWithHost(
       ServerCall<StringValue, StringValue> call, String host) {
     call.sendHeaders(new Metadata());
     call.request(Integer.MAX_VALUE);
     return new ServerCall.Listener<>() {
       @Override
-      public void onMessage(StringValue question) {
+      public void onMessage(StringValue request) {
         call.sendMessage(StringValue.of(host));
       }
     };

@@ -15,8 +15,8 @@ final class HostPortTest {
     "[fd00::7]:9400, [fd00::7]:9400, true",
     "fd00::7:9410, [fd00::7]:9410, true"
   })
-  void isReadAndWritten(String text, String written, boolean literal) {
-    assertEquals(written, HostPort.parse(text).toString());
+  void parsesAndFormats(String text, String formatted, boolean literal) {
+    assertEquals(formatted, HostPort.parse(text).toString());
     assertEquals(literal, HostPort.parse(text).literal().isPresent());
   }
 
@@ -33,7 +33,7 @@ final class HostPortTest {
         "[]:1",
         "https://m1:1"
       })
-  void allElseIsRefused(String text) {
+  void rejectsInvalidAddress(String text) {
     assertThrows(IllegalArgumentException.class, () -> HostPort.parse(text));
   }
 }

@@ -20,10 +20,10 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Against the kernel, with a peer that reads nothing.
+/// Runs against the real kernel, with a peer that never reads.
 final class TcpUserTimeoutTest {
   @Test
-  void aShutWindowEndsTheConnectionOnlyWhenNothingMovesBehindIt() throws Exception {
+  void zeroWindowTimesOutOnlyWithoutProgressReports() throws Exception {
     assumeTrue(Epoll.isAvailable(), "needs Linux");
     EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.ioHandlerFactory());
     try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -37,14 +37,14 @@ final class TcpUserTimeoutTest {
               .sync()
               .channel();
       TcpUserTimeout timeout = new TcpUserTimeout(connection);
-      Future<?> notes =
+      Future<?> progressReports =
           loops.scheduleAtFixedRate(timeout::onProgress, 0, 50, TimeUnit.MILLISECONDS);
       loops.submit(timeout::onProgress).get();
 
       ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(new byte[16 << 20]));
       assertFalse(connection.closeFuture().await(2, TimeUnit.SECONDS), written::toString);
 
-      notes.cancel(false);
+      progressReports.cancel(false);
       assertTrue(connection.closeFuture().await(30, TimeUnit.SECONDS));
     } finally {
       loops.shutdownGracefully(0, 1, TimeUnit.SECONDS).get();

@@ -11,33 +11,33 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class UnauthenticatedConnectionLimiterTest {
-  private static final int ALLOWED = 100;
-  private final UnauthenticatedConnectionLimiter strangers =
-      new UnauthenticatedConnectionLimiter(() -> ALLOWED);
+  private static final int LIMIT = 100;
+  private final UnauthenticatedConnectionLimiter limiter =
+      new UnauthenticatedConnectionLimiter(() -> LIMIT);
 
-  private EmbeddedChannel from(int host) throws UnknownHostException {
+  private EmbeddedChannel connectFrom(int host) throws UnknownHostException {
     return new EmbeddedChannel(
-        strangers.newHandler(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host})));
+        limiter.newHandler(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host})));
   }
 
   @Test
-  void whoHasMostLosesHisOldest() throws Exception {
-    EmbeddedChannel modest = from(1);
+  void evictsOldestConnectionOfBusiestHost() throws Exception {
+    EmbeddedChannel legitimate = connectFrom(1);
     List<EmbeddedChannel> flood = new ArrayList<>();
-    for (int i = 0; i < 3 * ALLOWED; i++) {
-      flood.add(from(2));
+    for (int i = 0; i < 3 * LIMIT; i++) {
+      flood.add(connectFrom(2));
     }
-    assertTrue(modest.isOpen());
+    assertTrue(legitimate.isOpen());
     assertEquals(
-        flood.subList(2 * ALLOWED + 1, 3 * ALLOWED),
+        flood.subList(2 * LIMIT + 1, 3 * LIMIT),
         flood.stream().filter(EmbeddedChannel::isOpen).toList());
   }
 
   @Test
-  void thoseThatHaveEndedDoNotCount() throws Exception {
-    EmbeddedChannel first = from(1);
-    for (int i = 0; i < 3 * ALLOWED; i++) {
-      from(1).close().sync();
+  void closedConnectionsDoNotCount() throws Exception {
+    EmbeddedChannel first = connectFrom(1);
+    for (int i = 0; i < 3 * LIMIT; i++) {
+      connectFrom(1).close().sync();
     }
     assertTrue(first.isOpen());
   }

@@ -1,6 +1,7 @@
 package io.skerry.transport.security;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -8,7 +9,7 @@ import io.skerry.proto.types.Role;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// P5: what a certificate and a token say is read exactly or not at all.
+/// P5: certificate identities and join tokens are parsed strictly.
 class IdentityTest {
   @Test
   void identityRoundTripsThroughItsUri() {
@@ -36,11 +37,12 @@ class IdentityTest {
   @Test
   void tokenRoundTripsThroughItsText() {
     JoinToken token = new JoinToken("c", "ab".repeat(32), List.of("h:1", "i:2"), "c2VjcmV0");
+    assertFalse(token.toString().contains(token.secret()));
     assertEquals(token, JoinToken.parse(token.text() + "\n"));
   }
 
   @Test
-  void damagedTokensAreRefusedWithWords() {
+  void malformedTokensAreRejectedWithMessage() {
     for (String text : List.of("", "hello", "skj1.%%%", "skj1.YQ")) {
       String message =
           assertThrows(IllegalArgumentException.class, () -> JoinToken.parse(text)).getMessage();

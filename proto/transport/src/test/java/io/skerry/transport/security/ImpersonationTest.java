@@ -10,19 +10,19 @@ import org.junit.jupiter.api.Test;
 
 class ImpersonationTest {
   @Test
-  void itIsReadAsItWasWritten() {
+  void roundTrips() {
     Impersonation impersonation = new Impersonation(1000, 0, List.of(27, Integer.MAX_VALUE));
     assertEquals(Optional.of(impersonation), Impersonation.parse(impersonation.bytes()));
     assertEquals(Optional.of(new Impersonation(0, 0, List.of())), Impersonation.parse(new byte[0]));
   }
 
   @Test
-  void whatIsNobodyIsRefused() {
+  void rejectsInvalidIdentity() {
     assertEquals(Optional.empty(), Impersonation.parse(new byte[] {1, 2, 3}));
     assertThrows(IllegalArgumentException.class, () -> new Impersonation(-1, 0, List.of()));
     assertThrows(IllegalArgumentException.class, () -> new Impersonation(0, 0, List.of(-5)));
-    List<Integer> many = Collections.nCopies(Impersonation.MAX_GROUPS + 1, 7);
-    assertThrows(IllegalArgumentException.class, () -> new Impersonation(0, 0, many));
+    List<Integer> tooManyGroups = Collections.nCopies(Impersonation.MAX_GROUPS + 1, 7);
+    assertThrows(IllegalArgumentException.class, () -> new Impersonation(0, 0, tooManyGroups));
     byte[] negative =
         io.skerry.proto.rpc.ImpersonatedIdentity.newBuilder().setUid(-2).build().toByteArray();
     assertEquals(Optional.empty(), Impersonation.parse(negative));

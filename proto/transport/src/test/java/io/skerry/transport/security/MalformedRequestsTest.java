@@ -17,23 +17,23 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class MalformedRequestsTest {
-  private static final byte[] NOISE = {7, 7, 7};
+  private static final byte[] MALFORMED = {7, 7, 7};
 
-  /// As strict as gRPC's own: it cannot be closed twice.
-  private static final class Call<Q> extends ServerCall<Q, ReadFrame> {
+  /// Throws if closed twice, like a real gRPC call.
+  private static final class FakeCall<Q> extends ServerCall<Q, ReadFrame> {
     private final MethodDescriptor<Q, ReadFrame> method;
-    private final List<Status.Code> ends = new ArrayList<>();
+    private final List<Status.Code> closeCodes = new ArrayList<>();
 
-    Call(MethodDescriptor<Q, ReadFrame> method) {
+    FakeCall(MethodDescriptor<Q, ReadFrame> method) {
       this.method = method;
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-      if (!ends.isEmpty()) {
+      if (!closeCodes.isEmpty()) {
         throw new IllegalStateException("call already closed");
       }
-      ends.add(status.getCode());
+      closeCodes.add(status.getCode());
     }
 
     @Override
@@ -56,8 +56,8 @@ final class MalformedRequestsTest {
     }
   }
 
-  /// A handler that refuses every message, and once more when the caller has ended.
-  private static ServerMethodDefinition<?, ReadFrame> refusing() {
+  /// Returns a handler that closes the call on every message and again on half-close.
+  private static ServerMethodDefinition<?, ReadFrame> rejectingHandler() {
     return MalformedRequests.guard(
         ServerMethodDefinition.<ReadRequest, ReadFrame>create(
             ChunkServiceGrpc.getReadMethod(),
@@ -75,38 +75,41 @@ final class MalformedRequestsTest {
                 }));
   }
 
-  private static <Q> List<Status.Code> ends(
+  private static <Q> List<Status.Code> invoke(
       ServerMethodDefinition<Q, ReadFrame> method, List<byte[]> messages) {
-    Call<Q> call = new Call<>(method.getMethodDescriptor());
+    FakeCall<Q> call = new FakeCall<>(method.getMethodDescriptor());
     ServerCall.Listener<Q> listener = method.getServerCallHandler().startCall(call, new Metadata());
     for (byte[] message : messages) {
       listener.onMessage(
           method.getMethodDescriptor().parseRequest(new ByteArrayInputStream(message)));
     }
     listener.onHalfClose();
-    return call.ends;
+    return call.closeCodes;
   }
 
   @Test
-  void whoeverEndsTheCallFirstHasTheLastWord() {
-    byte[] right = ReadRequest.getDefaultInstance().toByteArray();
-    assertEquals(List.of(Status.Code.NOT_FOUND), ends(refusing(), List.of(right, NOISE)));
-    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(refusing(), List.of(NOISE, right)));
+  void firstCloseWins() {
+    byte[] valid = ReadRequest.getDefaultInstance().toByteArray();
+    assertEquals(
+        List.of(Status.Code.NOT_FOUND), invoke(rejectingHandler(), List.of(valid, MALFORMED)));
+    assertEquals(
+        List.of(Status.Code.INVALID_ARGUMENT),
+        invoke(rejectingHandler(), List.of(MALFORMED, valid)));
   }
 
-  /// Or it would be done behind the back of every gate, the audit log among them.
+  /// Otherwise the request would bypass all interceptors, including the audit log.
   @Test
-  void p5ACallThatWasRefusedIsNotCarriedOut() {
-    List<ReadRequest> done = new ArrayList<>();
+  void p5RejectedCallIsNotExecuted() {
+    List<ReadRequest> executed = new ArrayList<>();
     ServerMethodDefinition<?, ReadFrame> method =
         MalformedRequests.guard(
             ServerMethodDefinition.create(
                 ChunkServiceGrpc.getReadMethod(),
                 ServerCalls.<ReadRequest, ReadFrame>asyncServerStreamingCall(
-                    (request, response) -> done.add(request))));
-    byte[] right = ReadRequest.getDefaultInstance().toByteArray();
-    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(method, List.of(NOISE, right)));
-    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), ends(method, List.of(right, NOISE)));
-    assertEquals(List.of(), done);
+                    (request, response) -> executed.add(request))));
+    byte[] valid = ReadRequest.getDefaultInstance().toByteArray();
+    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), invoke(method, List.of(MALFORMED, valid)));
+    assertEquals(List.of(Status.Code.INVALID_ARGUMENT), invoke(method, List.of(valid, MALFORMED)));
+    assertEquals(List.of(), executed);
   }
 }

@@ -14,36 +14,36 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class RevocationsTest {
-  private static final long REVOKED = 1_700_000_000_500L;
+  private static final long REVOKED_AT = 1_700_000_000_500L;
 
-  /// As a certificate has it that was asked for at this moment.
-  private static Instant since(Instant issue) {
+  /// Returns the `notBefore` time of a certificate issued at the given time.
+  private static Instant notBefore(Instant issue) {
     return issue.minus(Revocations.BACKDATING).truncatedTo(ChronoUnit.SECONDS);
   }
 
-  private static boolean revoked(long askedAtMillis) {
+  private static boolean isRevoked(long requestedAtMillis) {
     return Revocations.predatesRevocation(
-        since(Revocations.issueTime(askedAtMillis, REVOKED)), REVOKED);
+        notBefore(Revocations.issueTime(requestedAtMillis, REVOKED_AT)), REVOKED_AT);
   }
 
   @Test
-  void whatWasIssuedBeforeIsRefusedAndWhatIsIssuedAfterIsNot() {
-    assertTrue(revoked(REVOKED - 86_400_000));
-    assertTrue(revoked(REVOKED - 1));
-    assertFalse(revoked(REVOKED));
-    assertFalse(revoked(REVOKED + 1));
-    assertFalse(revoked(REVOKED + 86_400_000));
+  void revokesOnlyEarlierCertificates() {
+    assertTrue(isRevoked(REVOKED_AT - 86_400_000));
+    assertTrue(isRevoked(REVOKED_AT - 1));
+    assertFalse(isRevoked(REVOKED_AT));
+    assertFalse(isRevoked(REVOKED_AT + 1));
+    assertFalse(isRevoked(REVOKED_AT + 86_400_000));
   }
 
   @Test
-  void withoutARevocationNothingIsRefusedAndTheDateIsAsAsked() {
+  void issueTimeIsUnchangedWithoutPriorRevocation() {
     assertFalse(Revocations.predatesRevocation(Instant.EPOCH, 0));
     assertEquals(Instant.ofEpochMilli(1_234), Revocations.issueTime(1_234, 0));
     assertEquals(Instant.ofEpochMilli(1_234), Revocations.issueTime(1_234, 5_000));
   }
 
   private static PeerCertificate certificate(Role role, String name, Optional<String> token) {
-    Instant before = since(Instant.ofEpochMilli(REVOKED - 5_000));
+    Instant before = notBefore(Instant.ofEpochMilli(REVOKED_AT - 5_000));
     PeerIdentity identity = new PeerIdentity("c", role, name);
     return new PeerCertificate(
         Optional.of(identity),
@@ -53,8 +53,8 @@ class RevocationsTest {
   }
 
   @Test
-  void aRevocationIsForThePersonNamed() {
-    Revocations revocations = new Revocations(Map.of("alice", REVOKED), Set.of());
+  void revocationAppliesOnlyToNamedUser() {
+    Revocations revocations = new Revocations(Map.of("alice", REVOKED_AT), Set.of());
 
     assertTrue(revocations.isRevoked(certificate(Role.USER, "alice", Optional.empty())));
     assertTrue(revocations.isRevoked(certificate(Role.ADMIN, "alice", Optional.empty())));
@@ -64,7 +64,7 @@ class RevocationsTest {
   }
 
   @Test
-  void aRevokedTokenTakesItsCertificatesAlongAndNoOthers() {
+  void revokingTokenRevokesOnlyItsCertificates() {
     Revocations revocations = new Revocations(Map.of(), Set.of("t1"));
 
     assertTrue(revocations.isRevoked(certificate(Role.USER, "alice", Optional.of("t1"))));

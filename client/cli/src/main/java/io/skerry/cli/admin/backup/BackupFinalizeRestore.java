@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.admin.AdminRunner;
+import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;

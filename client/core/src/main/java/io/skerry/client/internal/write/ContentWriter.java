@@ -46,9 +46,9 @@ public final class ContentWriter {
       boolean shared) {
     this.context = context;
     this.path = path;
-    this.handle = handle;
+    this.handle = options.waitForAllReplicas() ? handle.waitingForAll() : handle;
     this.options = options;
-    this.commits = new CommitTracker(context, path, handle, options, shared);
+    this.commits = new CommitTracker(context, path, this.handle, options, shared);
     this.lease = commits.lease();
     this.chunks =
         new ChunkPipeline(context.budget(), () -> commits.isInline(position, written.end()));
@@ -66,9 +66,8 @@ public final class ContentWriter {
 
   static ContentWriter of(
       DataContext context, RemotePath path, CreateOptions options, WriteHandle handle) {
-    WriteHandle effective = options.waitForAllReplicas() ? handle.waitingForAll() : handle;
     boolean updates = options.ifExists() == CreateOptions.IfExists.UPDATE;
-    return new ContentWriter(context, path, effective, options, updates);
+    return new ContentWriter(context, path, handle, options, updates);
   }
 
   private ContentWriter checkExpectedVersion() throws SkerryException {

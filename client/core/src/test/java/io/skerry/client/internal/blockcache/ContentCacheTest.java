@@ -14,7 +14,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ContentCache;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.stats.ContentCacheStatistics;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// What was read once need not come from storage nodes again.
+/// Tests the on-disk block cache.
 @Timeout(120)
 final class ContentCacheTest {
   private static final String PATH = "/demo/file";
@@ -69,20 +69,20 @@ final class ContentCacheTest {
   private void assertReads(Skerry skerry) throws Exception {
     try (FileReader reader = skerry.files().open(PATH)) {
       assertArrayEquals(content, reader.stream().readAllBytes());
-      byte[] some = new byte[70_000];
-      assertEquals(some.length, reader.read(1_234_567, some, 0, some.length));
-      assertArrayEquals(Arrays.copyOfRange(content, 1_234_567, 1_304_567), some);
+      byte[] range = new byte[70_000];
+      assertEquals(range.length, reader.read(1_234_567, range, 0, range.length));
+      assertArrayEquals(Arrays.copyOfRange(content, 1_234_567, 1_304_567), range);
     }
   }
 
-  private List<Path> kept() throws IOException {
+  private List<Path> cacheFiles() throws IOException {
     try (var files = Files.list(directory.resolve("kept"))) {
       return files.toList();
     }
   }
 
-  /// Until everything of the file is kept: writing goes on in the background.
-  private void fill() throws Exception {
+  /// Rereads the file until it is fully cached, since cache writes are asynchronous.
+  private void warmCache() throws Exception {
     try (Skerry first = connect()) {
       await()
           .until(
@@ -95,14 +95,14 @@ final class ContentCacheTest {
     }
   }
 
-  private void nodes(Mood mood) {
-    cluster.storages().forEach(storage -> storage.mood(mood));
+  private void setNodeBehavior(Behavior behavior) {
+    cluster.storages().forEach(storage -> storage.setBehavior(behavior));
   }
 
   @Test
-  void anotherClientReadsWhatTheFirstHasReadWithoutStorageNodes() throws Exception {
-    fill();
-    nodes(Mood.FAILING);
+  void cacheIsSharedBetweenClients() throws Exception {
+    warmCache();
+    setNodeBehavior(Behavior.FAILING);
     try (Skerry second = connect()) {
       assertReads(second);
       ContentCacheStatistics counts = second.contentCache();
@@ -112,8 +112,8 @@ final class ContentCacheTest {
   }
 
   @Test
-  void aFileThatWasReplacedIsReadAnew() throws Exception {
-    fill();
+  void replacedFileIsRefetched() throws Exception {
+    warmCache();
     new Random(2).nextBytes(content);
     write();
     try (Skerry second = connect()) {
@@ -122,20 +122,20 @@ final class ContentCacheTest {
   }
 
   @Test
-  void nothingLiesThereThatAnybodyCouldRead() throws Exception {
+  void cacheContainsNoPlaintext() throws Exception {
     Arrays.fill(content, (byte) 'x');
     write();
-    fill();
+    warmCache();
     String plain = "x".repeat(6);
-    for (Path file : kept()) {
+    for (Path file : cacheFiles()) {
       assertFalse(Files.readString(file, StandardCharsets.ISO_8859_1).contains(plain));
     }
   }
 
   @Test
-  void whatIsDamagedOrCutOffIsFetchedAgain() throws Exception {
-    fill();
-    for (Path file : kept()) {
+  void corruptOrTruncatedEntriesAreRefetched() throws Exception {
+    warmCache();
+    for (Path file : cacheFiles()) {
       byte[] bytes = Files.readAllBytes(file);
       bytes[bytes.length / 2] ^= 1;
       Files.write(file, bytes);
@@ -143,8 +143,8 @@ final class ContentCacheTest {
     try (Skerry second = connect()) {
       assertReads(second);
     }
-    fill();
-    for (Path file : kept()) {
+    warmCache();
+    for (Path file : cacheFiles()) {
       Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 5_000));
     }
     try (Skerry third = connect()) {
@@ -153,10 +153,11 @@ final class ContentCacheTest {
   }
 
   @Test
-  void aPlaceThatCannotBeUsedIsRefusedAndOneThatGoesAwayHindersNobody() throws Exception {
+  void invalidDirectoryIsRejectedButLaterRemovalIsTolerated() throws Exception {
     Path file = Files.createFile(directory.resolve("no-directory"));
-    var wrong = cluster.config().withContentCache(new ContentCache(file.resolve("kept"), 64 << 20));
-    assertThrows(IllegalArgumentException.class, () -> Skerry.connect(wrong));
+    var invalid =
+        cluster.config().withContentCache(new ContentCache(file.resolve("kept"), 64 << 20));
+    assertThrows(IllegalArgumentException.class, () -> Skerry.connect(invalid));
     try (Skerry first = connect()) {
       Files.delete(directory.resolve("kept"));
       assertReads(first);

@@ -13,29 +13,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DiskCacheEvictorTest {
-  private static final int BOUND = 1 << 20;
-  private static final int FILE = 10_000;
+  private static final int CAPACITY = 1 << 20;
+  private static final int FILE_BYTES = 10_000;
 
   @TempDir private Path directory;
 
-  private long total() throws IOException {
+  private long totalBytes() throws IOException {
     try (var files = Files.list(directory)) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     }
   }
 
   @Test
-  void whatWasReadTheLongestAgoGoesAndTheBoundHolds() throws IOException {
+  void evictsLeastRecentlyUsedToStayWithinCapacity() throws IOException {
     Path foreign = Files.createFile(directory.resolve("notes.txt"));
-    DiskCacheEvictor room = new DiskCacheEvictor(directory, ".blocks", BOUND, () -> 1L << 40);
+    DiskCacheEvictor evictor = new DiskCacheEvictor(directory, ".blocks", CAPACITY, () -> 1L << 40);
     for (int i = 0; i < 300; i++) {
-      room.reserve(FILE);
-      Path file = Files.write(directory.resolve(i + ".blocks"), new byte[FILE]);
+      evictor.reserve(FILE_BYTES);
+      Path file = Files.write(directory.resolve(i + ".blocks"), new byte[FILE_BYTES]);
       boolean usedAgain = i == 0;
       Files.setLastModifiedTime(file, FileTime.fromMillis(usedAgain ? 1_000_000 : i));
-      assertTrue(total() <= BOUND, () -> "too much is kept");
+      assertTrue(totalBytes() <= CAPACITY, () -> "the cache exceeds its capacity");
     }
-    assertTrue(total() > BOUND / 2, "too little is kept");
+    assertTrue(totalBytes() > CAPACITY / 2, "too much was evicted");
     assertTrue(Files.exists(directory.resolve("0.blocks")));
     assertTrue(Files.exists(directory.resolve("299.blocks")));
     assertFalse(Files.exists(directory.resolve("1.blocks")));
@@ -43,28 +43,29 @@ final class DiskCacheEvictorTest {
   }
 
   @Test
-  void roomIsGivenBackAndNothingWrittenWhileOthersFillTheDisk() throws IOException {
-    AtomicLong spare = new AtomicLong(1L << 40);
-    DiskCacheEvictor room = new DiskCacheEvictor(directory, ".blocks", BOUND, spare::get);
+  void evictsAndRejectsWritesWhileDiskIsFull() throws IOException {
+    AtomicLong freeSpace = new AtomicLong(1L << 40);
+    DiskCacheEvictor evictor = new DiskCacheEvictor(directory, ".blocks", CAPACITY, freeSpace::get);
     for (int i = 0; i < 50; i++) {
-      room.reserve(FILE);
-      Files.write(directory.resolve(i + ".blocks"), new byte[FILE]);
+      evictor.reserve(FILE_BYTES);
+      Files.write(directory.resolve(i + ".blocks"), new byte[FILE_BYTES]);
     }
-    spare.set(-BOUND); // more than all of it is missing
-    int more = 0;
-    while (writes(room)) {
-      more++;
+    freeSpace.set(-CAPACITY); // the shortfall exceeds the cache size
+    int accepted = 0;
+    while (tryReserve(evictor)) {
+      accepted++;
     }
-    assertTrue(more <= BOUND / 16 / FILE, "it went on for " + more);
-    assertEquals(0, total());
-    assertFalse(writes(room));
-    spare.set(1L << 40);
-    assertTrue(writes(room));
+    assertTrue(
+        accepted <= CAPACITY / 16 / FILE_BYTES, "writes accepted on a full disk: " + accepted);
+    assertEquals(0, totalBytes());
+    assertFalse(tryReserve(evictor));
+    freeSpace.set(1L << 40);
+    assertTrue(tryReserve(evictor));
   }
 
-  private static boolean writes(DiskCacheEvictor room) {
+  private static boolean tryReserve(DiskCacheEvictor evictor) {
     try {
-      room.reserve(FILE);
+      evictor.reserve(FILE_BYTES);
       return true;
     } catch (IOException e) {
       return false;

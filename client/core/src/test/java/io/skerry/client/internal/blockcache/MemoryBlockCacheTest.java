@@ -15,7 +15,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.layout.FileRange;
@@ -33,12 +33,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Blocks that are read here and there stay in memory, for who has the key and a grant.
+/// Randomly read blocks are cached in memory. A hit requires the file key and a recent grant.
 @Timeout(120)
 final class MemoryBlockCacheTest {
   private static final String PATH = "/demo/file";
   private static final int BLOCK = FakeFiles.BLOCK_BYTES;
-  private static final int PLACE = 1_234_567;
+  private static final int OFFSET = 1_234_567;
 
   private final FakeCluster cluster = new FakeCluster();
   private final Skerry skerry = Skerry.connect(cluster.config().withBlockCacheBytes(8 << 20));
@@ -77,21 +77,21 @@ final class MemoryBlockCacheTest {
   }
 
   @Test
-  void whatWasReadNeedsNoStorageNodeUntilTheFileIsReplaced() throws Exception {
+  void servesCachedBlocksUntilFileIsReplaced() throws Exception {
     write(1);
-    assertReads(PLACE, 20_000);
+    assertReads(OFFSET, 20_000);
     assertReads(content.length - 10, 10);
-    cluster.storages().forEach(storage -> storage.mood(Mood.FAILING));
-    assertReads(PLACE + 9_000, 10_000);
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.FAILING));
+    assertReads(OFFSET + 9_000, 10_000);
     assertReads(content.length - 20, 20);
 
-    cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.HEALTHY));
     write(2);
-    assertReads(PLACE, 20_000);
+    assertReads(OFFSET, 20_000);
   }
 
   @Test
-  void streamsAndLongReadsAndReadsInOrderLeaveNothingThere() throws Exception {
+  void sequentialAndLargeReadsAreNotCached() throws Exception {
     write(1);
     try (FileReader reader = skerry.files().open(PATH)) {
       assertArrayEquals(content, reader.stream().readAllBytes());
@@ -101,42 +101,43 @@ final class MemoryBlockCacheTest {
       }
     }
     int before = reads();
-    assertReads(PLACE, 10);
+    assertReads(OFFSET, 10);
     assertTrue(reads() > before);
   }
 
   @Test
-  void withoutTheKeyNothingThereOpens() throws Exception {
+  void cachedBlocksRequireFileKey() throws Exception {
     write(1);
-    assertReads(PLACE, 10);
-    ByteString other = ByteString.copyFrom(new byte[32]);
+    assertReads(OFFSET, 10);
+    ByteString wrongKey = ByteString.copyFrom(new byte[32]);
     cluster
         .files()
-        .answerOpens(reply -> reply.setKeys(0, reply.getKeys(0).toBuilder().setKey(other)));
-    assertThrows(SkerryException.class, () -> assertReads(PLACE, 10));
+        .rewriteOpenReplies(
+            reply -> reply.setKeys(0, reply.getKeys(0).toBuilder().setKey(wrongKey)));
+    assertThrows(SkerryException.class, () -> assertReads(OFFSET, 10));
   }
 
   private static FileRange block(int number, Duration grantedAgo) {
     long granted = SuspendAwareClock.nanos() - grantedAgo.toNanos();
-    LocatedChunk placed =
+    LocatedChunk chunk =
         new LocatedChunk(
             0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty(), 0);
     ContentKey key = new ContentKey(ByteString.EMPTY);
-    LocatedExtent extent = new LocatedExtent(0, 1 << 20, 0, 1 << 20, placed, key, BLOCK);
+    LocatedExtent extent = new LocatedExtent(0, 1 << 20, 0, 1 << 20, chunk, key, BLOCK);
     return new FileRange((long) number * BLOCK, BLOCK, Optional.of(extent));
   }
 
   @Test
-  void itKeepsItsBoundAndGivesNothingForAnOldGrant() {
-    MemoryBlockCache memory = MemoryBlockCache.of(20L * BLOCK).orElseThrow();
+  void enforcesCapacityAndGrantExpiry() {
+    MemoryBlockCache cache = MemoryBlockCache.of(20L * BLOCK).orElseThrow();
     for (int i = 0; i < 100; i++) {
-      memory.put(block(i, Duration.ZERO), List.of(ByteBuffer.allocate(BLOCK)));
+      cache.put(block(i, Duration.ZERO), List.of(ByteBuffer.allocate(BLOCK)));
     }
-    int[] kept =
+    int[] cached =
         IntStream.range(0, 100)
-            .filter(i -> memory.read(block(i, Duration.ZERO), i).isPresent())
+            .filter(i -> cache.read(block(i, Duration.ZERO), i).isPresent())
             .toArray();
-    assertTrue(kept.length > 10 && kept.length < 20, Arrays.toString(kept));
-    assertFalse(memory.read(block(kept[0], Duration.ofSeconds(21)), kept[0]).isPresent());
+    assertTrue(cached.length > 10 && cached.length < 20, Arrays.toString(cached));
+    assertFalse(cache.read(block(cached[0], Duration.ofSeconds(21)), cached[0]).isPresent());
   }
 }

@@ -12,38 +12,41 @@ import org.junit.jupiter.api.Timeout;
 
 final class MemoryBudgetTest {
   private static final long CHUNK = 16 << 20;
-  private static final long QUIET = TimeUnit.SECONDS.toNanos(5);
+  private static final long IDLE_TIMEOUT = TimeUnit.SECONDS.toNanos(5);
 
   @Test
-  void whoeverWaitsGoesOnWhileChunksEnd() throws Exception {
+  void chunkReleaseExtendsWaitUpToLimit() throws Exception {
     MemoryBudget budget = new MemoryBudget(4 * CHUNK);
     long begin = System.nanoTime();
     long late = begin + TimeUnit.SECONDS.toNanos(9);
-    assertTrue(budget.remainingNanos(begin, QUIET, late) < 0, "nothing has ended for 9 s");
+    assertTrue(budget.remainingNanos(begin, IDLE_TIMEOUT, late) < 0, "no release for 9 s");
     assertTrue(budget.tryAcquire(CHUNK));
 
     long before = System.nanoTime();
     budget.release(CHUNK);
 
-    assertTrue(budget.remainingNanos(begin, QUIET, before) >= QUIET, "from now on");
-    long forEver = begin + TimeUnit.SECONDS.toNanos(60);
     assertTrue(
-        budget.remainingNanos(begin, TimeUnit.HOURS.toNanos(1), forEver) <= 0, "not without end");
+        budget.remainingNanos(begin, IDLE_TIMEOUT, before) >= IDLE_TIMEOUT,
+        "a release restarts the timeout");
+    long hardDeadline = begin + TimeUnit.SECONDS.toNanos(60);
+    assertTrue(
+        budget.remainingNanos(begin, TimeUnit.HOURS.toNanos(1), hardDeadline) <= 0,
+        "the total wait is bounded");
   }
 
   @Test
-  void whatReadersGiveBackIsNoReasonToWait() {
+  void smallReleaseDoesNotExtendWait() {
     MemoryBudget budget = new MemoryBudget(4 * CHUNK);
     long begin = System.nanoTime();
     assertTrue(budget.tryAcquire(2 << 20));
 
     budget.release(2 << 20);
 
-    assertEquals(QUIET, budget.remainingNanos(begin, QUIET, begin));
+    assertEquals(IDLE_TIMEOUT, budget.remainingNanos(begin, IDLE_TIMEOUT, begin));
   }
 
   @Test
-  void noMoreThanThereIs() throws Exception {
+  void cannotAcquireBeyondCapacity() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     assertTrue(budget.acquire(CHUNK, 1));
     assertFalse(budget.acquire(1, 1));
@@ -53,7 +56,7 @@ final class MemoryBudgetTest {
 
   @Test
   @Timeout(30)
-  void nobodyWaitsForAWriterThatIsNotAtWork() throws Exception {
+  void doesNotWaitForIdleWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     assertTrue(new ChunkReservation(budget).tryReserve(CHUNK));
 
@@ -62,18 +65,19 @@ final class MemoryBudgetTest {
 
   @Test
   @Timeout(30)
-  void oneThatIsAtWorkIsWaitedFor() throws Exception {
+  void waitsForActiveWriter() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     ChunkReservation other = new ChunkReservation(budget);
     assertTrue(other.tryReserve(CHUNK));
     other.beginWork();
-    FutureTask<Boolean> taken = new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 30_000));
-    Thread waiter = new Thread(taken);
+    FutureTask<Boolean> acquired =
+        new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 30_000));
+    Thread waiter = new Thread(acquired);
     waiter.start();
     await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
 
     other.release();
 
-    assertTrue(taken.get());
+    assertTrue(acquired.get());
   }
 }

@@ -15,87 +15,84 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/// P2: with a mark goes every answer that hangs on it, and the service is told of a mark only when
-/// none does. Compared with a map.
+/// P2: removing an invalidation key evicts every entry that depends on it, and a key is released
+/// only when no entry does. Checked against a map model.
 final class ClockCacheTest {
-  private static final int QUESTIONS = 15;
-  private static final int MARKS = 20;
+  private static final int REQUESTS = 15;
+  private static final int INVALIDATION_KEYS = 20;
 
   @Test
-  void answersAndMarksGoTogether() {
+  void entriesAndInvalidationKeysMatchModel() {
     SplittableRandom random = new SplittableRandom(1);
-    ClockCache responses = new ClockCache(1 << 20);
+    ClockCache cache = new ClockCache(1 << 20);
     Map<Message, List<Long>> model = new HashMap<>();
     for (int step = 0; step < 5_000; step++) {
-      Set<Long> before = marks(model);
-      Message question = colliding(random.nextInt(QUESTIONS), random.nextInt(2));
-      long mark = random.nextLong(MARKS);
+      Set<Long> before = invalidationKeys(model);
+      Message request = colliding(random.nextInt(REQUESTS), random.nextInt(2));
+      long invalidationKey = random.nextLong(INVALIDATION_KEYS);
       switch (random.nextInt(4)) {
         case 0 -> {
-          responses.removeAll(mark);
-          model.values().removeIf(on -> on.contains(mark));
+          cache.removeAll(invalidationKey);
+          model.values().removeIf(dependencies -> dependencies.contains(invalidationKey));
         }
         case 1 -> {
-          responses.get(SELF.key(question)).ifPresent(responses::remove);
-          model.remove(question);
+          cache.get(SELF.key(request)).ifPresent(cache::remove);
+          model.remove(request);
         }
         default -> {
-          List<Long> on = random.longs(3, 0, MARKS).boxed().toList();
-          responses.put(SELF.key(question), question, on, new ClockCache.Validity(1, step, 0, 0));
-          model.put(question, on);
+          List<Long> dependencies = random.longs(3, 0, INVALIDATION_KEYS).boxed().toList();
+          cache.put(
+              SELF.key(request), request, dependencies, new ClockCache.Validity(1, step, 0, 0));
+          model.put(request, dependencies);
         }
       }
-      Map<Message, List<Long>> kept = new HashMap<>();
-      responses.all().forEach(one -> kept.put(one.response(), one.invalidationKeys()));
-      assertEquals(model, kept, "step " + step);
-      assertEquals(model.containsKey(question), responses.get(SELF.key(question)).isPresent());
-      before.removeAll(marks(model));
-      assertEquals(before, responses.invalidationKeys().takeUnused().keySet(), "step " + step);
+      Map<Message, List<Long>> actual = new HashMap<>();
+      cache.all().forEach(entry -> actual.put(entry.response(), entry.invalidationKeys()));
+      assertEquals(model, actual, "step " + step);
+      assertEquals(model.containsKey(request), cache.get(SELF.key(request)).isPresent());
+      before.removeAll(invalidationKeys(model));
+      assertEquals(before, cache.invalidationKeys().takeUnused().keySet(), "step " + step);
     }
   }
 
   @Test
-  void namesThatAllCollideTakeFewPlaces() {
-    ClockCache responses = new ClockCache(1 << 20);
+  void bucketSizeIsBounded() {
+    ClockCache cache = new ClockCache(1 << 20);
     for (int number = 0; number <= ClockCache.MAX_BUCKET_SIZE; number++) {
-      Message question = colliding(number, 0);
-      responses.put(
-          SELF.key(question),
-          question,
-          List.of((long) number),
-          new ClockCache.Validity(1, 1, 0, 0));
+      Message request = colliding(number, 0);
+      cache.put(
+          SELF.key(request), request, List.of((long) number), new ClockCache.Validity(1, 1, 0, 0));
     }
     assertEquals(
-        ClockCache.MAX_BUCKET_SIZE,
-        responses.entriesIn(CacheKeys.fileHash(colliding(0, 0))).size());
-    assertTrue(responses.get(SELF.key(colliding(0, 0))).isEmpty());
-    assertEquals(Set.of(0L), responses.invalidationKeys().takeUnused().keySet());
+        ClockCache.MAX_BUCKET_SIZE, cache.entriesIn(CacheKeys.fileHash(colliding(0, 0))).size());
+    assertTrue(cache.get(SELF.key(colliding(0, 0))).isEmpty());
+    assertEquals(Set.of(0L), cache.invalidationKeys().takeUnused().keySet());
   }
 
   @Test
-  void theWayThatAnswersShareIsCountedOnce() {
+  void sharedInvalidationKeysAreChargedOnce() {
     ClockCache shared = new ClockCache(1 << 20);
-    ClockCache apart = new ClockCache(1 << 20);
+    ClockCache disjoint = new ClockCache(1 << 20);
     for (long number = 0; number < 5_000; number++) {
-      Message question = FileRef.newBuilder().setBase(number).build();
-      ClockCache.Validity term = new ClockCache.Validity(1, 1, 0, 0);
-      shared.put(SELF.key(question), question, LongStream.range(0, 10).boxed().toList(), term);
-      List<Long> own = LongStream.range(10 * number, 10 * number + 10).boxed().toList();
-      apart.put(SELF.key(question), question, own, term);
-      assertTrue(Math.max(shared.bytes(), apart.bytes()) <= 1 << 20);
+      Message request = FileRef.newBuilder().setBase(number).build();
+      ClockCache.Validity validity = new ClockCache.Validity(1, 1, 0, 0);
+      shared.put(SELF.key(request), request, LongStream.range(0, 10).boxed().toList(), validity);
+      List<Long> uniqueKeys = LongStream.range(10 * number, 10 * number + 10).boxed().toList();
+      disjoint.put(SELF.key(request), request, uniqueKeys, validity);
+      assertTrue(Math.max(shared.bytes(), disjoint.bytes()) <= 1 << 20);
     }
-    assertTrue(shared.all().size() > 3 * apart.all().size() / 2);
+    assertTrue(shared.all().size() > 3 * disjoint.all().size() / 2);
   }
 
-  /// Those of one base have the same topic.
+  /// Returns a request whose file hash collides with all others that have the same `base`.
   private static Message colliding(int number, long base) {
     String name = Integer.toBinaryString(256 + number).replace("0", "Aa").replace("1", "BB");
     return FileRef.newBuilder().setBase(base).addNames(name).build();
   }
 
-  private static Set<Long> marks(Map<Message, List<Long>> model) {
-    Set<Long> marks = new HashSet<>();
-    model.values().forEach(marks::addAll);
-    return marks;
+  private static Set<Long> invalidationKeys(Map<Message, List<Long>> model) {
+    Set<Long> keys = new HashSet<>();
+    model.values().forEach(keys::addAll);
+    return keys;
   }
 }

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeNamespaceService;
 import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
@@ -26,31 +26,31 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Who is asked by a client that stands at site b, while the leader is at site a.
+/// Tests read routing for a client at site b when the leader is at site a.
 @Timeout(60)
 final class FollowerReadsTest {
   private static final Duration STALENESS = Duration.ofSeconds(20);
 
-  private final TestAuthority authority = new TestAuthority();
-  private final FakeNames leaderNames = new FakeNames();
-  private final FakeNames nearNames = new FakeNames();
+  private final TestAuthority ca = new TestAuthority();
+  private final FakeNamespaceService leaderService = new FakeNamespaceService();
+  private final FakeNamespaceService followerService = new FakeNamespaceService();
   private final FakeSessions sessions = new FakeSessions(60_000);
   private FakeServer leader;
-  private FakeServer near;
-  private int names;
+  private FakeServer follower;
+  private int nextName;
 
   @SuppressWarnings("NullAway.Init")
   FollowerReadsTest() {}
 
   @BeforeEach
   void start() throws Exception {
-    MutualTls tls = authority.identity(Role.METADATA, "m1");
-    leader = new FakeServer(tls.serverContext(), leaderNames, sessions);
-    near = new FakeServer(tls.serverContext(), nearNames);
-    sessions.tell(
+    MutualTls tls = ca.identity(Role.METADATA, "m1");
+    leader = new FakeServer(tls.serverContext(), leaderService, sessions);
+    follower = new FakeServer(tls.serverContext(), followerService);
+    sessions.advertise(
         ServerList.newBuilder()
             .setVersion(2)
-            .addAllAddresses(List.of(leader.address(), near.address()))
+            .addAllAddresses(List.of(leader.address(), follower.address()))
             .addAllSites(List.of("a", "b"))
             .build());
   }
@@ -58,97 +58,101 @@ final class FollowerReadsTest {
   @AfterEach
   void stop() {
     leader.close();
-    near.close();
+    follower.close();
   }
 
   private ClientConfig config() {
     return ClientConfig.of(
-            TestAuthority.CLUSTER,
-            List.of(leader.address()),
-            authority.identity(Role.USER, "alice"))
+            TestAuthority.CLUSTER, List.of(leader.address()), ca.identity(Role.USER, "alice"))
         .withMetadataCacheBytes(1 << 20)
         .withSite("b");
   }
 
-  /// Asks for a name that nobody has asked for.
-  private void look(Skerry client) throws SkerryException {
-    client.files().stat("/demo/" + names++);
+  /// Looks up a new name, which always misses the cache.
+  private void statUncached(Skerry client) throws SkerryException {
+    client.files().stat("/demo/" + nextName++);
   }
 
-  /// A client that has found out who is near.
-  private Skerry settled() {
+  /// Returns a client that has discovered its local follower.
+  private Skerry connectAndDiscover() {
     Skerry client = Skerry.connect(config().withMetadataStaleness(STALENESS));
     await()
         .until(
             () -> {
-              look(client);
-              return !nearNames.asked().isEmpty();
+              statUncached(client);
+              return !followerService.statRequests().isEmpty();
             });
     return client;
   }
 
-  private StatRequest lastNear() {
-    return nearNames.asked().get(nearNames.asked().size() - 1);
+  private StatRequest lastFollowerRequest() {
+    return followerService.statRequests().get(followerService.statRequests().size() - 1);
   }
 
   @Test
-  void theServerNearByIsAskedForWhatMayBeOld() throws SkerryException {
-    try (Skerry client = settled()) {
-      int far = leaderNames.asked().size();
-      look(client);
-      look(client);
-      assertEquals(far, leaderNames.asked().size());
-      assertEquals(STALENESS.toMillis() / 2, lastNear().getStalenessMillis());
-      assertEquals(nearNames.asked().size(), client.metadataCache().followerReads());
+  void staleReadsGoToLocalFollower() throws SkerryException {
+    try (Skerry client = connectAndDiscover()) {
+      int leaderRequests = leaderService.statRequests().size();
+      statUncached(client);
+      statUncached(client);
+      assertEquals(leaderRequests, leaderService.statRequests().size());
+      assertEquals(STALENESS.toMillis() / 2, lastFollowerRequest().getStalenessMillis());
+      assertEquals(followerService.statRequests().size(), client.metadataCache().followerReads());
     }
   }
 
   @Test
-  void whatTheClientChangedItSees() throws SkerryException {
-    try (Skerry client = settled()) {
-      look(client);
+  void clientReadsItsOwnWrites() throws SkerryException {
+    try (Skerry client = connectAndDiscover()) {
+      statUncached(client);
       long beforeNanos = System.nanoTime();
       client.files().createDirectory("/demo/own", 0755);
-      look(client);
-      long passed = (System.nanoTime() - beforeNanos) / 1_000_000;
-      assertTrue(lastNear().hasStalenessMillis());
-      assertTrue(lastNear().getStalenessMillis() <= passed, "older than the change");
-      look(client);
-      assertEquals(STALENESS.toMillis() / 2, lastNear().getStalenessMillis(), "it has it now");
-    }
-  }
-
-  @Test
-  void theLeaderAnswersForAServerThatCannot() throws SkerryException {
-    try (Skerry client = settled()) {
-      int far = leaderNames.asked().size();
-      nearNames.refuseNext(ErrorTrailer.exception(ErrorCode.RETRY, "the leader does not answer"));
-      look(client);
-      assertEquals(far + 1, leaderNames.asked().size());
-      assertFalse(leaderNames.asked().get(far).hasStalenessMillis());
-      look(client); // the other one is left alone for a while
-      assertEquals(far + 2, leaderNames.asked().size());
-    }
-  }
-
-  @Test
-  void whatIsNotThereIsAnAnswer() {
-    try (Skerry client = settled()) {
-      int far = leaderNames.asked().size();
-      nearNames.refuseNext(ErrorTrailer.exception(ErrorCode.NOT_FOUND, "nothing there"));
+      statUncached(client);
+      long elapsedMillis = (System.nanoTime() - beforeNanos) / 1_000_000;
+      assertTrue(lastFollowerRequest().hasStalenessMillis());
+      assertTrue(
+          lastFollowerRequest().getStalenessMillis() <= elapsedMillis,
+          "the staleness bound must exclude state before the write");
+      statUncached(client);
       assertEquals(
-          ErrorCode.NOT_FOUND, assertThrows(SkerryException.class, () -> look(client)).errorCode());
-      assertEquals(far, leaderNames.asked().size());
+          STALENESS.toMillis() / 2,
+          lastFollowerRequest().getStalenessMillis(),
+          "the follower has caught up");
     }
   }
 
   @Test
-  void withoutLeaveToBeOldEverythingIsAskedOfTheLeader() throws SkerryException {
+  void fallsBackToLeaderWhenFollowerFails() throws SkerryException {
+    try (Skerry client = connectAndDiscover()) {
+      int leaderRequests = leaderService.statRequests().size();
+      followerService.failNext(ErrorTrailer.exception(ErrorCode.RETRY, "leader unreachable"));
+      statUncached(client);
+      assertEquals(leaderRequests + 1, leaderService.statRequests().size());
+      assertFalse(leaderService.statRequests().get(leaderRequests).hasStalenessMillis());
+      statUncached(client); // the follower is skipped during its backoff
+      assertEquals(leaderRequests + 2, leaderService.statRequests().size());
+    }
+  }
+
+  @Test
+  void notFoundDoesNotFallBackToLeader() {
+    try (Skerry client = connectAndDiscover()) {
+      int leaderRequests = leaderService.statRequests().size();
+      followerService.failNext(ErrorTrailer.exception(ErrorCode.NOT_FOUND, "not found"));
+      assertEquals(
+          ErrorCode.NOT_FOUND,
+          assertThrows(SkerryException.class, () -> statUncached(client)).errorCode());
+      assertEquals(leaderRequests, leaderService.statRequests().size());
+    }
+  }
+
+  @Test
+  void readsGoToLeaderByDefault() throws SkerryException {
     try (Skerry client = Skerry.connect(config())) {
-      client.files().createDirectory("/demo/session", 0755); // tells of the servers
-      look(client);
-      look(client);
-      assertEquals(0, nearNames.asked().size());
+      client.files().createDirectory("/demo/session", 0755); // fetches the server list
+      statUncached(client);
+      statUncached(client);
+      assertEquals(0, followerService.statRequests().size());
     }
   }
 }

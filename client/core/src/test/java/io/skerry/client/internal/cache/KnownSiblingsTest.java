@@ -20,17 +20,17 @@ import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// P2: when a client may say by itself that a name is free.
+/// P2: tests when cached sibling digests may serve a negative lookup.
 class KnownSiblingsTest {
-  private static final Duration LIFE = CacheableQuery.LOOKUP.ttl();
+  private static final Duration TTL = CacheableQuery.LOOKUP.ttl();
   private static final long LEASE = 7;
-  private static final long MARK = -5;
+  private static final long INVALIDATION_KEY = -5;
 
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
-  private final MetadataCache cache = new MetadataCache(1 << 20, LIFE, () -> now);
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
+  private final MetadataCache cache = new MetadataCache(1 << 20, TTL, () -> now);
 
   @BeforeEach
-  void lease() {
+  void startLease() {
     cache.startLease(LEASE, now + Duration.ofHours(1).toNanos());
   }
 
@@ -38,84 +38,89 @@ class KnownSiblingsTest {
     return new RemotePath("demo", List.of("d", name));
   }
 
-  private MetadataCache.PendingRequest ask() {
+  private MetadataCache.PendingRequest beginRequest() {
     return cache.beginRequest(SELF.key(stat(path("any").reference())));
   }
 
-  /// The directory had the name "old" only.
-  private void answer(MetadataCache.PendingRequest asked) {
+  /// Completes the request with the digests of a directory that contains only "old".
+  private void respond(MetadataCache.PendingRequest pending) {
     DelegationInfo granted =
-        DelegationInfo.newBuilder().setSequence(1).addInvalidationKeys(MARK).build();
-    SiblingDigests all =
+        DelegationInfo.newBuilder().setSequence(1).addInvalidationKeys(INVALIDATION_KEY).build();
+    SiblingDigests digests =
         SiblingDigests.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
     cache.putAuxiliary(
-        asked, CacheKeys.siblingsKey(path("any").reference()).orElseThrow(), all, granted, LIFE);
-    cache.abandon(asked);
+        pending,
+        CacheKeys.siblingsKey(path("any").reference()).orElseThrow(),
+        digests,
+        granted,
+        TTL);
+    cache.abandon(pending);
   }
 
-  private boolean free(String name) {
+  private boolean isKnownAbsent(String name) {
     return cache.lookup(SELF.key(stat(path(name).reference())), Optional.empty()).isPresent();
   }
 
-  private SelfInvalidationInfo make(String name) {
+  private SelfInvalidationInfo beginCreate(String name) {
     return cache.selfInvalidate(SELF, path(name), SelfInvalidation.Kind.ADDING);
   }
 
   @Test
-  void onlyWhileTheNamesAreDelegatedWhateverAgeIsAllowed() {
-    assertEquals(0, make("early").getDirectory());
-    answer(ask());
-    assertTrue(free("new"));
-    assertFalse(free("old"));
-    cache.recall(List.of(MARK));
-    assertFalse(free("new"));
+  void negativeLookupRequiresDelegationRegardlessOfStaleness() {
+    assertEquals(0, beginCreate("early").getDirectory());
+    respond(beginRequest());
+    assertTrue(isKnownAbsent("new"));
+    assertFalse(isKnownAbsent("old"));
+    cache.recall(List.of(INVALIDATION_KEY));
+    assertFalse(isKnownAbsent("new"));
 
     cache.startLease(LEASE + 1, now + 10);
-    answer(ask());
-    assertTrue(free("new"));
+    respond(beginRequest());
+    assertTrue(isKnownAbsent("new"));
     now += 10;
-    assertFalse(free("new"));
+    assertFalse(isKnownAbsent("new"));
   }
 
   @Test
-  void anOwnNameOutlastsEveryAnswerThatWasAskedForBeforeItWasMade() {
-    answer(ask());
-    SelfInvalidationInfo foreseen = make("new");
-    assertEquals(5, foreseen.getDirectory());
-    assertFalse(free("new"));
-    assertEquals(0, make("new").getDirectory(), "the first one would end it for both");
-    now += LIFE.toNanos() / 2;
-    MetadataCache.PendingRequest slow = ask();
-    cache.completeSelfInvalidation(foreseen);
+  void locallyCreatedNameOverridesEarlierRequests() {
+    respond(beginRequest());
+    SelfInvalidationInfo selfInvalidation = beginCreate("new");
+    assertEquals(5, selfInvalidation.getDirectory());
+    assertFalse(isKnownAbsent("new"));
+    assertEquals(
+        0, beginCreate("new").getDirectory(), "a name allows only one pending self-invalidation");
+    now += TTL.toNanos() / 2;
+    MetadataCache.PendingRequest slow = beginRequest();
+    cache.completeSelfInvalidation(selfInvalidation);
 
-    now += LIFE.toNanos() - 1;
-    answer(slow);
-    assertEquals(5, make("another").getDirectory());
-    assertTrue(free("third"));
-    assertFalse(free("new"));
+    now += TTL.toNanos() - 1;
+    respond(slow);
+    assertEquals(5, beginCreate("another").getDirectory());
+    assertTrue(isKnownAbsent("third"));
+    assertFalse(isKnownAbsent("new"));
 
     now += 2;
-    answer(ask());
-    make("fourth");
-    assertTrue(free("new"), "the service has said so since");
-    assertFalse(free("another"), "it may still be made");
+    respond(beginRequest());
+    beginCreate("fourth");
+    assertTrue(isKnownAbsent("new"), "a newer response reported the name as absent");
+    assertFalse(isKnownAbsent("another"), "the create is still in flight");
   }
 
   @Test
-  void aNameThatIsTakenForAnotherIsNotForeseenSoTheServiceAsksBack() {
-    answer(ask());
+  void hashCollisionDisablesSelfInvalidation() {
+    respond(beginRequest());
     StatRequest other = stat(path("Aa").reference());
     assertEquals(CacheKeys.fileHash(other), CacheKeys.fileHash(path("BB")));
     StatReply found =
         StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
     DelegationInfo granted =
         DelegationInfo.newBuilder().setSequence(2).addInvalidationKeys(9).build();
-    cache.complete(cache.beginRequest(SELF.key(other)), found, Optional.of(granted), LIFE);
+    cache.complete(cache.beginRequest(SELF.key(other)), found, Optional.of(granted), TTL);
 
     StatRequest missing = stat(path("BB").reference());
     assertTrue(
         ((StatReply) cache.lookup(SELF.key(missing), Optional.empty()).orElseThrow()).getAbsent());
-    assertEquals(SelfInvalidationInfo.getDefaultInstance(), make("BB"));
+    assertEquals(SelfInvalidationInfo.getDefaultInstance(), beginCreate("BB"));
     assertEquals(Optional.of(found), cache.lookup(SELF.key(other), Optional.empty()));
   }
 

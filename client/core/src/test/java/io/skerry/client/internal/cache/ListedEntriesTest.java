@@ -19,43 +19,40 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/// P2 for what a listing of directory 2, with the files 5 and 6, says of single entries.
+/// P2 for entries cached from a listing. The directory is inode 2 and contains inodes 5 and 6.
 class ListedEntriesTest {
-  private static final long WAY = 1L << 62;
-  private static final Duration LIFE = CacheableQuery.LIST.ttl();
+  private static final long PATH_KEY = 1L << 62;
+  private static final Duration TTL = CacheableQuery.LIST.ttl();
 
   private long now;
   private final MetadataCache cache = new MetadataCache(1 << 20, Duration.ZERO, () -> now);
   private final RemotePath directory = new RemotePath("demo", List.of()).from(new StartInode(2));
-  private final MetadataCache.PendingRequest asked;
+  private final MetadataCache.PendingRequest pending;
 
   ListedEntriesTest() {
     cache.startLease(7, Long.MAX_VALUE);
-    asked =
+    pending =
         cache.beginRequest(
             SELF.key(ListRequest.newBuilder().setDirectory(directory.reference()).build()));
   }
 
-  private static DelegationInfo on(Long... marks) {
-    return DelegationInfo.newBuilder()
-        .setSequence(1)
-        .addAllInvalidationKeys(List.of(marks))
-        .build();
+  private static DelegationInfo delegation(Long... keys) {
+    return DelegationInfo.newBuilder().setSequence(1).addAllInvalidationKeys(List.of(keys)).build();
   }
 
-  private void answer(ListReply.Builder page) {
+  private void respond(ListReply.Builder page) {
     for (long inode : List.of(5L, 6L)) {
       page.addEntriesBuilder().setName("f" + inode).getAttributesBuilder().setInode(inode);
     }
-    cache.putListedEntries(asked, page.build());
-    cache.complete(asked, page.build(), CacheableQuery.LIST.delegated().apply(page.build()), LIFE);
+    cache.putListedEntries(pending, page.build());
+    cache.complete(pending, page.build(), CacheableQuery.LIST.delegated().apply(page.build()), TTL);
   }
 
-  private List<String> known() {
-    return Stream.of("f5", "f6").filter(this::known).toList();
+  private List<String> cached() {
+    return Stream.of("f5", "f6").filter(this::cached).toList();
   }
 
-  private boolean known(String name) {
+  private boolean cached(String name) {
     return cache
         .lookup(
             SELF.key(StatRequest.newBuilder().setFile(directory.child(name).reference()).build()))
@@ -63,22 +60,22 @@ class ListedEntriesTest {
   }
 
   @Test
-  void whoIsGivenAnOldPageHasTimeToLookAtItsEntries() {
-    answer(ListReply.newBuilder().setDelegation(on(2L, 5L, 6L)));
-    now += LIFE.plusSeconds(9).toNanos();
-    assertEquals(List.of("f5", "f6"), known());
+  void entriesOutliveListingTtl() {
+    respond(ListReply.newBuilder().setDelegation(delegation(2L, 5L, 6L)));
+    now += TTL.plusSeconds(9).toNanos();
+    assertEquals(List.of("f5", "f6"), cached());
   }
 
   @Test
-  void anEntryAnswersWhoFollowsLinksUnlessItIsOne() {
-    ListReply.Builder page = ListReply.newBuilder().setDelegation(on(2L, 4L, 5L, 6L));
+  void onlyNonSymlinkEntriesServeFollowingLookups() {
+    ListReply.Builder page = ListReply.newBuilder().setDelegation(delegation(2L, 4L, 5L, 6L));
     page.addEntriesBuilder()
         .setName("link")
         .getAttributesBuilder()
         .setInode(4)
         .setType(FileType.SYMBOLIC_LINK);
-    answer(page);
-    assertTrue(known("link"));
+    respond(page);
+    assertTrue(cached("link"));
     assertFalse(cache.lookup(SELF.key(following("link").build())).isPresent());
     assertTrue(cache.lookup(SELF.key(following("f5").build())).isPresent());
     assertFalse(
@@ -91,50 +88,53 @@ class ListedEntriesTest {
   }
 
   @Test
-  void eachHangsOnItselfAndOnTheWay() {
-    answer(ListReply.newBuilder().setDelegation(on(WAY, 2L, 5L, 6L)).setListingKey(2));
+  void entryDependsOnItsInodeAndPath() {
+    respond(
+        ListReply.newBuilder().setDelegation(delegation(PATH_KEY, 2L, 5L, 6L)).setListingKey(2));
     cache.recall(List.of(2L));
-    assertEquals(List.of("f5", "f6"), known());
+    assertEquals(List.of("f5", "f6"), cached());
     cache.recall(List.of(5L));
-    assertEquals(List.of("f6"), known());
-    cache.recall(List.of(WAY));
-    assertEquals(List.of(), known());
+    assertEquals(List.of("f6"), cached());
+    cache.recall(List.of(PATH_KEY));
+    assertEquals(List.of(), cached());
   }
 
   @Test
   void entriesDependOnTheDirectoryUnlessTheResponseExemptsIt() {
-    answer(ListReply.newBuilder().setDelegation(on(2L, 5L, 6L)));
+    respond(ListReply.newBuilder().setDelegation(delegation(2L, 5L, 6L)));
     cache.recall(List.of(5L));
-    assertEquals(List.of("f6"), known());
+    assertEquals(List.of("f6"), cached());
     cache.recall(List.of(2L));
-    assertEquals(List.of(), known());
+    assertEquals(List.of(), cached());
   }
 
   @Test
-  void onlyThoseAtRestAreKept() {
-    answer(ListReply.newBuilder().setEntryDelegation(on(WAY, 6L)));
-    assertEquals(List.of("f6"), known());
+  void onlyDelegatedEntriesAreCached() {
+    respond(ListReply.newBuilder().setEntryDelegation(delegation(PATH_KEY, 6L)));
+    assertEquals(List.of("f6"), cached());
   }
 
   @Test
-  void noneIsKeptWithoutAGrant() {
-    answer(ListReply.newBuilder());
-    assertEquals(List.of(), known());
+  void nothingIsCachedWithoutDelegation() {
+    respond(ListReply.newBuilder());
+    assertEquals(List.of(), cached());
   }
 
   @Test
-  void norIfARecallHasCrossedThePage() {
+  void nothingIsCachedIfRecallRacesWithListing() {
     cache.recall(List.of(6L));
-    answer(ListReply.newBuilder().setEntryDelegation(on(WAY, 6L)));
-    assertEquals(List.of(), known());
+    respond(ListReply.newBuilder().setEntryDelegation(delegation(PATH_KEY, 6L)));
+    assertEquals(List.of(), cached());
   }
 
   @Test
-  void whoRemovesOneGivesItBackWithTheDirectory() {
-    answer(ListReply.newBuilder().setDelegation(on(WAY, 2L, 5L, 6L)).setListingKey(2));
-    SelfInvalidationInfo foreseen =
+  void removalReleasesEntryAndDirectoryKeys() {
+    respond(
+        ListReply.newBuilder().setDelegation(delegation(PATH_KEY, 2L, 5L, 6L)).setListingKey(2));
+    SelfInvalidationInfo selfInvalidation =
         cache.selfInvalidate(SELF, directory.child("f5"), SelfInvalidation.Kind.REMOVING);
-    assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReleased(0).getInvalidationKeysList()));
-    assertEquals(List.of("f6"), known());
+    assertEquals(
+        Set.of(2L, 5L), Set.copyOf(selfInvalidation.getReleased(0).getInvalidationKeysList()));
+    assertEquals(List.of("f6"), cached());
   }
 }

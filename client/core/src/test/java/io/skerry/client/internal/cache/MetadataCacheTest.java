@@ -20,286 +20,293 @@ import java.util.Optional;
 import java.util.Queue;
 import org.junit.jupiter.api.Test;
 
-/// P2: what a client answers from memory is what the service allows at that moment.
+/// P2: the cache serves a response only while a delegation or the staleness bound permits it.
 class MetadataCacheTest {
-  private static final Duration LIFE = Duration.ofSeconds(20);
+  private static final Duration TTL = Duration.ofSeconds(20);
   private static final long LEASE = 7;
   private static final long MAX_BYTES = 1 << 20;
 
-  private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
+  private long now = Long.MAX_VALUE - 5; // overflows during the test
   private final MetadataCache cache = new MetadataCache(MAX_BYTES, Duration.ZERO, () -> now);
 
-  private static CacheKey question(String name) {
+  private static CacheKey key(String name) {
     return SELF.key(StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build());
   }
 
-  private static Message answer(long inode) {
+  private static Message response(long inode) {
     return StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(inode)).build();
   }
 
-  private static Optional<DelegationInfo> on(long grant, Long... inodes) {
+  private static Optional<DelegationInfo> delegation(long sequence, Long... inodes) {
     return Optional.of(
         DelegationInfo.newBuilder()
-            .setSequence(grant)
+            .setSequence(sequence)
             .addAllInvalidationKeys(List.of(inodes))
             .build());
   }
 
-  private void pass(Duration duration) {
+  private void advance(Duration duration) {
     now += duration.toNanos();
   }
 
-  private void lease(Duration usable) {
+  private void startLease(Duration usable) {
     cache.startLease(LEASE, now + usable.toNanos());
   }
 
-  private void keep(String name, long inode, long grant) {
-    MetadataCache.PendingRequest asked = cache.beginRequest(question(name));
-    cache.complete(asked, answer(inode), on(grant, 1L, inode), LIFE);
+  private void put(String name, long inode, long sequence) {
+    MetadataCache.PendingRequest pending = cache.beginRequest(key(name));
+    cache.complete(pending, response(inode), delegation(sequence, 1L, inode), TTL);
   }
 
-  private Optional<Message> found(CacheKey question) {
-    return cache.lookup(question, Optional.empty());
+  private Optional<Message> lookup(CacheKey key) {
+    return cache.lookup(key, Optional.empty());
   }
 
-  private static CacheKey questionOf(int uid, int gid, Integer... groups) {
+  private static CacheKey keyForUser(int uid, int gid, Integer... groups) {
     return new Principal(Optional.of(new Impersonation(uid, gid, List.of(groups))))
-        .key(question("a").request());
+        .key(key("a").request());
   }
 
   @Test
-  void whatIsTooOldIsGivenBackThoughNobodyAsksForIt() {
-    lease(Duration.ofHours(1));
-    keep("old", 5, 1);
-    pass(LIFE.dividedBy(2));
-    keep("young", 6, 2);
-    pass(LIFE.dividedBy(2));
+  void expiredEntriesAreReleasedWithoutLookup() {
+    startLease(Duration.ofHours(1));
+    put("old", 5, 1);
+    advance(TTL.dividedBy(2));
+    put("young", 6, 2);
+    advance(TTL.dividedBy(2));
 
-    assertEquals(on(1, 5L).stream().toList(), cache.takeUnusedKeys());
-    assertEquals(Optional.of(answer(6)), found(question("young")));
+    assertEquals(delegation(1, 5L).stream().toList(), cache.takeUnusedKeys());
+    assertEquals(Optional.of(response(6)), lookup(key("young")));
   }
 
   @Test
-  void eachOfManyUsersHasHisOwnAnswerAndOneRecallEndsAll() {
-    lease(Duration.ofMillis(300));
+  void entriesArePerPrincipalAndRecalledTogether() {
+    startLease(Duration.ofMillis(300));
     for (int uid = 1; uid <= 100; uid++) {
-      cache.complete(cache.beginRequest(questionOf(uid, 7, 8)), answer(uid), on(uid, 5L), LIFE);
+      cache.complete(
+          cache.beginRequest(keyForUser(uid, 7, 8)), response(uid), delegation(uid, 5L), TTL);
     }
     for (int uid = 1; uid <= 100; uid++) {
-      assertEquals(Optional.of(answer(uid)), found(questionOf(uid, 7, 8)));
+      assertEquals(Optional.of(response(uid)), lookup(keyForUser(uid, 7, 8)));
     }
     for (CacheKey other :
-        List.of(question("a"), questionOf(101, 7, 8), questionOf(1, 7), questionOf(1, 9, 8))) {
-      assertEquals(Optional.empty(), found(other));
+        List.of(key("a"), keyForUser(101, 7, 8), keyForUser(1, 7), keyForUser(1, 9, 8))) {
+      assertEquals(Optional.empty(), lookup(other));
     }
     cache.recall(List.of(5L));
     assertEquals(0, cache.counts().bytes());
   }
 
   @Test
-  void anAnswerIsGivenWhileTheLeaseLastsAndNoLonger() {
-    keep("a", 5, 1);
-    assertTrue(found(question("a")).isEmpty(), "there was no lease");
+  void entriesAreServedOnlyUnderValidLease() {
+    put("a", 5, 1);
+    assertTrue(lookup(key("a")).isEmpty(), "no lease was held");
 
-    lease(Duration.ofMillis(300));
-    keep("a", 5, 1);
-    assertEquals(Optional.of(answer(5)), found(question("a")));
-    pass(Duration.ofMillis(299));
-    assertEquals(Optional.of(answer(5)), found(question("a")));
-    pass(Duration.ofMillis(1));
-    assertTrue(found(question("a")).isEmpty());
+    startLease(Duration.ofMillis(300));
+    put("a", 5, 1);
+    assertEquals(Optional.of(response(5)), lookup(key("a")));
+    advance(Duration.ofMillis(299));
+    assertEquals(Optional.of(response(5)), lookup(key("a")));
+    advance(Duration.ofMillis(1));
+    assertTrue(lookup(key("a")).isEmpty());
 
     cache.renewLease(LEASE, now + 1_000_000);
-    assertEquals(Optional.of(answer(5)), found(question("a")), "it was never asked back");
+    assertEquals(Optional.of(response(5)), lookup(key("a")), "the entry was never recalled");
     cache.renewLease(LEASE + 1, now + 1_000_000_000);
-    pass(Duration.ofMillis(1));
-    assertTrue(found(question("a")).isEmpty(), "another lease");
+    advance(Duration.ofMillis(1));
+    assertTrue(lookup(key("a")).isEmpty(), "the renewal was for another lease");
   }
 
   @Test
-  void aLateAnswerIsNotKeptIfWhatItHangsOnWasGivenBackMeanwhile() {
-    lease(Duration.ofMillis(300));
-    MetadataCache.PendingRequest slow = cache.beginRequest(question("a"));
-    keep("b", 6, 2);
+  void lateResponseIsNotCachedIfItsKeyWasReleased() {
+    startLease(Duration.ofMillis(300));
+    MetadataCache.PendingRequest slow = cache.beginRequest(key("a"));
+    put("b", 6, 2);
     cache.recall(List.of(6L));
     assertTrue(
-        cache.takeUnusedKeys().get(0).getInvalidationKeysList().contains(1L), "their directory");
+        cache.takeUnusedKeys().get(0).getInvalidationKeysList().contains(1L),
+        "the parent's key must be released");
 
-    cache.complete(slow, answer(5), on(1, 1L, 5L), LIFE);
+    cache.complete(slow, response(5), delegation(1, 1L, 5L), TTL);
 
-    assertTrue(found(question("a")).isEmpty(), "nobody would ask it back");
+    assertTrue(lookup(key("a")).isEmpty(), "the server would never recall this entry");
   }
 
-  /// Of a directory whose times change all the time.
-  private void place(String name, long inode, long grant) {
-    MetadataCache.PendingRequest asked = cache.beginRequest(question(name));
-    DelegationInfo granted = on(grant, 1L, inode).orElseThrow();
-    cache.putAuxiliary(asked, placeOf(name), answer(inode), granted, LIFE);
-    cache.complete(asked, answer(inode), Optional.empty(), LIFE);
+  /// Caches only a dentry delegation, as for a directory whose timestamps change constantly.
+  private void putDentry(String name, long inode, long sequence) {
+    MetadataCache.PendingRequest pending = cache.beginRequest(key(name));
+    DelegationInfo granted = delegation(sequence, 1L, inode).orElseThrow();
+    cache.putAuxiliary(pending, dentryKey(name), response(inode), granted, TTL);
+    cache.complete(pending, response(inode), Optional.empty(), TTL);
   }
 
-  private static Message placeOf(String name) {
+  private static Message dentryKey(String name) {
     return FileRef.newBuilder().addNames(name).build();
   }
 
   @Test
-  void aPlaceIsGivenToWhoIsContentWithIt() {
-    lease(Duration.ofMillis(300));
-    place("a", 5, 1);
-    assertEquals(Optional.of(answer(5)), cache.lookup(question("a"), Optional.of(placeOf("a"))));
-    assertTrue(found(question("a")).isEmpty(), "its times may have changed");
+  void dentryDelegationServesOnlyLookupsThatAcceptIt() {
+    startLease(Duration.ofMillis(300));
+    putDentry("a", 5, 1);
+    assertEquals(Optional.of(response(5)), cache.lookup(key("a"), Optional.of(dentryKey("a"))));
+    assertTrue(lookup(key("a")).isEmpty(), "the timestamps may be stale");
     cache.recall(List.of(5L));
-    assertTrue(cache.lookup(question("a"), Optional.of(placeOf("a"))).isEmpty());
+    assertTrue(cache.lookup(key("a"), Optional.of(dentryKey("a"))).isEmpty());
   }
 
   @Test
-  void placesAreBoundedLikeOtherAnswers() {
-    lease(Duration.ofMillis(300));
+  void dentryDelegationsCountTowardCapacity() {
+    startLease(Duration.ofMillis(300));
     for (int i = 0; i < 100_000; i++) {
-      place("n" + i, 10 + i, 1 + i);
+      putDentry("n" + i, 10 + i, 1 + i);
     }
     assertTrue(cache.counts().bytes() <= MAX_BYTES, cache.counts()::toString);
   }
 
-  /// For who gives it again without asking.
+  /// Downstream caches, such as the kernel's, need the expiry time.
   @Test
-  void anAnswerSaysHowLongItHolds() {
-    lease(Duration.ofMillis(300));
-    keep("a", 5, 1);
-    Message given = found(question("a")).orElseThrow();
-    assertEquals(
-        Duration.ofMillis(300).toNanos(), cache.leasedUntilNanos(question("a"), given) - now);
-    pass(Duration.ofMillis(100));
-    assertEquals(
-        Duration.ofMillis(200).toNanos(), cache.leasedUntilNanos(question("a"), given) - now);
-    assertEquals(now, cache.leasedUntilNanos(question("b"), given));
+  void reportsLeaseExpiryOfResponse() {
+    startLease(Duration.ofMillis(300));
+    put("a", 5, 1);
+    Message served = lookup(key("a")).orElseThrow();
+    assertEquals(Duration.ofMillis(300).toNanos(), cache.leasedUntilNanos(key("a"), served) - now);
+    advance(Duration.ofMillis(100));
+    assertEquals(Duration.ofMillis(200).toNanos(), cache.leasedUntilNanos(key("a"), served) - now);
+    assertEquals(now, cache.leasedUntilNanos(key("b"), served));
 
     cache.recall(List.of(5L));
-    assertEquals(now, cache.leasedUntilNanos(question("a"), given));
-    keep("a", 6, 2);
+    assertEquals(now, cache.leasedUntilNanos(key("a"), served));
+    put("a", 6, 2);
     assertEquals(
-        now, cache.leasedUntilNanos(question("a"), given), "a later answer is another one");
-    Message later = found(question("a")).orElseThrow();
-    pass(Duration.ofMillis(200));
-    assertEquals(now, cache.leasedUntilNanos(question("a"), later));
+        now,
+        cache.leasedUntilNanos(key("a"), served),
+        "a newer entry must not extend the old response");
+    Message later = lookup(key("a")).orElseThrow();
+    advance(Duration.ofMillis(200));
+    assertEquals(now, cache.leasedUntilNanos(key("a"), later));
   }
 
   @Test
-  void aLeaseIsNotGivenBackWhileSomebodyElseMayGiveAnAnswerAgain() {
-    lease(Duration.ofMillis(300));
-    keep("a", 5, 1);
-    now = cache.leasedUntilNanos(question("a"), answer(5)) - 1;
+  void leaseIsHeldUntilDownstreamCachesExpire() {
+    startLease(Duration.ofMillis(300));
+    put("a", 5, 1);
+    now = cache.leasedUntilNanos(key("a"), response(5)) - 1;
     cache.renewLease(LEASE, now + 1_000_000);
     assertFalse(cache.tryEndLease());
-    pass(Duration.ofNanos(1));
+    advance(Duration.ofNanos(1));
     assertTrue(cache.tryEndLease());
-    assertTrue(found(question("a")).isEmpty());
+    assertTrue(lookup(key("a")).isEmpty());
   }
 
   @Test
-  void whatIsAskedBackIsForgotten() {
-    lease(Duration.ofMillis(300));
-    keep("a", 5, 1);
-    keep("b", 6, 2);
+  void recallInvalidatesEntries() {
+    startLease(Duration.ofMillis(300));
+    put("a", 5, 1);
+    put("b", 6, 2);
     cache.recall(List.of(5L));
-    assertTrue(found(question("a")).isEmpty());
-    assertEquals(Optional.of(answer(6)), found(question("b")));
+    assertTrue(lookup(key("a")).isEmpty());
+    assertEquals(Optional.of(response(6)), lookup(key("b")));
     cache.recall(List.of(1L));
-    assertTrue(found(question("b")).isEmpty());
+    assertTrue(lookup(key("b")).isEmpty());
   }
 
   @Test
-  void anAnswerThatARecallHasOvertakenIsNotKept() {
-    lease(Duration.ofMillis(300));
-    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
-    MetadataCache.PendingRequest other = cache.beginRequest(question("b"));
+  void responseRacingWithRecallIsNotCached() {
+    startLease(Duration.ofMillis(300));
+    MetadataCache.PendingRequest pending = cache.beginRequest(key("a"));
+    MetadataCache.PendingRequest other = cache.beginRequest(key("b"));
     cache.recall(List.of(5L));
-    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
-    cache.complete(other, answer(6), on(2, 1L, 6L), LIFE);
-    assertTrue(found(question("a")).isEmpty());
-    assertEquals(Optional.of(answer(6)), found(question("b")));
+    cache.complete(pending, response(5), delegation(1, 1L, 5L), TTL);
+    cache.complete(other, response(6), delegation(2, 1L, 6L), TTL);
+    assertTrue(lookup(key("a")).isEmpty());
+    assertEquals(Optional.of(response(6)), lookup(key("b")));
   }
 
-  /// A reader takes no lock. He looks at the clock between finding an answer and judging it.
+  /// Lookups are lock-free and read the clock between finding an entry and validating it. The fake
+  /// clock starts a new lease at that point.
   @Test
-  void anAnswerThatWasFoundUnderALeaseThatRanOutIsNotGivenUnderTheNext() {
-    Queue<Runnable> meanwhile = new ArrayDeque<>();
+  void lookupRacingWithNewLeaseMisses() {
+    Queue<Runnable> onClockRead = new ArrayDeque<>();
     MetadataCache raced =
         new MetadataCache(
             MAX_BYTES,
             Duration.ZERO,
             () -> {
-              Optional.ofNullable(meanwhile.poll()).ifPresent(Runnable::run);
+              Optional.ofNullable(onClockRead.poll()).ifPresent(Runnable::run);
               return now;
             });
     raced.startLease(LEASE, now + 1);
-    raced.complete(raced.beginRequest(question("a")), answer(2), on(1, 2L), LIFE);
-    assertTrue(raced.lookup(question("a"), Optional.empty()).isPresent());
-    pass(Duration.ofSeconds(1));
-    meanwhile.add(() -> raced.startLease(LEASE + 1, now + 1));
+    raced.complete(raced.beginRequest(key("a")), response(2), delegation(1, 2L), TTL);
+    assertTrue(raced.lookup(key("a"), Optional.empty()).isPresent());
+    advance(Duration.ofSeconds(1));
+    onClockRead.add(() -> raced.startLease(LEASE + 1, now + 1));
 
-    assertEquals(Optional.empty(), raced.lookup(question("a"), Optional.empty()));
+    assertEquals(Optional.empty(), raced.lookup(key("a"), Optional.empty()));
   }
 
   @Test
-  void anAnswerOfAnEarlierLeaseIsNotKept() {
-    lease(Duration.ofMillis(300));
-    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
+  void responseFromEarlierLeaseIsNotCached() {
+    startLease(Duration.ofMillis(300));
+    MetadataCache.PendingRequest pending = cache.beginRequest(key("a"));
     cache.startLease(LEASE + 1, now + 1_000_000_000);
-    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
-    assertTrue(found(question("a")).isEmpty());
+    cache.complete(pending, response(5), delegation(1, 1L, 5L), TTL);
+    assertTrue(lookup(key("a")).isEmpty());
   }
 
   @Test
-  void whoAsksForItGetsAnswersThatAreALittleOld() {
-    MetadataCache lazy = new MetadataCache(1 << 20, Duration.ofSeconds(3), () -> now);
-    lazy.complete(lazy.beginRequest(question("a")), answer(5), Optional.empty(), LIFE);
-    pass(Duration.ofMillis(2_999));
-    assertEquals(Optional.of(answer(5)), lazy.lookup(question("a"), Optional.empty()));
-    pass(Duration.ofMillis(1));
-    assertTrue(lazy.lookup(question("a"), Optional.empty()).isEmpty());
+  void servesStaleEntriesWithinConfiguredBound() {
+    MetadataCache staleCache = new MetadataCache(1 << 20, Duration.ofSeconds(3), () -> now);
+    staleCache.complete(staleCache.beginRequest(key("a")), response(5), Optional.empty(), TTL);
+    advance(Duration.ofMillis(2_999));
+    assertEquals(Optional.of(response(5)), staleCache.lookup(key("a"), Optional.empty()));
+    advance(Duration.ofMillis(1));
+    assertTrue(staleCache.lookup(key("a"), Optional.empty()).isEmpty());
 
-    lazy.complete(lazy.beginRequest(question("a")), answer(5), Optional.empty(), LIFE);
-    MetadataCache.PendingRequest open = lazy.beginRequest(question("b"));
-    lazy.afterMutation();
-    lazy.complete(open, answer(6), Optional.empty(), LIFE);
-    assertTrue(lazy.lookup(question("a"), Optional.empty()).isEmpty(), "it sees its own changes");
+    staleCache.complete(staleCache.beginRequest(key("a")), response(5), Optional.empty(), TTL);
+    MetadataCache.PendingRequest inFlight = staleCache.beginRequest(key("b"));
+    staleCache.afterMutation();
+    staleCache.complete(inFlight, response(6), Optional.empty(), TTL);
     assertTrue(
-        lazy.lookup(question("b"), Optional.empty()).isEmpty(), "it may have been read before");
+        staleCache.lookup(key("a"), Optional.empty()).isEmpty(),
+        "the client must read its own writes");
+    assertTrue(
+        staleCache.lookup(key("b"), Optional.empty()).isEmpty(),
+        "the response may predate the mutation");
   }
 
   @Test
-  void rightsAreAskedForAgainInTime() {
-    lease(Duration.ofMinutes(1));
-    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
-    pass(Duration.ofSeconds(1));
-    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
-    pass(LIFE.minusSeconds(1).minusNanos(1));
-    assertEquals(Optional.of(answer(5)), found(question("a")));
-    pass(Duration.ofNanos(1));
-    assertTrue(found(question("a")).isEmpty());
+  void ttlStartsWhenRequestIsSent() {
+    startLease(Duration.ofMinutes(1));
+    MetadataCache.PendingRequest pending = cache.beginRequest(key("a"));
+    advance(Duration.ofSeconds(1));
+    cache.complete(pending, response(5), delegation(1, 1L, 5L), TTL);
+    advance(TTL.minusSeconds(1).minusNanos(1));
+    assertEquals(Optional.of(response(5)), lookup(key("a")));
+    advance(Duration.ofNanos(1));
+    assertTrue(lookup(key("a")).isEmpty());
   }
 
   @Test
-  void theOldestThatWasNotUsedGoesAndTheServiceIsTold() {
-    lease(Duration.ofMinutes(1));
-    keep("first", 2, 1);
+  void evictsOldestUnusedEntryAndReleasesItsKey() {
+    startLease(Duration.ofMinutes(1));
+    put("first", 2, 1);
     int inode = 3;
     while (cache.counts().bytes() < (1 << 20) - 2_000) {
-      keep("n" + inode, inode, inode);
+      put("n" + inode, inode, inode);
       inode++;
     }
-    assertTrue(found(question("first")).isPresent());
+    assertTrue(lookup(key("first")).isPresent());
     for (int i = 0; i < 10; i++) {
-      keep("m" + i, 1_000_000 + i, 1_000_000);
+      put("m" + i, 1_000_000 + i, 1_000_000);
     }
     assertTrue(cache.counts().bytes() <= 1 << 20);
-    assertTrue(found(question("first")).isPresent());
-    assertTrue(found(question("n3")).isEmpty());
-    List<DelegationInfo> told = cache.takeUnusedKeys();
+    assertTrue(lookup(key("first")).isPresent());
+    assertTrue(lookup(key("n3")).isEmpty());
+    List<DelegationInfo> released = cache.takeUnusedKeys();
     assertTrue(
-        told.contains(DelegationInfo.newBuilder().setSequence(3).addInvalidationKeys(3).build()),
-        told::toString);
+        released.contains(
+            DelegationInfo.newBuilder().setSequence(3).addInvalidationKeys(3).build()),
+        released::toString);
     assertEquals(List.of(), cache.takeUnusedKeys());
   }
 }

@@ -8,40 +8,42 @@ import org.junit.jupiter.api.Test;
 
 class RoundTripEstimatorTest {
   private static final long MILLI = 1_000_000;
-  private static final long USABLE = 300 * MILLI;
+  private static final long USABLE_LEASE = 300 * MILLI;
 
-  private final RoundTripEstimator trips = new RoundTripEstimator();
+  private final RoundTripEstimator estimator = new RoundTripEstimator();
 
-  private void took(int times, long millis) {
+  private void addSamples(int times, long millis) {
     for (int i = 0; i < times; i++) {
-      trips.addSample(millis * MILLI, USABLE);
+      estimator.addSample(millis * MILLI, USABLE_LEASE);
     }
   }
 
   @Test
-  void oneQuickAnswerAmongTheLastShowsThatTheLeaderIsNear() {
+  void oneRecentFastSampleMeansLowLatency() {
     for (int round = 0; round < 2; round++) {
-      took(RoundTripEstimator.SAMPLES - 1, 80);
-      assertFalse(trips.isHighLatency());
-      took(1, 80);
-      assertTrue(trips.isHighLatency());
-      took(1, 1);
+      addSamples(RoundTripEstimator.SAMPLES - 1, 80);
+      assertFalse(estimator.isHighLatency());
+      addSamples(1, 80);
+      assertTrue(estimator.isHighLatency());
+      addSamples(1, 1);
     }
   }
 
   @Test
-  void theNextRenewalIsAnsweredBeforeTheLastIsUsedUp() {
+  void renewalCompletesBeforeLeaseExpires() {
     for (long millis = 0; millis < 280; millis++) {
-      took(RoundTripEstimator.SAMPLES, millis);
-      assertTrue(trips.renewalIntervalNanos(USABLE) + millis * MILLI < USABLE, millis + " ms");
+      addSamples(RoundTripEstimator.SAMPLES, millis);
+      assertTrue(
+          estimator.renewalIntervalNanos(USABLE_LEASE) + millis * MILLI < USABLE_LEASE,
+          millis + " ms");
     }
   }
 
   @Test
-  void nobodyHurriesWhoIsNearOrTooFar() {
-    assertEquals(USABLE / 2, trips.renewalIntervalNanos(USABLE));
-    took(RoundTripEstimator.SAMPLES, 300);
-    assertFalse(trips.isHighLatency(), "nothing that is asked ahead could be used");
-    assertEquals(USABLE / 2, trips.renewalIntervalNanos(USABLE));
+  void usesDefaultIntervalAtLowOrExcessiveLatency() {
+    assertEquals(USABLE_LEASE / 2, estimator.renewalIntervalNanos(USABLE_LEASE));
+    addSamples(RoundTripEstimator.SAMPLES, 300);
+    assertFalse(estimator.isHighLatency(), "prefetched entries would expire before use");
+    assertEquals(USABLE_LEASE / 2, estimator.renewalIntervalNanos(USABLE_LEASE));
   }
 }

@@ -11,30 +11,31 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class SequentialLookupDetectorTest {
-  private final SequentialLookupDetector runs = new SequentialLookupDetector();
+  private final SequentialLookupDetector detector = new SequentialLookupDetector();
 
-  /// Whether a look at this second becomes a listing.
-  private boolean lists(String path, long second) throws SkerryException {
+  /// Records a lookup at the given time and returns whether it triggers a listing.
+  private boolean triggersListing(String path, long second) throws SkerryException {
     FileRef file = RemotePath.parse("/demo/" + path).reference();
     long nanos = Duration.ofSeconds(second).toNanos();
-    boolean lists = runs.suggestListing(Principal.SELF, file, nanos).isPresent();
-    runs.recordLookup(Principal.SELF, file, nanos);
-    return lists;
+    boolean suggested = detector.suggestListing(Principal.SELF, file, nanos).isPresent();
+    detector.recordLookup(Principal.SELF, file, nanos);
+    return suggested;
   }
 
   @Test
-  void itTakesAnotherNameOfTheSameDirectorySoonAfter() throws SkerryException {
-    assertFalse(lists("d/a", 0));
-    assertFalse(lists("d/a", 0));
-    assertFalse(lists("e/b", 0));
-    assertFalse(lists("d/b", 3));
-    assertTrue(lists("d/c", 4));
+  void promptSiblingLookupTriggersListing() throws SkerryException {
+    assertFalse(triggersListing("d/a", 0));
+    assertFalse(triggersListing("d/a", 0));
+    assertFalse(triggersListing("e/b", 0));
+    assertFalse(triggersListing("d/b", 3));
+    assertTrue(triggersListing("d/c", 4));
   }
 
   @Test
-  void aListingThatDoesNotHelpIsSeldomRepeated() throws SkerryException {
+  void ineffectiveListingsAreRateLimited() throws SkerryException {
     for (int second = 0; second < 20; second++) {
-      assertEquals(second == 1 || second == 12, lists("d/" + second, second), second + " s");
+      assertEquals(
+          second == 1 || second == 12, triggersListing("d/" + second, second), second + " s");
     }
   }
 }

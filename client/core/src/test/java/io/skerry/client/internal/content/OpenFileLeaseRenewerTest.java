@@ -19,7 +19,7 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A client says again and again what it has open, and once what it has closed.
+/// The client renews open-file leases periodically and reports each closed file once.
 @Timeout(60)
 final class OpenFileLeaseRenewerTest {
   private static final String PATH = "/demo/file";
@@ -27,66 +27,68 @@ final class OpenFileLeaseRenewerTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Test
-  void whatIsOpenIsToldUntilItIsClosed() throws Exception {
+  void renewsLeaseUntilFileIsClosed() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
-      cluster.files().holdFor(200);
+      cluster.files().setLeaseMillis(200);
       try (FileWriter writer =
           cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting())) {
         writer.write(new byte[1_000]);
       }
-      List<LeaseFilesRequest> holds = cluster.sessions().holds();
+      List<LeaseFilesRequest> requests = cluster.sessions().fileLeases();
       long inode;
       try (FileReader first = cluster.skerry().files().open(PATH)) {
         inode = first.status().inode();
         try (FileReader second = cluster.skerry().files().open(PATH)) {
           assertEquals(inode, second.status().inode());
-          await(() -> !holds.isEmpty() && last(holds).getHandlesCount() == 2);
-          int told = holds.size();
-          await(() -> holds.size() >= told + 2);
+          await(() -> !requests.isEmpty() && last(requests).getHandlesCount() == 2);
+          int before = requests.size();
+          await(() -> requests.size() >= before + 2);
         }
-        await(() -> last(holds).getHandlesCount() == 1);
-        assertTrue(holds.stream().allMatch(hold -> hold.getSession() == 1));
+        await(() -> last(requests).getHandlesCount() == 1);
+        assertTrue(requests.stream().allMatch(request -> request.getSession() == 1));
       }
-      await(() -> last(holds).getHandlesCount() == 0);
-      assertEquals(List.of(inode), last(holds).getClosedList());
+      await(() -> last(requests).getHandlesCount() == 0);
+      assertEquals(List.of(inode), last(requests).getClosedList());
       assertEquals(
-          1, holds.stream().filter(hold -> hold.getClosedCount() > 0).count(), "closings told");
+          1,
+          requests.stream().filter(request -> request.getClosedCount() > 0).count(),
+          "requests that report a close");
     }
   }
 
   @Test
-  void anEditorHoldsOnlyTheVersionThatItReads() throws Exception {
+  void editorLeasesOnlyItsCurrentVersion() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
-      cluster.files().holdFor(200);
-      List<LeaseFilesRequest> holds = cluster.sessions().holds();
+      cluster.files().setLeaseMillis(200);
+      List<LeaseFilesRequest> requests = cluster.sessions().fileLeases();
       try (FileEditor editor = cluster.skerry().files().edit(PATH, CreateOptions.defaults())) {
         for (int i = 0; i < 20; i++) {
           editor.write(i, new byte[1], 0, 1);
           assertEquals(1, editor.read(i, new byte[1], 0, 1));
         }
-        int told = holds.size();
-        await(() -> holds.size() > told + 1);
-        assertEquals(1, last(holds).getHandlesCount());
+        int before = requests.size();
+        await(() -> requests.size() > before + 1);
+        assertEquals(1, last(requests).getHandlesCount());
       }
     }
   }
 
   @Test
-  void aNamespaceThatDoesNotAnswerHoldsUpNoOther() throws Exception {
+  void unresponsiveNamespaceDoesNotBlockOthers() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
-      cluster.files().holdFor(40);
-      cluster.sessions().deafTo("deaf");
+      cluster.files().setLeaseMillis(40);
+      cluster.sessions().ignoreLeasesFor("deaf");
       cluster.skerry().files().create(PATH, CreateOptions.defaults()).close();
-      try (FileReader unheard = cluster.skerry().files().open("/deaf/file");
-          FileReader heard = cluster.skerry().files().open(PATH)) {
-        assertEquals(unheard.size(), heard.size());
-        await(() -> cluster.sessions().holds().size() > 100);
+      try (FileReader stalled = cluster.skerry().files().open("/deaf/file");
+          FileReader healthy = cluster.skerry().files().open(PATH)) {
+        assertEquals(stalled.size(), healthy.size());
+        await(() -> cluster.sessions().fileLeases().size() > 100);
       }
     }
   }
 
   @Test
-  void p3ThePagesOfVersionsThatAreGoneAreHeldSideBySide() throws Exception {
+  void p3PagesOfSupersededVersionsAreLeasedInParallel() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       writePages(cluster);
       try (FileReader one = cluster.skerry().files().open(PATH);
@@ -95,38 +97,39 @@ final class OpenFileLeaseRenewerTest {
 
         cluster.sessions().replaceVersions(2 * PAGES);
 
-        await(() -> cluster.sessions().gatherings() >= 3);
+        await(() -> cluster.sessions().barrierTrips() >= 3);
       }
     }
   }
 
   @Test
-  void p3FilesAreToldOfWhileChunksWaitToBeHeld() throws Exception {
+  void p3PendingChunkLeasesDoNotBlockFileLeases() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       writePages(cluster);
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
         assertEquals(reader.size(), reader.stream().readAllBytes().length);
 
-        cluster.sessions().replaceVersions(3 * PAGES); // never, unless calls for a page pile up
-        int told = cluster.sessions().holds().size();
+        // Reached only if duplicate requests for a page accumulate.
+        cluster.sessions().replaceVersions(3 * PAGES);
+        int before = cluster.sessions().fileLeases().size();
 
-        await(() -> cluster.sessions().holds().size() > told + 20);
-        assertEquals(0, cluster.sessions().gatherings());
+        await(() -> cluster.sessions().fileLeases().size() > before + 20);
+        assertEquals(0, cluster.sessions().barrierTrips());
       }
     }
   }
 
   private static void writePages(FakeCluster cluster) throws IOException {
-    cluster.files().holdFor(40);
-    cluster.files().chunkBytes(FakeFiles.BLOCK_BYTES);
+    cluster.files().setLeaseMillis(40);
+    cluster.files().setChunkBytes(FakeFiles.BLOCK_BYTES);
     try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
       writer.write(new byte[PAGES * 2 * FakeFiles.BLOCK_BYTES]);
     }
-    cluster.files().readByStrangers();
+    cluster.files().simulateNonOwnerReads();
   }
 
-  private static LeaseFilesRequest last(List<LeaseFilesRequest> holds) {
-    return holds.get(holds.size() - 1);
+  private static LeaseFilesRequest last(List<LeaseFilesRequest> requests) {
+    return requests.get(requests.size() - 1);
   }
 
   private static void await(Callable<Boolean> condition) {

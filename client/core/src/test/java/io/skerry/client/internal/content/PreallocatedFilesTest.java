@@ -22,7 +22,7 @@ final class PreallocatedFilesTest {
   private static final int WRITERS = 40;
 
   @Test
-  void writersDoNotSitOutAnOutageOneAfterTheOther() throws Exception {
+  void queuedWritersFailTogetherDuringOutage() throws Exception {
     ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
     try (FakeCluster cluster = new FakeCluster();
         Skerry client = Skerry.connect(cluster.config().withCallTimeout(Duration.ofMillis(500)))) {
@@ -33,12 +33,17 @@ final class PreallocatedFilesTest {
               assertThrows(
                   SkerryException.class, () -> client.files().create("/demo/f", options).close());
 
-      int spared = 0;
+      int sharedFailures = 0;
       for (Future<SkerryException> each : threads.invokeAll(Collections.nCopies(WRITERS, writer))) {
         assertEquals(ErrorCode.UNAVAILABLE, each.get().errorCode());
-        spared += String.valueOf(each.get().getMessage()).contains("waited behind") ? 1 : 0;
+        sharedFailures +=
+            String.valueOf(each.get().getMessage()).contains("a concurrent allocation failed")
+                ? 1
+                : 0;
       }
-      assertTrue(spared > WRITERS / 2, spared + " were spared a call of their own");
+      assertTrue(
+          sharedFailures > WRITERS / 2,
+          sharedFailures + " writers shared another writer's failure");
     } finally {
       threads.shutdownNow();
     }

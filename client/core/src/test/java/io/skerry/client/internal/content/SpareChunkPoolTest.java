@@ -15,13 +15,14 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Chunks that nobody wrote into serve the next writer.
+/// Tests reuse of allocated but unwritten chunks.
 @Timeout(60)
 final class SpareChunkPoolTest {
   private static final String NAMESPACE = "demo";
 
-  private final List<LocatedChunk> left = new ArrayList<>();
-  private final SpareChunkPool spares = new SpareChunkPool((namespace, chunk) -> left.add(chunk));
+  private final List<LocatedChunk> released = new ArrayList<>();
+  private final SpareChunkPool spares =
+      new SpareChunkPool((namespace, chunk) -> released.add(chunk));
 
   private static LocatedChunk chunk(long session, long number) {
     ChunkId id = ChunkId.of(1, 1, number);
@@ -47,36 +48,38 @@ final class SpareChunkPoolTest {
   }
 
   @Test
-  void whatIsNotKeptIsGivenBack() {
+  void excessChunksAreReleased() {
     List<LocatedChunk> many = LongStream.range(0, 40).mapToObj(i -> chunk(7, i)).toList();
     spares.addAll(NAMESPACE, many);
-    assertEquals(many.subList(32, 40), left);
+    assertEquals(many.subList(32, 40), released);
   }
 
   @Test
-  void anotherSessionGetsChunksOfItsOwn() {
+  void chunksAreNotReusedAcrossSessions() {
     spares.addAll(NAMESPACE, List.of(chunk(7, 1), chunk(7, 2)));
-    SpareChunkPool.Checkout taking = spares.checkout(NAMESPACE);
-    assertEquals(0, taking.chunksToAllocate(request(7)));
+    SpareChunkPool.Checkout checkout = spares.checkout(NAMESPACE);
+    assertEquals(0, checkout.chunksToAllocate(request(7)));
     assertEquals(
-        1, taking.chunksToAllocate(request(8)), "the request was made again in a new session");
+        1, checkout.chunksToAllocate(request(8)), "the request was retried in a new session");
     LocatedChunk granted = chunk(8, 3);
-    assertEquals(List.of(granted), taking.with(List.of(granted)));
+    assertEquals(List.of(granted), checkout.with(List.of(granted)));
     assertEquals(
         1,
         spares.checkout(NAMESPACE).chunksToAllocate(request(7)),
-        "those of the old one are gone");
+        "the old session's chunks must be discarded");
   }
 
   @Test
-  void aRefusedRequestGivesItsChunkBack() {
+  void cancelledCheckoutReturnsChunk() {
     LocatedChunk spare = chunk(7, 1);
     spares.addAll(NAMESPACE, List.of(spare));
-    SpareChunkPool.Checkout refused = spares.checkout(NAMESPACE);
-    assertEquals(0, refused.chunksToAllocate(request(7)));
+    SpareChunkPool.Checkout rejected = spares.checkout(NAMESPACE);
+    assertEquals(0, rejected.chunksToAllocate(request(7)));
     assertEquals(
-        1, spares.checkout(NAMESPACE).chunksToAllocate(request(7)), "nobody else has it meanwhile");
-    refused.cancel();
+        1,
+        spares.checkout(NAMESPACE).chunksToAllocate(request(7)),
+        "a checked-out chunk must not be shared");
+    rejected.cancel();
     SpareChunkPool.Checkout next = spares.checkout(NAMESPACE);
     assertEquals(0, next.chunksToAllocate(request(7)));
     assertEquals(List.of(spare), next.with(List.of()));

@@ -21,16 +21,16 @@ final class ExtentPageTest {
   private static final long HOLE = 20;
 
   @Test
-  void onlyWhatStorageNodesHaveIsAskedForAgainBeforeGrantsExpire() {
-    assertTrue(aged(0).canRead(STORED));
+  void grantAgeAffectsOnlyExtentsOnStorageNodes() {
+    assertTrue(pageWithAge(0).canRead(STORED));
 
-    assertFalse(aged(21).canRead(STORED));
-    assertTrue(aged(21).canRead(INLINE));
-    assertTrue(aged(21).canRead(HOLE));
-    assertFalse(aged(0).expired().canRead(INLINE));
+    assertFalse(pageWithAge(21).canRead(STORED));
+    assertTrue(pageWithAge(21).canRead(INLINE));
+    assertTrue(pageWithAge(21).canRead(HOLE));
+    assertFalse(pageWithAge(0).expired().canRead(INLINE));
   }
 
-  private static ExtentPage aged(int seconds) {
+  private static ExtentPage pageWithAge(int seconds) {
     LocatedChunk stored = LocatedChunk.unavailable(ChunkId.of(1, 1, 1));
     LocatedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));

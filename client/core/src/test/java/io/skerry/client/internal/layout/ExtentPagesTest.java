@@ -13,7 +13,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
-/// A file whose every byte is an extent.
+/// Tests extent paging on a file with one extent per byte.
 class ExtentPagesTest {
   private final ExtentPages pages = new ExtentPages();
 
@@ -22,8 +22,8 @@ class ExtentPagesTest {
     LocatedChunk chunk = LocatedChunk.unavailable(new ChunkId(1, 1));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
     NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
-    for (long at = from; at < from + count; at++) {
-      extents.put(at, new LocatedExtent(at, 1, 0, 1, chunk, key, 1));
+    for (long offset = from; offset < from + count; offset++) {
+      extents.put(offset, new LocatedExtent(offset, 1, 0, 1, chunk, key, 1));
     }
     ExtentPage page =
         new ExtentPage(from, from + count, extents, 0, List.of(), ByteString.EMPTY, 0);
@@ -32,17 +32,17 @@ class ExtentPagesTest {
   }
 
   @Test
-  void whoReadsOnGetsMoreEachTimeAndWhoJumpsAFew() {
+  void pageSizeGrowsSequentiallyAndResetsOnSeek() {
     List<Integer> sizes = new ArrayList<>();
-    for (long at = 500; sizes.size() < 4; at += sizes.get(sizes.size() - 1)) {
-      sizes.add(load(at).extents().size());
+    for (long offset = 500; sizes.size() < 4; offset += sizes.get(sizes.size() - 1)) {
+      sizes.add(load(offset).extents().size());
     }
     assertEquals(List.of(64, 256, 1_024, 1_024), sizes);
     assertEquals(64, pages.pageSizeAt(0));
   }
 
   @Test
-  void theOldestPagesGoAndDoNotComeBackByTheirRenewal() {
+  void renewalDoesNotRestoreEvictedPage() {
     ExtentPage oldest = load(0);
     for (int i = 1; i <= 64; i++) {
       load(i * 1_000L);

@@ -13,17 +13,17 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// Files in more pieces than one change may take away are cut all the same.
+/// Tests truncation and hole punching across more extents than one mutation may remove.
 final class IncrementalExtentRemovalTest {
-  private static final int EXTENTS_AT_ONCE = 10_000;
+  private static final int MAX_EXTENTS_PER_MUTATION = 10_000;
   private static final RemotePath PATH = new RemotePath("demo", List.of("f"));
 
   private final TreeSet<Long> extents = new TreeSet<>();
   private long size = 1L << 30;
-  private int changes;
+  private int mutations;
 
-  /// Most of them close to each other, some far apart.
-  private void write() {
+  /// Adds mostly clustered extents and some widely spaced ones.
+  private void addExtents() {
     extents.add(0L);
     for (long i = 0; i < 100_000; i++) {
       extents.add(i < 90_000 ? 700L << 20 | i * 8 : i * 5_000);
@@ -36,32 +36,32 @@ final class IncrementalExtentRemovalTest {
   }
 
   private FileStatus remove(long from, long to) throws SkerryException {
-    if (extents.subSet(from, to).size() > EXTENTS_AT_ONCE) {
+    if (extents.subSet(from, to).size() > MAX_EXTENTS_PER_MUTATION) {
       throw SkerryException.of(ErrorCode.FILE_TOO_LARGE, "/demo/f");
     }
     extents.subSet(from, to).clear();
-    changes++;
+    mutations++;
     return status();
   }
 
-  private FileStatus cut(long to) throws SkerryException {
+  private FileStatus truncate(long to) throws SkerryException {
     FileStatus unused = remove(to, Math.max(to, size));
     size = to;
     return status();
   }
 
   @Test
-  void aFileIsCutInSteps() throws Exception {
-    write();
-    assertEquals(3, IncrementalExtentRemoval.truncate(3, this::cut, () -> size).size());
+  void truncatesIncrementally() throws Exception {
+    addExtents();
+    assertEquals(3, IncrementalExtentRemoval.truncate(3, this::truncate, () -> size).size());
     assertEquals(1, extents.size());
     assertEquals(3, size);
-    assertEquals(true, changes < 60, () -> changes + " changes");
+    assertEquals(true, mutations < 60, () -> mutations + " mutations");
   }
 
   @Test
-  void aHoleIsMadeInSteps() throws Exception {
-    write();
+  void punchesHoleIncrementally() throws Exception {
+    addExtents();
     FileStatus unused =
         IncrementalExtentRemoval.punch(1, size - 1, (from, length) -> remove(from, from + length));
     assertEquals(1, extents.size());
@@ -69,15 +69,15 @@ final class IncrementalExtentRemovalTest {
   }
 
   @Test
-  void aSizeThatNoFileHasIsRefused() {
-    IncrementalExtentRemoval.Truncate refused =
+  void excessiveSizeFailsWithoutRetry() {
+    IncrementalExtentRemoval.Truncate rejecting =
         to -> {
-          changes++;
+          mutations++;
           throw SkerryException.of(ErrorCode.FILE_TOO_LARGE, "/demo/f");
         };
     assertThrows(
         SkerryException.class,
-        () -> IncrementalExtentRemoval.truncate(1L << 62, refused, () -> size));
-    assertEquals(1, changes);
+        () -> IncrementalExtentRemoval.truncate(1L << 62, rejecting, () -> size));
+    assertEquals(1, mutations);
   }
 }

@@ -25,80 +25,80 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/// Walks through regular trees of directories whose names are numbers.
+/// Tests traversal and prefetching on uniform trees of numbered directories.
 final class TreeWalkTest {
-  private static final int ALL = Integer.MAX_VALUE;
+  private static final int UNLIMITED_DEPTH = Integer.MAX_VALUE;
 
-  private final List<String> asked = Collections.synchronizedList(new ArrayList<>());
+  private final List<String> requested = Collections.synchronizedList(new ArrayList<>());
   private final Queue<Runnable> queued = new ArrayDeque<>();
-  private final Set<String> closed = new HashSet<>();
+  private final Set<String> denied = new HashSet<>();
   private int firstName;
   private int pageSize = 4_000;
 
   @Test
-  void whateverItsThreadsDoItGivesTheSameAndAsksForEachPageOnce() throws Exception {
+  void resultsAndRequestCountAreIndependentOfExecutor() throws Exception {
     pageSize = 3;
-    List<String> plain = paths(walk(1, queued::add, 7, 5, 4));
-    assertEquals(7 + 35 + 140, Set.copyOf(plain).size());
-    assertEquals(List.of("/0", "/0/0", "/0/0/0", "/0/0/1"), plain.subList(0, 4));
+    List<String> expected = paths(walk(1, queued::add, 7, 5, 4));
+    assertEquals(7 + 35 + 140, Set.copyOf(expected).size());
+    assertEquals(List.of("/0", "/0/0", "/0/0/0", "/0/0/1"), expected.subList(0, 4));
     assertEquals(0, queued.size());
-    int pages = asked.size();
-    Executor refusing =
+    int pages = requested.size();
+    Executor rejecting =
         task -> {
           throw new RejectedExecutionException();
         };
-    for (Executor threads : List.of(TreeWalk.THREADS, queued::add, refusing)) {
-      asked.clear();
-      assertEquals(plain, paths(walk(ALL, threads, 7, 5, 4)));
-      assertEquals(pages, asked.size());
+    for (Executor threads : List.of(TreeWalk.THREADS, queued::add, rejecting)) {
+      requested.clear();
+      assertEquals(expected, paths(walk(UNLIMITED_DEPTH, threads, 7, 5, 4)));
+      assertEquals(pages, requested.size());
     }
   }
 
   @Test
-  void itGoesAheadInDepthTooAndNoDeeperThanWanted() throws Exception {
+  void prefetchesDownToDepthLimit() throws Exception {
     walk(3, queued::add, 2, 2, 2);
     runQueued();
-    assertEquals(Set.of("", "/0", "/1", "/0/0", "/0/1", "/1/0", "/1/1"), Set.copyOf(asked));
+    assertEquals(Set.of("", "/0", "/1", "/0/0", "/0/1", "/1/0", "/1/1"), Set.copyOf(requested));
   }
 
   @Test
-  void p7AWalkThatIsLeftStopsSoonerTheSoonerItIsLeft() throws Exception {
-    Iterator<TreeEntry> top = walk(ALL, queued::add, 3_000);
+  void p7PrefetchWindowGrowsWithConsumption() throws Exception {
+    Iterator<TreeEntry> top = walk(UNLIMITED_DEPTH, queued::add, 3_000);
     runQueued();
-    assertEquals(1 + TreeWalk.MAX_CALLS, asked.size());
+    assertEquals(1 + TreeWalk.MAX_CALLS, requested.size());
     enter(top, 100);
-    assertEquals(1 + 100 + TreeWalk.MAX_PAGES, asked.size());
+    assertEquals(1 + 100 + TreeWalk.MAX_PAGES, requested.size());
   }
 
   @Test
-  void p7FewLargePagesAreHeldAndNoneThatWerePassedOver() throws Exception {
+  void p7BufferIsBoundedAndExcludesSkippedDirectories() throws Exception {
     Iterator<TreeEntry> top = walk(2, queued::add, 500, 1_000);
     enter(top, 50);
-    assertTrue(asked.size() <= 1 + 50 + TreeWalk.MAX_BUFFERED / 1_000 + TreeWalk.MAX_CALLS);
+    assertTrue(requested.size() <= 1 + 50 + TreeWalk.MAX_BUFFERED / 1_000 + TreeWalk.MAX_CALLS);
     IntStream.range(0, 200).forEach(i -> top.next());
     enter(top, 1);
-    assertTrue(asked.contains("/265") && !asked.contains("/200"), asked.toString());
+    assertTrue(requested.contains("/265") && !requested.contains("/200"), requested.toString());
   }
 
   @Test
-  void aFailureIsToldAtItsDirectoryIfItLasts() throws Exception {
-    closed.addAll(List.of("/0", "/1"));
-    Iterator<TreeEntry> top = walk(ALL, queued::add, 3, 1);
+  void onlyPersistentFailuresAreReported() throws Exception {
+    denied.addAll(List.of("/0", "/1"));
+    Iterator<TreeEntry> top = walk(UNLIMITED_DEPTH, queued::add, 3, 1);
     runQueued();
-    closed.remove("/0");
+    denied.remove("/0");
     assertEquals(List.of("/0/0"), paths(top.next().entries()));
     assertEquals("/1", assertThrows(SkerryException.class, top.next()::entries).path());
     assertEquals(List.of("/2", "/2/0"), paths(top));
   }
 
   @Test
-  void aDirectoryThatIsListedAgainDoesNotMixUpItsEntries() throws Exception {
-    TreeEntry twice = walk(ALL, queued::add, 1, 2, 2).next();
-    twice.entries();
+  void relistingDiscardsPrefetchedEntries() throws Exception {
+    TreeEntry entry = walk(UNLIMITED_DEPTH, queued::add, 1, 2, 2).next();
+    entry.entries();
     runQueued();
     firstName = 1;
 
-    assertEquals(List.of("/0/1", "/0/1/1"), paths(twice.entries()));
+    assertEquals(List.of("/0/1", "/0/1/1"), paths(entry.entries()));
   }
 
   private void enter(Iterator<TreeEntry> entries, int count) throws SkerryException {
@@ -109,7 +109,7 @@ final class TreeWalkTest {
   }
 
   private void runQueued() {
-    queued.removeIf(task -> ((Future<?>) task).isDone()); // by the walk itself
+    queued.removeIf(task -> ((Future<?>) task).isDone()); // already run by the caller
     while (!queued.isEmpty()) {
       assertTrue(queued.size() <= TreeWalk.MAX_CALLS);
       queued.remove().run();
@@ -126,15 +126,15 @@ final class TreeWalkTest {
     return paths;
   }
 
-  /// @param widths entries of a directory, for each level
+  /// @param widths number of entries per directory at each depth
   private Iterator<TreeEntry> walk(int levels, Executor threads, int... widths)
       throws SkerryException {
     return new TreeWalk((path, after) -> page(path, after, widths), levels, threads).begin("");
   }
 
   private DirectoryPage page(String path, String after, int... widths) throws SkerryException {
-    asked.add(path);
-    if (closed.contains(path)) {
+    requested.add(path);
+    if (denied.contains(path)) {
       throw new SkerryException(ErrorCode.PERMISSION_DENIED, path, "closed");
     }
     int depth = (int) path.chars().filter(c -> c == '/').count();
@@ -146,10 +146,10 @@ final class TreeWalkTest {
     return new DirectoryPage(entries, to < width, String.valueOf(to - 1));
   }
 
-  private static FileStatus directory(String in, String name) {
+  private static FileStatus directory(String parent, String name) {
     Instant time = Instant.EPOCH;
     return new FileStatus(
-        in + '/' + name,
+        parent + '/' + name,
         name,
         FileType.DIRECTORY,
         0,

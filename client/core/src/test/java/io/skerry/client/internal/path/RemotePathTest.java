@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// What a path may be.
+/// Tests path parsing and validation.
 final class RemotePathTest {
   @ParameterizedTest
   @CsvSource({
@@ -21,27 +21,27 @@ final class RemotePathTest {
     "/demo/, /demo",
     "/, /"
   })
-  void pathsAreRead(String text, String read) throws SkerryException {
-    assertEquals(read, RemotePath.parse(text).toString());
+  void normalizesValidPaths(String text, String normalized) throws SkerryException {
+    assertEquals(normalized, RemotePath.parse(text).toString());
   }
 
   @ParameterizedTest
   @CsvSource({"demo/a", "/demo/../a", "/..", "''"})
-  void pathsAreRefused(String text) {
+  void rejectsInvalidPath(String text) {
     SkerryException e = assertThrows(SkerryException.class, () -> RemotePath.parse(text));
     assertEquals(ErrorCode.INVALID_ARGUMENT, e.errorCode());
   }
 
   @Test
-  void onlyWhatWasPinnedHereIsPinned() throws SkerryException {
+  void pinsRoundTripAndCannotBeForged() throws SkerryException {
     RemotePath pinned = RemotePath.parse("/demo/a").expecting(7);
     assertEquals(pinned, RemotePath.parse(pinned.text()));
 
     RemotePath within = RemotePath.parse("/demo/a,1").expectingDirectory(7);
     assertEquals(within, RemotePath.parse(within.text()));
 
-    pathsAreRefused(pinned.text() + "/b");
-    pathsAreRefused("/demo/a\0=1=7");
+    rejectsInvalidPath(pinned.text() + "/b");
+    rejectsInvalidPath("/demo/a\0=1=7");
   }
 
   @Test
@@ -52,7 +52,7 @@ final class RemotePathTest {
   }
 
   @Test
-  void aNameThatIsNoUnicodeIsRefusedInPrintableWords() {
+  void invalidUnicodeIsRejectedWithPrintableMessage() {
     SkerryException e =
         assertThrows(SkerryException.class, () -> RemotePath.parse("/demo/\ud800x"));
     assertEquals(ErrorCode.INVALID_ARGUMENT, e.errorCode());
@@ -60,7 +60,7 @@ final class RemotePathTest {
   }
 
   @Test
-  void parentsLeadToTheTop() throws SkerryException {
+  void parentChainEndsAtClusterRoot() throws SkerryException {
     RemotePath path = RemotePath.parse("/demo/a/b");
     assertEquals(new RemotePath("demo", List.of("a")), path.parent());
     assertTrue(path.parent().parent().isNamespaceRoot());

@@ -8,39 +8,39 @@ import org.junit.jupiter.api.Test;
 
 final class ReadRateTrackerTest {
   private final AtomicLong clock = new AtomicLong();
-  private final ReadRateTracker pace = new ReadRateTracker(clock::get);
+  private final ReadRateTracker tracker = new ReadRateTracker(clock::get);
 
-  private void stretch(long nanos) {
+  private void readWindow(long nanos) {
     clock.addAndGet(nanos);
-    pace.recordBytes(ReadRateTracker.WINDOW_BYTES);
+    tracker.recordBytes(ReadRateTracker.WINDOW_BYTES);
   }
 
   @Test
   void aShortStreamIsNotFast() {
-    pace.recordBytes(ReadRateTracker.WINDOW_BYTES - 1);
-    assertFalse(pace.isFast());
-    pace.recordBytes(1);
-    assertTrue(pace.isFast());
+    tracker.recordBytes(ReadRateTracker.WINDOW_BYTES - 1);
+    assertFalse(tracker.isFast());
+    tracker.recordBytes(1);
+    assertTrue(tracker.isFast());
   }
 
   @Test
-  void theLastStretchDecides() {
-    stretch(ReadRateTracker.WINDOW_NANOS + 1);
-    assertFalse(pace.isFast());
-    stretch(ReadRateTracker.WINDOW_NANOS);
-    assertTrue(pace.isFast());
-    stretch(ReadRateTracker.WINDOW_NANOS + 1);
-    assertFalse(pace.isFast());
+  void latestWindowDeterminesRate() {
+    readWindow(ReadRateTracker.WINDOW_NANOS + 1);
+    assertFalse(tracker.isFast());
+    readWindow(ReadRateTracker.WINDOW_NANOS);
+    assertTrue(tracker.isFast());
+    readWindow(ReadRateTracker.WINDOW_NANOS + 1);
+    assertFalse(tracker.isFast());
   }
 
   @Test
-  void aPauseOrAJumpEndsItAtOnce() {
-    stretch(0);
+  void pauseOrSeekResetsRate() {
+    readWindow(0);
     clock.addAndGet(ReadRateTracker.WINDOW_NANOS + 1);
-    assertFalse(pace.isFast());
-    stretch(0);
-    stretch(0);
-    pace.restart();
-    assertFalse(pace.isFast());
+    assertFalse(tracker.isFast());
+    readWindow(0);
+    readWindow(0);
+    tracker.restart();
+    assertFalse(tracker.isFast());
   }
 }

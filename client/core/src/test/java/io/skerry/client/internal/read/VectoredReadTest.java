@@ -11,7 +11,7 @@ import io.skerry.client.ReadRange;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -65,32 +65,33 @@ final class VectoredReadTest {
     }
 
     for (ReadRange range : ranges) {
-      ByteBuffer wanted = ByteBuffer.wrap(content, (int) range.position(), range.target().limit());
-      assertEquals(wanted, range.target().flip(), "at " + range.position());
+      ByteBuffer expected =
+          ByteBuffer.wrap(content, (int) range.position(), range.target().limit());
+      assertEquals(expected, range.target().flip(), "at " + range.position());
     }
   }
 
   @Test
-  void aRangeBehindTheEndIsRefusedBeforeAnythingIsRead() throws Exception {
+  void rangePastEofIsRejectedBeforeReading() throws Exception {
     List<ReadRange> ranges =
         List.of(
             new ReadRange(0, ByteBuffer.allocate(10)),
             new ReadRange(SIZE - 9, ByteBuffer.allocate(10)));
 
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
-      SkerryException refusal = assertThrows(SkerryException.class, () -> reader.read(ranges));
-      assertEquals(ErrorCode.OUT_OF_RANGE, refusal.errorCode());
+      SkerryException failure = assertThrows(SkerryException.class, () -> reader.read(ranges));
+      assertEquals(ErrorCode.OUT_OF_RANGE, failure.errorCode());
     }
     assertEquals(0, reads());
   }
 
   @Test
-  void noRangeWaitsForTheAnswerToAnother() throws Exception {
+  void rangesAreFetchedInParallel() throws Exception {
     List<ReadRange> ranges =
         IntStream.range(0, 4)
             .mapToObj(i -> new ReadRange(i * 131_072L, ByteBuffer.allocate(100)))
             .toList();
-    cluster.storages().forEach(storage -> storage.mood(Mood.SILENT));
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.UNRESPONSIVE));
 
     FutureTask<Boolean> read;
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
@@ -101,7 +102,7 @@ final class VectoredReadTest {
                 return true;
               });
       new Thread(read).start();
-      // One range is asked of three nodes, and again only when all have been silent for 5 s.
+      // One range causes at most three requests in the first 5 s, so a fourth proves parallelism.
       await().atMost(Duration.ofSeconds(5)).until(() -> reads() >= ranges.size());
     }
 

@@ -14,7 +14,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeNamespaceService;
 import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.FakeSessions;
 import io.skerry.client.fake.TestAuthority;
@@ -32,12 +32,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Finding the leader and repeating calls, against two played metadata servers.
+/// Tests leader discovery and retries against two fake metadata servers.
 @Timeout(60)
 final class RoutingTest {
-  private final TestAuthority authority = new TestAuthority();
-  private final FakeNames names = new FakeNames();
-  private final FakeNames otherNames = new FakeNames();
+  private final TestAuthority ca = new TestAuthority();
+  private final FakeNamespaceService service = new FakeNamespaceService();
+  private final FakeNamespaceService otherService = new FakeNamespaceService();
   private final FakeSessions sessions = new FakeSessions(600);
   private FakeServer server;
   private FakeServer other;
@@ -47,9 +47,9 @@ final class RoutingTest {
 
   @BeforeEach
   void start() throws Exception {
-    MutualTls tls = authority.identity(Role.METADATA, "m1");
-    server = new FakeServer(tls.serverContext(), names, sessions);
-    other = new FakeServer(tls.serverContext(), otherNames, sessions);
+    MutualTls tls = ca.identity(Role.METADATA, "m1");
+    server = new FakeServer(tls.serverContext(), service, sessions);
+    other = new FakeServer(tls.serverContext(), otherService, sessions);
   }
 
   @AfterEach
@@ -60,30 +60,30 @@ final class RoutingTest {
 
   private ClientConfig config(String... servers) {
     return ClientConfig.of(
-        TestAuthority.CLUSTER, List.of(servers), authority.identity(Role.USER, "alice"));
+        TestAuthority.CLUSTER, List.of(servers), ca.identity(Role.USER, "alice"));
   }
 
-  private static Throwable lost() {
+  private static Throwable connectionLost() {
     return Status.UNAVAILABLE.withDescription("connection lost").asRuntimeException();
   }
 
-  private static Throwable refused(ErrorCode code) {
+  private static Throwable rejection(ErrorCode code) {
     return ErrorTrailer.exception(code, code.text());
   }
 
   @Test
-  void followsTheHintOfAServerThatIsNotTheLeader() throws Exception {
-    names.refuseNext(ErrorTrailer.exception(ErrorCode.NOT_LEADER, "no", other.address()));
+  void followsLeaderRedirect() throws Exception {
+    service.failNext(ErrorTrailer.exception(ErrorCode.NOT_LEADER, "no", other.address()));
     LeaderHints hints = LeaderHints.inMemory();
     try (Skerry skerry = Skerry.connect(config(server.address()).withLeaderHints(hints))) {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
     }
     assertEquals(Optional.of(other.address()), hints.leader("demo"));
-    assertEquals(1, otherNames.seen().size());
+    assertEquals(1, otherService.requestIds().size());
   }
 
   @Test
-  void onlyABusyClientConnectsToTheNextLeaderAhead() throws Exception {
+  void onlyBusyClientOpensStandbyConnections() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
       for (int call = 0; call < StandbyConnections.CALLS_PER_CHECK / 2; call++) {
         skerry.files().stat("/demo/d");
@@ -93,7 +93,7 @@ final class RoutingTest {
       while (other.connections() == 0) {
         skerry.files().stat("/demo/d");
       }
-      assertEquals(List.of(), otherNames.seen());
+      assertEquals(List.of(), otherService.requestIds());
 
       server.close();
       assertEquals(7, skerry.files().stat("/demo/d").inode());
@@ -101,13 +101,13 @@ final class RoutingTest {
     }
   }
 
-  /// The server that was configured answers once and is gone; the others are known from it.
+  /// The only configured server responds once with a server list and then stops.
   @Test
-  void goesOnAtServersThatItWasToldOfWhenItsOwnAreGone() throws Exception {
-    StatusRuntimeException elsewhere = ErrorTrailer.exception(ErrorCode.NOT_LEADER, "starting");
+  void failsOverToDiscoveredServers() throws Exception {
+    StatusRuntimeException notLeader = ErrorTrailer.exception(ErrorCode.NOT_LEADER, "starting");
     ErrorTrailer.addServerList(
-        requireNonNull(elsewhere.getTrailers()), servers(2, "no port", other.address()));
-    names.refuseNext(elsewhere);
+        requireNonNull(notLeader.getTrailers()), servers(2, "no port", other.address()));
+    service.failNext(notLeader);
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().stat("/demo/d").inode());
       server.close();
@@ -120,8 +120,8 @@ final class RoutingTest {
   }
 
   @Test
-  void remembersServersThatItWasToldOf() {
-    List<LeaderHints.Servers> kept = new ArrayList<>();
+  void persistsDiscoveredServers() {
+    List<LeaderHints.Servers> saved = new ArrayList<>();
     LeaderHints hints =
         new LeaderHints() {
           @Override
@@ -139,38 +139,38 @@ final class RoutingTest {
 
           @Override
           public void saveServers(Servers servers) {
-            kept.add(servers);
+            saved.add(servers);
           }
         };
     ServerDiscovery servers = new ServerDiscovery(List.of("first:1"), hints);
     assertEquals(List.of("old:1", "first:1"), servers.all());
     servers.update(ServerList.getDefaultInstance());
     servers.update(servers(9, "old:1"));
-    servers.update(servers(8, "older:1")); // of a server that is behind
-    assertEquals(List.of(), kept);
+    servers.update(servers(8, "older:1")); // from a lagging server
+    assertEquals(List.of(), saved);
     servers.update(servers(10, "new:1", "old:1"));
     assertEquals(List.of("new:1", "old:1", "first:1"), servers.all());
-    assertEquals(List.of(new LeaderHints.Servers(10, List.of("new:1", "old:1"))), kept);
+    assertEquals(List.of(new LeaderHints.Servers(10, List.of("new:1", "old:1"))), saved);
     assertFalse(servers.tryClaimRefresh());
   }
 
   @Test
   void p8RetryCarriesTheSameRequestNumber() throws Exception {
-    names.refuseNext(lost());
-    names.refuseNext(refused(ErrorCode.RETRY));
-    names.refuseNext(refused(ErrorCode.BUSY));
+    service.failNext(connectionLost());
+    service.failNext(rejection(ErrorCode.RETRY));
+    service.failNext(rejection(ErrorCode.BUSY));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
       assertEquals(7, skerry.files().createDirectory("/demo/e", 0755).inode());
     }
-    assertEquals(5, names.seen().size());
-    assertEquals(1, names.seen().stream().limit(4).distinct().count());
-    assertEquals(2, names.seen().get(4).getNumber());
-    assertEquals(2, names.seen().get(4).getAcknowledgedBelow());
+    assertEquals(5, service.requestIds().size());
+    assertEquals(1, service.requestIds().stream().limit(4).distinct().count());
+    assertEquals(2, service.requestIds().get(4).getNumber());
+    assertEquals(2, service.requestIds().get(4).getAcknowledgedBelow());
   }
 
   @Test
-  void aServerThatIsGoneIsSkipped() throws Exception {
+  void skipsStoppedServer() throws Exception {
     server.close();
     try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
       assertEquals(7, skerry.files().stat("/demo/d").inode());
@@ -178,8 +178,8 @@ final class RoutingTest {
   }
 
   @Test
-  void aSilentServerCostsOneAttemptOnly() throws Exception {
-    names.fallSilent();
+  void unresponsiveServerCostsOneAttempt() throws Exception {
+    service.stopResponding();
     long begin = System.nanoTime();
     try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
       assertEquals(7, skerry.files().stat("/demo/d").inode());
@@ -188,8 +188,8 @@ final class RoutingTest {
   }
 
   @Test
-  void anotherErrorSurfacesAtOnce() {
-    names.refuseNext(refused(ErrorCode.NOT_FOUND));
+  void permanentErrorIsNotRetried() {
+    service.failNext(rejection(ErrorCode.NOT_FOUND));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       SkerryException e =
           assertThrows(
@@ -197,40 +197,41 @@ final class RoutingTest {
       assertEquals(ErrorCode.NOT_FOUND, e.errorCode());
       assertEquals("/demo/a: No such file or directory", e.getMessage());
     }
-    assertEquals(1, names.seen().size());
+    assertEquals(1, service.requestIds().size());
   }
 
   @Test
-  void nobodyAnsweringIsSaidInOneLine() {
+  void timeoutErrorListsServersTried() {
     server.close();
     ClientConfig config = config(server.address()).withCallTimeout(Duration.ofSeconds(1));
     try (Skerry skerry = Skerry.connect(config)) {
       SkerryException e = assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a"));
       assertEquals(ErrorCode.UNAVAILABLE, e.errorCode());
       assertEquals(
-          "/demo/a: no metadata server answered within 1 s (asked "
+          "/demo/a: no metadata server responded within 1 s (tried "
               + server.address()
-              + "): is a majority of them running?",
+              + "): check that a majority of them is running.",
           e.getMessage());
     }
   }
 
   @Test
-  void aNameWithoutAnAddressIsNamed() {
-    String nowhere = "no..name:9400"; // no DNS is waited for
-    try (Skerry skerry = Skerry.connect(config(nowhere).withCallTimeout(Duration.ofSeconds(2)))) {
-      String said =
+  void errorNamesUnresolvableHost() {
+    String unresolvable = "no..name:9400"; // invalid, so it fails without a DNS query
+    try (Skerry skerry =
+        Skerry.connect(config(unresolvable).withCallTimeout(Duration.ofSeconds(2)))) {
+      String message =
           assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a")).toString();
-      assertTrue(said.endsWith(nowhere + ": the DNS tells no address."), said);
+      assertTrue(message.endsWith(unresolvable + ": cannot resolve the host name."), message);
     }
   }
 
   @Test
-  void p8AChangeThatMayHaveBeenMadeIsNotCalledUnavailable() throws Exception {
+  void p8TimedOutMutationIsOutcomeUnknown() throws Exception {
     ClientConfig config = config(server.address()).withCallTimeout(Duration.ofSeconds(5));
     try (Skerry skerry = Skerry.connect(config)) {
       assertEquals(7, skerry.files().createDirectory("/demo/first", 0755).inode());
-      names.fallSilent();
+      service.stopResponding();
       SkerryException e =
           assertThrows(
               SkerryException.class, () -> skerry.files().createDirectory("/demo/a", 0755));
@@ -239,44 +240,48 @@ final class RoutingTest {
   }
 
   @Test
-  void aLostSessionThatSawNothingIsReplaced() throws Exception {
-    names.refuseNext(refused(ErrorCode.SESSION_LOST));
+  void sessionLostOnFirstAttemptIsReplaced() throws Exception {
+    service.failNext(rejection(ErrorCode.SESSION_LOST));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
     }
-    assertEquals(List.of(1L, 2L), names.seen().stream().map(id -> id.getSession()).toList());
+    assertEquals(
+        List.of(1L, 2L), service.requestIds().stream().map(id -> id.getSession()).toList());
   }
 
   @Test
-  void p8ALostSessionAfterALostAnswerIsOutcomeUnknown() {
-    names.refuseNext(lost());
-    names.refuseNext(refused(ErrorCode.SESSION_LOST));
+  void p8SessionLostOnRetryIsOutcomeUnknown() {
+    service.failNext(connectionLost());
+    service.failNext(rejection(ErrorCode.SESSION_LOST));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       SkerryException e =
           assertThrows(
               SkerryException.class, () -> skerry.files().createDirectory("/demo/d", 0755));
       assertEquals(ErrorCode.OUTCOME_UNKNOWN, e.errorCode());
     }
-    assertEquals(2, names.seen().size());
+    assertEquals(2, service.requestIds().size());
   }
 
   @Test
-  void p8ALostLockSaysNothingAboutAnEarlierAttempt() {
-    assertEquals(ErrorCode.LOCK_LOST, changeAfter(refused(ErrorCode.LOCK_LOST)));
-    assertEquals(ErrorCode.OUTCOME_UNKNOWN, changeAfter(lost(), refused(ErrorCode.LOCK_LOST)));
-  }
-
-  @Test
-  void p8ALostRoleSaysNothingAboutAnEarlierAttempt() {
-    Throwable noRole = ErrorTrailer.unexamined(ErrorCode.PERMISSION_DENIED, "no role");
-    assertEquals(ErrorCode.PERMISSION_DENIED, changeAfter(noRole));
-    assertEquals(ErrorCode.OUTCOME_UNKNOWN, changeAfter(lost(), noRole));
+  void p8LockLostOnRetryIsOutcomeUnknown() {
+    assertEquals(ErrorCode.LOCK_LOST, mutationErrorAfter(rejection(ErrorCode.LOCK_LOST)));
     assertEquals(
-        ErrorCode.PERMISSION_DENIED, changeAfter(lost(), refused(ErrorCode.PERMISSION_DENIED)));
+        ErrorCode.OUTCOME_UNKNOWN,
+        mutationErrorAfter(connectionLost(), rejection(ErrorCode.LOCK_LOST)));
   }
 
-  private ErrorCode changeAfter(Throwable... failures) {
-    List.of(failures).forEach(names::refuseNext);
+  @Test
+  void p8RoleRevokedOnRetryIsOutcomeUnknown() {
+    Throwable noRole = ErrorTrailer.unexamined(ErrorCode.PERMISSION_DENIED, "no role");
+    assertEquals(ErrorCode.PERMISSION_DENIED, mutationErrorAfter(noRole));
+    assertEquals(ErrorCode.OUTCOME_UNKNOWN, mutationErrorAfter(connectionLost(), noRole));
+    assertEquals(
+        ErrorCode.PERMISSION_DENIED,
+        mutationErrorAfter(connectionLost(), rejection(ErrorCode.PERMISSION_DENIED)));
+  }
+
+  private ErrorCode mutationErrorAfter(Throwable... failures) {
+    List.of(failures).forEach(service::failNext);
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       return assertThrows(
               SkerryException.class, () -> skerry.files().createDirectory("/demo/d", 0755))
@@ -285,7 +290,7 @@ final class RoutingTest {
   }
 
   @Test
-  void sessionsAreRenewedWhileTheClientLivesAndEndedWithIt() throws Exception {
+  void sessionIsRenewedUntilClientCloses() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
       await().until(() -> sessions.renewed() >= 2);
@@ -297,14 +302,14 @@ final class RoutingTest {
   }
 
   @Test
-  void p5AServerOfAnotherAuthorityIsRefusedAtOnce() {
-    ClientConfig stranger =
+  void p5UntrustedServerFailsFast() {
+    ClientConfig untrusted =
         ClientConfig.of(
             TestAuthority.CLUSTER,
             List.of(server.address()),
             new TestAuthority().identity(Role.USER, "alice"));
     long begin = System.nanoTime();
-    try (Skerry skerry = Skerry.connect(stranger)) {
+    try (Skerry skerry = Skerry.connect(untrusted)) {
       SkerryException e = assertThrows(SkerryException.class, () -> skerry.files().stat("/demo/a"));
       assertEquals(ErrorCode.UNAUTHENTICATED, e.errorCode());
     }
@@ -312,23 +317,25 @@ final class RoutingTest {
   }
 
   @Test
-  void aServerThatKeepsNamingADeadLeaderHidesNobody() {
+  void staleRedirectsDoNotStarveOtherCandidates() {
     LeaderSearch search = new LeaderSearch(new ArrayList<>(List.of("dead", "learner", "leader")));
     for (int i = 0; i < 3; i++) {
-      String asked = search.next();
+      String candidate = search.next();
       Throwable failure =
-          asked.equals("dead") ? lost() : ErrorTrailer.exception(ErrorCode.NOT_LEADER, "", "dead");
-      search.recordFailure(asked, RetryDecision.of(failure));
+          candidate.equals("dead")
+              ? connectionLost()
+              : ErrorTrailer.exception(ErrorCode.NOT_LEADER, "", "dead");
+      search.recordFailure(candidate, RetryDecision.of(failure));
     }
     assertEquals("leader", search.next());
     assertEquals(Optional.of("dead"), search.unreachableLeader());
   }
 
   @Test
-  void aHandshakeWithoutAnAnswerIsNoRefusal() {
-    Throwable silence = new SslHandshakeTimeoutException("timed out");
-    RetryDecision verdict =
-        RetryDecision.of(Status.UNAVAILABLE.withCause(silence).asRuntimeException());
-    assertEquals(RetryDecision.Next.OTHER_SERVER, verdict.next());
+  void handshakeTimeoutTriesNextServer() {
+    Throwable timeout = new SslHandshakeTimeoutException("timed out");
+    RetryDecision decision =
+        RetryDecision.of(Status.UNAVAILABLE.withCause(timeout).asRuntimeException());
+    assertEquals(RetryDecision.Next.OTHER_SERVER, decision.next());
   }
 }

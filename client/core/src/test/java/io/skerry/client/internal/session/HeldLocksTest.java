@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// What a client believes of its locks.
+/// Tests client-side tracking of held locks.
 final class HeldLocksTest {
   private static final HeldLocks.FileId FILE = new HeldLocks.FileId("demo", 7);
   private static final LockSpec FIRST = LockSpec.exclusive(0, 10).withOwner(5);
@@ -21,34 +21,34 @@ final class HeldLocksTest {
 
   private final HeldLocks held = new HeldLocks();
 
-  private void ask(boolean first, boolean second) throws CallFailedException {
-    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ false)) {
-      held.beginAcquire(use, OWNER);
-      held.beginAcquire(use, OWNER);
-      held.endAcquire(use, SECOND, second);
-      held.endAcquire(use, FIRST, first);
+  private void acquireBoth(boolean first, boolean second) throws CallFailedException {
+    try (HeldLocks.Pin pin = held.pin(FILE, /* exclusively= */ false)) {
+      held.beginAcquire(pin, OWNER);
+      held.beginAcquire(pin, OWNER);
+      held.endAcquire(pin, SECOND, second);
+      held.endAcquire(pin, FIRST, first);
     }
   }
 
   private void release(LockSpec spec) throws CallFailedException {
-    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ true)) {
-      held.recordRelease(use, spec, /* all= */ false);
+    try (HeldLocks.Pin pin = held.pin(FILE, /* exclusively= */ true)) {
+      held.recordRelease(pin, spec, /* all= */ false);
     }
   }
 
   @Test
-  void aRefusalOfOneThreadLeavesWhatAnotherWasGranted() throws CallFailedException {
-    ask(/* first= */ false, /* second= */ false);
+  void failedAcquireKeepsConcurrentGrant() throws CallFailedException {
+    acquireBoth(/* first= */ false, /* second= */ false);
     assertFalse(held.mayHold(FILE, OWNER));
-    ask(/* first= */ false, /* second= */ true);
+    acquireBoth(/* first= */ false, /* second= */ true);
     assertTrue(held.mayHold(FILE, OWNER));
   }
 
   @Test
-  void aFileIsFencedUntilEveryLostRangeIsGivenUp() throws CallFailedException {
-    ask(/* first= */ true, /* second= */ true);
-    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ false)) {
-      use.markLost();
+  void fileIsFencedUntilAllLostRangesAreReleased() throws CallFailedException {
+    acquireBoth(/* first= */ true, /* second= */ true);
+    try (HeldLocks.Pin pin = held.pin(FILE, /* exclusively= */ false)) {
+      pin.markLost();
     }
     release(FIRST);
     assertThrows(CallFailedException.class, () -> held.pinIfLocked("demo", 7));
@@ -57,7 +57,7 @@ final class HeldLocksTest {
   }
 
   @Test
-  void rangesAreEmptyWhenTheirBytesAre() {
+  void lockedRangesMatchBitSetModel() {
     Random random = new Random(3);
     LockedRanges ranges = new LockedRanges();
     BitSet model = new BitSet();

@@ -11,8 +11,8 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
-import io.skerry.client.fake.FakeStorage.Trick;
+import io.skerry.client.fake.FakeStorage.Behavior;
+import io.skerry.client.fake.FakeStorage.ReadFault;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.read.ReadCursor;
 import io.skerry.client.internal.read.ReadRateTracker;
@@ -31,13 +31,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/// Fast streams ask for several ranges in one call, and get the same bytes whatever comes of it.
+/// Fast streams fetch several ranges per request and must return correct data even if such a
+/// request fails.
 @Timeout(120)
 final class CoalescedReadTest {
   private static final String PATH = "/demo/file";
   private static final int RANGE = FileRange.MAX_BYTES;
 
-  /// The pace is known after 8 ranges; chunks end amid what a call could fetch.
+  /// Exceeds the 8 ranges needed to measure the read rate. Chunk boundaries fall inside coalescible
+  /// spans.
   private static final byte[] CONTENT = random(22 * RANGE + 1_234);
 
   private FakeCluster cluster;
@@ -52,7 +54,7 @@ final class CoalescedReadTest {
   @BeforeEach
   void write() throws Exception {
     cluster = new FakeCluster();
-    cluster.files().chunkBytes(6 * RANGE);
+    cluster.files().setChunkBytes(6 * RANGE);
     skerry =
         Skerry.connect(
             cluster.config().withMemoryBytes(128 << 20).withCallTimeout(Duration.ofSeconds(30)));
@@ -68,56 +70,56 @@ final class CoalescedReadTest {
     cluster.close();
   }
 
-  private int longReads() {
-    return cluster.storages().stream().mapToInt(FakeStorage::longReads).sum();
+  private int coalescedReads() {
+    return cluster.storages().stream().mapToInt(FakeStorage::largeReads).sum();
   }
 
-  private int doubts() {
-    return cluster.storages().stream().mapToInt(FakeStorage::doubts).sum();
+  private int corruptionReports() {
+    return cluster.storages().stream().mapToInt(FakeStorage::corruptionReports).sum();
   }
 
-  /// Again and again, since a stream on a busy machine may be too slow for long calls.
-  private void readUntil(int from, BooleanSupplier enough) throws IOException {
+  /// Rereads the file until `done` holds. On a busy machine, a stream may be too slow to coalesce.
+  private void readUntil(int from, BooleanSupplier done) throws IOException {
     byte[] expected = Arrays.copyOfRange(CONTENT, from, CONTENT.length);
     do {
       try (FileReader reader = skerry.files().open(PATH)) {
         assertArrayEquals(expected, reader.stream(from).readAllBytes());
       }
-    } while (!enough.getAsBoolean());
+    } while (!done.getAsBoolean());
   }
 
   @Test
-  void nothingIsAskedForTwice() throws Exception {
-    readUntil(100_001, () -> longReads() > 0);
+  void noBlockIsFetchedTwice() throws Exception {
+    readUntil(100_001, () -> coalescedReads() > 0);
 
-    int before = longReads();
+    int before = coalescedReads();
     long fetched;
     long hedged;
     do {
-      fetched = fetched();
+      fetched = bytesFetched();
       hedged = skerry.statistics().hedgedReads();
       readUntil(0, () -> true);
-    } while (longReads() == before || skerry.statistics().hedgedReads() > hedged);
+    } while (coalescedReads() == before || skerry.statistics().hedgedReads() > hedged);
     long encrypted =
         cluster.storages().get(0).allBlocks().stream().mapToLong(ByteString::size).sum();
-    assertEquals(encrypted, fetched() - fetched);
-    assertEquals(0, doubts());
+    assertEquals(encrypted, bytesFetched() - fetched);
+    assertEquals(0, corruptionReports());
   }
 
-  private long fetched() {
+  private long bytesFetched() {
     return skerry.statistics().nodes().stream().mapToLong(it -> it.bytesRead()).sum();
   }
 
   @Test
-  void aShortStreamMakesNoLongCall() throws Exception {
+  void shortStreamDoesNotCoalesce() throws Exception {
     try (FileReader reader = skerry.files().open(PATH)) {
       reader.stream().readNBytes(ReadRateTracker.WINDOW_BYTES - RANGE);
     }
-    assertEquals(0, longReads());
+    assertEquals(0, coalescedReads());
   }
 
   @Test
-  void fastStreamsFetchFarAheadOnlyWhileMemoryIsPlenty() throws Exception {
+  void readAheadShrinksUnderMemoryPressure() throws Exception {
     CreateOptions options = CreateOptions.defaults().overwriting().waitingForAllReplicas();
     try (FileWriter writer = skerry.files().create(PATH, options)) {
       for (int i = 0; i < 36; i++) {
@@ -125,12 +127,12 @@ final class CoalescedReadTest {
       }
     }
     try (FileReader reader = skerry.files().open(PATH)) {
-      ReadCursor far = pausedAfter(reader, 20);
-      while (far.queuedRanges() < 12) {
-        far.close(); // the machine was busy
-        far = pausedAfter(reader, 20);
+      ReadCursor fastStream = pausedAfter(reader, 20);
+      while (fastStream.queuedRanges() < 12) {
+        fastStream.close(); // too slow on a busy machine; retry
+        fastStream = pausedAfter(reader, 20);
       }
-      List<ReadCursor> others = new ArrayList<>(List.of(far));
+      List<ReadCursor> others = new ArrayList<>(List.of(fastStream));
       while (others.stream().mapToInt(it -> it.queuedRanges() + 1).sum() < 28) {
         others.add(pausedAfter(reader, 3));
       }
@@ -148,49 +150,50 @@ final class CoalescedReadTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"DAMAGES_FAR_ON", "TRUNCATES_FAR_ON"})
-  void aNodeThatCheatsOnlyInLongCallsIsFoundOut(Trick trick) throws Exception {
-    cluster.storages().forEach(storage -> storage.trick(trick));
-    readUntil(0, () -> doubts() > 0);
+  @EnumSource(names = {"CORRUPTS_TAIL", "TRUNCATES_TAIL"})
+  void reportsCorruptionInCoalescedRead(ReadFault fault) throws Exception {
+    cluster.storages().forEach(storage -> storage.setReadFault(fault));
+    readUntil(0, () -> corruptionReports() > 0);
   }
 
   @Test
-  void framesThatReachIntoTheNextRangeAreNobodysFault() throws Exception {
-    cluster.storages().forEach(storage -> storage.frameBlocks(3));
-    readUntil(0, () -> longReads() > 0);
-    assertEquals(0, doubts());
+  void framesSpanningRangesAreNotReportedAsCorrupt() throws Exception {
+    cluster.storages().forEach(storage -> storage.setBlocksPerFrame(3));
+    readUntil(0, () -> coalescedReads() > 0);
+    assertEquals(0, corruptionReports());
   }
 
   @Test
-  void rangesAskForThemselvesWhenEveryNodeFailsALongCall() throws Exception {
-    cluster.storages().forEach(storage -> storage.trick(Trick.FAILS_FAR_ON));
-    readUntil(0, () -> longReads() >= cluster.storages().size());
+  void fallsBackToSingleRangesWhenCoalescedReadsFail() throws Exception {
+    cluster.storages().forEach(storage -> storage.setReadFault(ReadFault.FAILS_TAIL));
+    readUntil(0, () -> coalescedReads() >= cluster.storages().size());
   }
 
   @Test
-  void aNodeThatFallsSilentIsOvertaken() throws Exception {
-    for (FakeStorage silent : cluster.storages()) {
+  void toleratesNodeStallingMidStream() throws Exception {
+    for (FakeStorage node : cluster.storages()) {
       try (FileReader reader = skerry.files().open(PATH)) {
         InputStream stream = reader.stream();
         stream.readNBytes(ReadRateTracker.WINDOW_BYTES);
-        silent.mood(Mood.SILENT);
+        node.setBehavior(Behavior.UNRESPONSIVE);
         assertArrayEquals(
             Arrays.copyOfRange(CONTENT, ReadRateTracker.WINDOW_BYTES, CONTENT.length),
             stream.readAllBytes());
       }
-      silent.mood(Mood.WELL);
+      node.setBehavior(Behavior.HEALTHY);
     }
   }
 
   @Test
-  void streamsThatAreClosedMidwayGiveTheirMemoryBack() throws Exception {
-    // If each kept that of one long call, no more would be made and this would not end.
-    for (int withLongCalls = 0; withLongCalls < 14; ) {
-      int before = longReads();
+  void closingStreamEarlyReleasesMemory() throws Exception {
+    // If closing leaked a coalesced read's memory, coalescing would stop and this loop would time
+    // out.
+    for (int coalescedStreams = 0; coalescedStreams < 14; ) {
+      int before = coalescedReads();
       try (FileReader reader = skerry.files().open(PATH)) {
         reader.stream().readNBytes(14 * RANGE);
       }
-      withLongCalls += longReads() > before ? 1 : 0;
+      coalescedStreams += coalescedReads() > before ? 1 : 0;
     }
   }
 }

@@ -12,8 +12,8 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
-import io.skerry.client.fake.FakeStorage.Trick;
+import io.skerry.client.fake.FakeStorage.Behavior;
+import io.skerry.client.fake.FakeStorage.ReadFault;
 import io.skerry.client.internal.layout.BlockRequest;
 import io.skerry.client.internal.layout.ChunkReplica;
 import java.time.Duration;
@@ -26,25 +26,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// A second node is asked when the first is slower than it mostly is, and not for much more.
+/// A read is hedged to a second node when the first is unusually slow, within a budget.
 final class HedgedReadTest {
   private static final String PATH = "/demo/file";
 
   @Test
   @Timeout(60)
-  void aSilentNodeIsNotWaitedFor() throws Exception {
+  void hedgesAroundUnresponsiveNode() throws Exception {
     byte[] content = new byte[2_000_000];
     new Random(1).nextBytes(content);
     try (FakeCluster cluster = new FakeCluster()) {
       try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
         writer.write(content);
       }
-      for (FakeStorage silent : cluster.storages()) {
-        silent.mood(Mood.SILENT);
+      for (FakeStorage stalled : cluster.storages()) {
+        stalled.setBehavior(Behavior.UNRESPONSIVE);
         try (FileReader reader = cluster.skerry().files().open(PATH)) {
           assertArrayEquals(content, reader.stream().readAllBytes());
         }
-        silent.mood(Mood.WELL);
+        stalled.setBehavior(Behavior.HEALTHY);
       }
       assertTrue(cluster.skerry().statistics().hedgedReads() > 0);
     }
@@ -52,114 +52,114 @@ final class HedgedReadTest {
 
   @Test
   @Timeout(60)
-  void whenAllNodesAreSuspectSlowOnesAreWaitedFor() throws Exception {
+  void waitsForSlowNodesWhenAllAreSuspect() throws Exception {
     byte[] content = new byte[10_000];
     try (FakeCluster cluster = new FakeCluster()) {
       try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
         writer.write(content);
       }
-      cluster.storages().forEach(storage -> storage.mood(Mood.LYING));
+      cluster.storages().forEach(storage -> storage.setBehavior(Behavior.CORRUPTING));
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
         FutureTask<byte[]> read = new FutureTask<>(() -> reader.stream().readAllBytes());
         new Thread(read).start();
         await().until(() -> cluster.storages().stream().allMatch(storage -> storage.reads() > 1));
-        cluster.storages().forEach(storage -> storage.mood(Mood.SLOW));
+        cluster.storages().forEach(storage -> storage.setBehavior(Behavior.SLOW));
         assertArrayEquals(content, read.get());
       }
     }
   }
 
-  /// Two blocks on three nodes, of which only the first is at the client's site.
-  private static BlockRequest nearestFirst(DirectNodes direct) {
+  /// Returns a request for two blocks stored on three nodes. Only node 1 is at the client's site.
+  private static BlockRequest nearestFirst(StorageFixture fixture) {
     ByteString block = ByteString.copyFrom(new byte[100]);
     List<ChunkReplica> members = new ArrayList<>();
     for (int node = 1; node <= 3; node++) {
-      direct.storage(node).keep(DirectNodes.CHUNK, List.of(block, block));
-      members.add(direct.member(node, node == 1 ? "a" : "b", /* up= */ true));
+      fixture.storage(node).store(StorageFixture.CHUNK, List.of(block, block));
+      members.add(fixture.member(node, node == 1 ? "a" : "b", /* up= */ true));
     }
     return new BlockRequest(members, 0, 2, block.size());
   }
 
-  private static void race(BlockRequest request, StorageNodeTracker nodes)
+  private static void readHedged(BlockRequest request, StorageNodeTracker nodes)
       throws InterruptedException {
-    HedgedRead race = HedgedRead.start(request, nodes);
-    race.finishWith(race.next(System.nanoTime()).orElseThrow());
+    HedgedRead read = HedgedRead.start(request, nodes);
+    read.finishWith(read.next(System.nanoTime()).orElseThrow());
   }
 
   @Test
   @Timeout(60)
-  void aLongSilenceGetsOneRivalThoughTheBudgetIsSpent() throws Exception {
-    try (DirectNodes direct = new DirectNodes()) {
-      HedgeBudget hedges = direct.nodes().hedges();
+  void hungReadIsHedgedOnceDespiteExhaustedBudget() throws Exception {
+    try (StorageFixture fixture = new StorageFixture()) {
+      HedgeBudget hedges = fixture.nodes().hedges();
       while (hedges.tryAcquire()) {
-        // As many readers would.
+        // Exhaust the hedge budget.
       }
       long before = hedges.hedgedReads();
-      direct.storage(1).mood(Mood.SILENT);
-      direct.storage(2).mood(Mood.SLOW);
-      direct.storage(3).mood(Mood.SLOW);
+      fixture.storage(1).setBehavior(Behavior.UNRESPONSIVE);
+      fixture.storage(2).setBehavior(Behavior.SLOW);
+      fixture.storage(3).setBehavior(Behavior.SLOW);
 
-      race(nearestFirst(direct), direct.nodes());
+      readHedged(nearestFirst(fixture), fixture.nodes());
 
       assertEquals(before + 1, hedges.hedgedReads());
     }
   }
 
   @Test
-  void aNodeThatSendsFramesOfOtherReadsDoesNotHang() throws Exception {
-    try (DirectNodes direct = new DirectNodes()) {
-      BlockRequest request = nearestFirst(direct);
+  void nodeServingOtherReadsIsNotConsideredHung() throws Exception {
+    try (StorageFixture fixture = new StorageFixture()) {
+      BlockRequest request = nearestFirst(fixture);
       ChunkReplica member = request.members().get(0);
-      ReadAttempt silent = new ReadAttempt(member, direct.nodes(), request, new Object());
+      ReadAttempt stalled = new ReadAttempt(member, fixture.nodes(), request, new Object());
       long since = System.nanoTime();
-      await().until(() -> silent.isHung(since));
+      await().until(() -> stalled.isHung(since));
 
-      direct.nodes().recordRead(member, 1);
+      fixture.nodes().recordRead(member, 1);
 
-      assertFalse(silent.isHung(since));
+      assertFalse(stalled.isHung(since));
     }
   }
 
   @Test
   @Timeout(60)
-  void aRivalThatWasAskedLaterAndAnswersIsNoSuspect() throws Exception {
-    try (DirectNodes direct = new DirectNodes()) {
-      BlockRequest all = nearestFirst(direct);
+  void responsiveHedgeLoserIsNotSuspect() throws Exception {
+    try (StorageFixture fixture = new StorageFixture()) {
+      BlockRequest all = nearestFirst(fixture);
       BlockRequest two = new BlockRequest(all.members().subList(0, 2), 0, 2, all.blockBytes());
-      direct.storage(1).mood(Mood.SLOW);
-      direct.storage(2).trick(Trick.WITHHOLDS);
+      fixture.storage(1).setBehavior(Behavior.SLOW);
+      fixture.storage(2).setReadFault(ReadFault.STALLS);
 
       for (int i = 0; i < 3; i++) {
-        race(two, direct.nodes());
+        readHedged(two, fixture.nodes());
       }
 
-      assertTrue(direct.storage(2).reads() > 0);
-      assertFalse(direct.nodes().isSuspect(2));
+      assertTrue(fixture.storage(2).reads() > 0);
+      assertFalse(fixture.nodes().isSuspect(2));
     }
   }
 
   @Test
   @Timeout(60)
-  void aNodeThatBeginsItsAnswersAndNeverEndsThemBecomesSuspect() throws Exception {
-    try (DirectNodes direct = new DirectNodes()) {
-      BlockRequest request = nearestFirst(direct);
-      direct.storage(1).trick(Trick.WITHHOLDS);
+  void nodeStallingMidResponseBecomesSuspect() throws Exception {
+    try (StorageFixture fixture = new StorageFixture()) {
+      BlockRequest request = nearestFirst(fixture);
+      fixture.storage(1).setReadFault(ReadFault.STALLS);
 
       await()
           .atMost(Duration.ofSeconds(30))
           .until(
               () -> {
-                race(request, direct.nodes());
-                return direct.nodes().isSuspect(1);
+                readHedged(request, fixture.nodes());
+                return fixture.nodes().isSuspect(1);
               });
     }
   }
 
   @Test
-  void oneReadInTenMayGoToASecondNode() {
+  void budgetAllowsOneHedgePerTenReads() {
     HedgeBudget budget = new HedgeBudget();
     while (budget.tryAcquire()) {
-      // Until all that was there at the beginning is spent.
+      // Drain the initial allowance.
     }
     long before = budget.hedgedReads();
     for (int i = 0; i < 1_000; i++) {
@@ -170,27 +170,27 @@ final class HedgedReadTest {
   }
 
   @Test
-  void oneAnswerInTwentyIsSlow() {
-    LatencyTracker times = new LatencyTracker(() -> 0);
+  void hedgeDelayConvergesToP95() {
+    LatencyTracker latencies = new LatencyTracker(() -> 0);
     Random random = new Random(7);
     int slow = 0;
     for (int i = 0; i < 30_000; i++) {
       long nanos = (long) (TimeUnit.MILLISECONDS.toNanos(60) * Math.exp(random.nextGaussian() / 2));
-      if (i >= 10_000 && nanos > times.hedgeDelayNanos()) {
+      if (i >= 10_000 && nanos > latencies.hedgeDelayNanos()) {
         slow++;
       }
-      times.recordFirstByte(nanos);
+      latencies.recordFirstByte(nanos);
     }
     assertEquals(0.05, slow / 20_000.0, 0.01);
   }
 
   @Test
-  void aNodeThatWasSlowIsTriedAgain() {
+  void latencyPenaltyExpires() {
     AtomicLong now = new AtomicLong();
-    LatencyTracker times = new LatencyTracker(now::get);
-    times.recordAbandoned(TimeUnit.MILLISECONDS.toNanos(500));
-    assertFalse(times.latencyClass() == 0);
+    LatencyTracker latencies = new LatencyTracker(now::get);
+    latencies.recordAbandoned(TimeUnit.MILLISECONDS.toNanos(500));
+    assertFalse(latencies.latencyClass() == 0);
     now.addAndGet(TimeUnit.SECONDS.toNanos(11));
-    assertEquals(0, times.latencyClass());
+    assertEquals(0, latencies.latencyClass());
   }
 }

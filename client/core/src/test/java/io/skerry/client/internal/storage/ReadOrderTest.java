@@ -9,7 +9,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.fake.FakeCluster;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.CapabilityProof;
@@ -22,14 +22,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Which member a client in rack r1 of site a asks first.
+/// Tests replica preference for a client in rack r1 of site a.
 @Timeout(60)
 final class ReadOrderTest {
-  private static final ChunkReplica BESIDE = member(1, "a", "r1");
-  private static final ChunkReplica ABOVE = member(2, "a", "r1");
+  private static final ChunkReplica SAME_RACK = member(1, "a", "r1");
+  private static final ChunkReplica SAME_RACK_2 = member(2, "a", "r1");
   private static final ChunkReplica OTHER_RACK = member(3, "a", "r2");
-  private static final ChunkReplica FAR = member(4, "b", "r1");
-  private static final ChunkReplica FAR_TOO = member(5, "b", "r2");
+  private static final ChunkReplica REMOTE = member(4, "b", "r1");
+  private static final ChunkReplica REMOTE_2 = member(5, "b", "r2");
 
   private final FakeCluster cluster = new FakeCluster();
   private final ChannelPool channels = new ChannelPool(cluster.config().tls());
@@ -48,42 +48,43 @@ final class ReadOrderTest {
     return new ChunkReplica(node, "s" + node, "", site, rack, /* up= */ true, none);
   }
 
-  private Set<ChunkReplica> firstOf(ChunkReplica... members) {
+  private Set<ChunkReplica> firstChoices(ChunkReplica... members) {
     return Stream.generate(() -> nodes.readOrder(List.of(members)).get(0))
         .limit(100)
         .collect(Collectors.toSet());
   }
 
   @Test
-  void theOwnRackSharesTheReadsUntilItIsMuchSlowerOrFails() {
-    assertEquals(Set.of(BESIDE, ABOVE), firstOf(BESIDE, ABOVE, OTHER_RACK, FAR));
-    assertEquals(Set.of(FAR, FAR_TOO), firstOf(FAR, FAR_TOO));
+  void prefersLocalRackUnlessSlowOrSuspect() {
+    assertEquals(
+        Set.of(SAME_RACK, SAME_RACK_2), firstChoices(SAME_RACK, SAME_RACK_2, OTHER_RACK, REMOTE));
+    assertEquals(Set.of(REMOTE, REMOTE_2), firstChoices(REMOTE, REMOTE_2));
 
-    nodes.recordFirstByte(BESIDE, Duration.ofMillis(5).toNanos());
-    nodes.recordFirstByte(ABOVE, Duration.ofMillis(9).toNanos());
-    assertEquals(Set.of(BESIDE), firstOf(BESIDE, OTHER_RACK, FAR));
-    assertEquals(Set.of(OTHER_RACK), firstOf(ABOVE, OTHER_RACK, FAR));
+    nodes.recordFirstByte(SAME_RACK, Duration.ofMillis(5).toNanos());
+    nodes.recordFirstByte(SAME_RACK_2, Duration.ofMillis(9).toNanos());
+    assertEquals(Set.of(SAME_RACK), firstChoices(SAME_RACK, OTHER_RACK, REMOTE));
+    assertEquals(Set.of(OTHER_RACK), firstChoices(SAME_RACK_2, OTHER_RACK, REMOTE));
 
-    nodes.markSuspect(BESIDE);
-    assertEquals(Set.of(OTHER_RACK), firstOf(BESIDE, OTHER_RACK, FAR));
+    nodes.markSuspect(SAME_RACK);
+    assertEquals(Set.of(OTHER_RACK), firstChoices(SAME_RACK, OTHER_RACK, REMOTE));
   }
 
   @Test
-  void theRackThatIsNamedWithTheSiteIsAskedFirstAndNotWaitedFor() throws Exception {
-    CreateOptions everywhere = CreateOptions.defaults().waitingForAllReplicas();
-    try (FileWriter writer = cluster.skerry().files().create("/demo/file", everywhere)) {
+  void configuredRackIsTriedFirstThenHedged() throws Exception {
+    CreateOptions allReplicas = CreateOptions.defaults().waitingForAllReplicas();
+    try (FileWriter writer = cluster.skerry().files().create("/demo/file", allReplicas)) {
       writer.write(new byte[10]);
     }
     for (int node = 1; node <= 3; node++) {
       ClientConfig config = cluster.config().withSite("a/r" + node);
       assertEquals("a", config.site());
-      cluster.storages().get(node - 1).mood(Mood.SILENT);
+      cluster.storages().get(node - 1).setBehavior(Behavior.UNRESPONSIVE);
       try (Skerry skerry = Skerry.connect(config);
           FileReader reader = skerry.files().open("/demo/file")) {
         assertEquals(10, reader.read(0, new byte[10], 0, 10));
         assertTrue(skerry.statistics().hedgedReads() > 0);
       }
-      cluster.storages().get(node - 1).mood(Mood.WELL);
+      cluster.storages().get(node - 1).setBehavior(Behavior.HEALTHY);
     }
   }
 }

@@ -11,19 +11,20 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Whose silence is borne how long.
+/// Tests how long an upload waits for slow replicas.
 final class SlowReplicaPolicyTest {
-  private static final UploadRequirements TWO =
+  private static final UploadRequirements TWO_REPLICAS =
       new UploadRequirements(4096, 2, /* allReceipts= */ false);
-  private static final UploadRequirements ALL =
+  private static final UploadRequirements ALL_REPLICAS =
       new UploadRequirements(4096, 2, /* allReceipts= */ true);
-  private static final ChunkReplica NEAR = member(1, "a", /* up= */ true);
+  private static final ChunkReplica LOCAL = member(1, "a", /* up= */ true);
   private static final ChunkReplica OTHER = member(2, "a", /* up= */ true);
-  private static final ChunkReplica FAR = member(3, "b", /* up= */ true);
+  private static final ChunkReplica REMOTE = member(3, "b", /* up= */ true);
   private static final ChunkReplica DOWN = member(4, "b", /* up= */ false);
-  private static final List<ChunkReplica> MEMBERS = List.of(NEAR, OTHER, FAR, DOWN);
+  private static final List<ChunkReplica> MEMBERS = List.of(LOCAL, OTHER, REMOTE, DOWN);
 
-  private final SlowReplicaPolicy timeout = new SlowReplicaPolicy(MEMBERS, TWO, Set.of(), "a");
+  private final SlowReplicaPolicy policy =
+      new SlowReplicaPolicy(MEMBERS, TWO_REPLICAS, Set.of(), "a");
 
   private static ChunkReplica member(int node, String site, boolean up) {
     return new ChunkReplica(
@@ -34,84 +35,89 @@ final class SlowReplicaPolicyTest {
     return Duration.ofNanos(nanos).toMillis();
   }
 
-  /// Lets the near member lag in one wait until it is given up, at most for so long.
+  /// Accumulates lag for the local replica within one wait, until it exceeds its limit or
+  /// `maxMillis`.
   ///
-  /// @return for how many milliseconds
-  private static long lag(SlowReplicaPolicy timeout, long maxMillis) {
-    timeout.beginWait();
+  /// @return the tolerated lag in milliseconds
+  private static long lag(SlowReplicaPolicy policy, long maxMillis) {
+    policy.beginWait();
     long nanos = 0;
-    while (millis(nanos) < maxMillis && !timeout.hasExceededLag(NEAR)) {
-      timeout.recordLag(NEAR, SlowReplicaPolicy.POLL_NANOS);
+    while (millis(nanos) < maxMillis && !policy.hasExceededLag(LOCAL)) {
+      policy.recordLag(LOCAL, SlowReplicaPolicy.POLL_NANOS);
       nanos += SlowReplicaPolicy.POLL_NANOS;
     }
     return millis(nanos);
   }
 
   @Test
-  void aSuspectIsHurriedWhereTheOthersSuffice() {
-    SlowReplicaPolicy one = new SlowReplicaPolicy(MEMBERS, TWO, Set.of(1, 9), "a");
-    assertEquals(1_000, millis(one.stallNanos(NEAR)));
-    assertEquals(200, millis(one.stragglerNanos(NEAR)));
-    assertEquals(5_000, millis(one.stallNanos(OTHER)));
+  void suspectGetsShortTimeoutIfOthersSuffice() {
+    SlowReplicaPolicy withSuspect = new SlowReplicaPolicy(MEMBERS, TWO_REPLICAS, Set.of(1, 9), "a");
+    assertEquals(1_000, millis(withSuspect.stallNanos(LOCAL)));
+    assertEquals(200, millis(withSuspect.stragglerNanos(LOCAL)));
+    assertEquals(5_000, millis(withSuspect.stallNanos(OTHER)));
   }
 
   @Test
-  void nobodyIsHurriedWhereTheTrustedAreTooFew() {
+  void suspectGetsFullTimeoutIfRequired() {
     assertEquals(
-        5_000, millis(new SlowReplicaPolicy(MEMBERS, TWO, Set.of(1, 2), "a").stallNanos(NEAR)));
+        5_000,
+        millis(new SlowReplicaPolicy(MEMBERS, TWO_REPLICAS, Set.of(1, 2), "a").stallNanos(LOCAL)));
   }
 
   @Test
-  void aMemberThatIsDownGetsNoTime() {
-    assertEquals(0, timeout.stragglerNanos(DOWN));
-    assertTrue(timeout.isDroppable(DOWN));
-    assertTrue(timeout.hasExceededLag(DOWN));
+  void downReplicaIsDroppedImmediately() {
+    assertEquals(0, policy.stragglerNanos(DOWN));
+    assertTrue(policy.isDroppable(DOWN));
+    assertTrue(policy.hasExceededLag(DOWN));
   }
 
   @Test
-  void aMemberNearByCostsLessThanTwoSeconds() {
-    assertEquals(1_500, lag(timeout, 60_000));
-    assertEquals(1_500, millis(timeout.stragglerNanos(NEAR)));
+  void localReplicaIsDroppedWithinTwoSeconds() {
+    assertEquals(1_500, lag(policy, 60_000));
+    assertEquals(1_500, millis(policy.stragglerNanos(LOCAL)));
   }
 
-  /// For how many milliseconds a member is borne that lags for a second at each of 64 frames.
-  private static long trickle(SlowReplicaPolicy timeout) {
-    long borne = 0;
+  /// Returns the total lag tolerated, in milliseconds, when each of 64 frames lags by one second.
+  private static long trickle(SlowReplicaPolicy policy) {
+    long tolerated = 0;
     for (int frame = 0; frame < 64; frame++) {
-      borne += lag(timeout, 1_000);
+      tolerated += lag(policy, 1_000);
     }
-    return borne;
+    return tolerated;
   }
 
   @Test
-  void oneThatTricklesIsBorneForTenSecondsOfAChunk() {
-    assertEquals(10_000, trickle(timeout));
+  void cumulativeLagIsLimitedToTenSecondsPerChunk() {
+    assertEquals(10_000, trickle(policy));
   }
 
   @Test
-  void aClientWithoutASiteBearsItToTheEnd() {
-    assertEquals(64_000, trickle(new SlowReplicaPolicy(List.of(NEAR, OTHER), TWO, Set.of(), "")));
+  void cumulativeLagIsUnlimitedWithoutClientSite() {
+    assertEquals(
+        64_000, trickle(new SlowReplicaPolicy(List.of(LOCAL, OTHER), TWO_REPLICAS, Set.of(), "")));
   }
 
   @Test
-  void aPauseOfTheClientIsNotHeldAgainstAMember() {
-    timeout.recordLag(NEAR, Duration.ofMinutes(1).toNanos());
-    assertFalse(timeout.hasExceededLag(NEAR));
+  void clientPauseDoesNotCountAsLag() {
+    policy.recordLag(LOCAL, Duration.ofMinutes(1).toNanos());
+    assertFalse(policy.hasExceededLag(LOCAL));
   }
 
   @Test
-  void longLinesAndWhoWantsAllReceiptsKeepTheirTime() {
-    assertTrue(timeout.isDroppable(NEAR));
-    assertFalse(timeout.isDroppable(FAR));
-    assertEquals(2_000, millis(timeout.stragglerNanos(FAR)));
+  void remoteAndRequiredReplicasAreNotDroppable() {
+    assertTrue(policy.isDroppable(LOCAL));
+    assertFalse(policy.isDroppable(REMOTE));
+    assertEquals(2_000, millis(policy.stragglerNanos(REMOTE)));
     assertTrue(
         MEMBERS.stream()
-            .noneMatch(new SlowReplicaPolicy(MEMBERS, ALL, Set.of(), "a")::isDroppable));
+            .noneMatch(new SlowReplicaPolicy(MEMBERS, ALL_REPLICAS, Set.of(), "a")::isDroppable));
   }
 
   @Test
-  void forAClientWithoutASiteMembersAreNearIfTheyAreAllAtOne() {
-    assertTrue(new SlowReplicaPolicy(List.of(NEAR, OTHER), TWO, Set.of(), "").isDroppable(NEAR));
-    assertFalse(new SlowReplicaPolicy(MEMBERS, TWO, Set.of(), "").isDroppable(NEAR));
+  void colocatedReplicasAreLocalWithoutClientSite() {
+    assertTrue(
+        new SlowReplicaPolicy(List.of(LOCAL, OTHER), TWO_REPLICAS, Set.of(), "")
+            .isDroppable(LOCAL));
+    assertFalse(new SlowReplicaPolicy(MEMBERS, TWO_REPLICAS, Set.of(), "").isDroppable(LOCAL));
   }
 }

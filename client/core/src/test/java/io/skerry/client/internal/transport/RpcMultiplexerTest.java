@@ -7,9 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.client.fake.FakeCalls;
-import io.skerry.client.fake.FakeNames;
+import io.skerry.client.fake.FakeNamespaceService;
 import io.skerry.client.fake.FakeServer;
+import io.skerry.client.fake.ManualCallService;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Call;
@@ -34,18 +34,18 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Calls of several threads on one stream, against a played metadata server.
+/// Tests multiplexing of concurrent calls on one stream to a fake metadata server.
 @Timeout(60)
 final class RpcMultiplexerTest {
-  private static final long PATIENT = 30_000;
+  private static final long TIMEOUT_MILLIS = 30_000;
 
-  /// What the played names answer to calls that come alone.
-  private static final long ALONE = 7;
+  /// Inode ID that the fake service returns for calls that are not multiplexed.
+  private static final long UNARY_INODE = 7;
 
-  private final TestAuthority authority = new TestAuthority();
-  private final FakeCalls calls = new FakeCalls();
+  private final TestAuthority ca = new TestAuthority();
+  private final ManualCallService calls = new ManualCallService();
   private final ExecutorService threads = Executors.newCachedThreadPool();
-  private final ChannelPool channels = new ChannelPool(authority.identity(Role.USER, "alice"));
+  private final ChannelPool channels = new ChannelPool(ca.identity(Role.USER, "alice"));
   private FakeServer server;
 
   @SuppressWarnings("NullAway.Init")
@@ -53,10 +53,10 @@ final class RpcMultiplexerTest {
 
   @BeforeEach
   void start() throws Exception {
-    MutualTls tls = authority.identity(Role.METADATA, "m1");
-    server = new FakeServer(tls.serverContext(), new FakeNames(), calls);
+    MutualTls tls = ca.identity(Role.METADATA, "m1");
+    server = new FakeServer(tls.serverContext(), new FakeNamespaceService(), calls);
     for (int i = 0; i < 16; i++) {
-      assertEquals(ALONE, stat(PATIENT));
+      assertEquals(UNARY_INODE, stat(TIMEOUT_MILLIS));
     }
     assertEquals(0, calls.streams());
   }
@@ -72,19 +72,19 @@ final class RpcMultiplexerTest {
     return stat(server, 0, timeoutMillis);
   }
 
-  private long stat(FakeServer at, int rights, long timeoutMillis) {
+  private long stat(FakeServer target, int permissions, long timeoutMillis) {
     return channels
-        .metadata(at.address())
+        .metadata(target.address())
         .call(
             NamespaceServiceGrpc.getStatMethod(),
-            StatRequest.newBuilder().setRequiredPermissions(rights).build(),
+            StatRequest.newBuilder().setRequiredPermissions(permissions).build(),
             Optional.empty(),
             timeoutMillis)
         .getAttributes()
         .getInode();
   }
 
-  private static CallReply answer(Call call, long inode) {
+  private static CallReply reply(Call call, long inode) {
     return CallReply.newBuilder()
         .setCallId(call.getCallId())
         .setReply(
@@ -95,78 +95,78 @@ final class RpcMultiplexerTest {
         .build();
   }
 
-  private List<Call> awaitWaiting(int count) {
-    await().until(() -> calls.waiting().size() == count);
-    return calls.waiting();
+  private List<Call> awaitPending(int count) {
+    await().until(() -> calls.pendingCalls().size() == count);
+    return calls.pendingCalls();
   }
 
   @Test
-  void answersThatComeInAnotherOrderReachTheirCallers() throws Exception {
-    Map<Integer, Future<Long>> asked = new HashMap<>();
+  void outOfOrderResponsesReachTheirCallers() throws Exception {
+    Map<Integer, Future<Long>> results = new HashMap<>();
     for (int i = 1; i <= 5; i++) {
-      int rights = i;
-      asked.put(i, threads.submit(() -> stat(server, rights, PATIENT)));
+      int permissions = i;
+      results.put(i, threads.submit(() -> stat(server, permissions, TIMEOUT_MILLIS)));
     }
-    List<Call> waiting = new ArrayList<>(awaitWaiting(5));
-    Collections.reverse(waiting);
-    for (Call call : waiting) {
-      calls.answer(
-          answer(call, 100 + StatRequest.parseFrom(call.getRequest()).getRequiredPermissions()));
+    List<Call> pending = new ArrayList<>(awaitPending(5));
+    Collections.reverse(pending);
+    for (Call call : pending) {
+      calls.respond(
+          reply(call, 100 + StatRequest.parseFrom(call.getRequest()).getRequiredPermissions()));
     }
-    for (Map.Entry<Integer, Future<Long>> one : asked.entrySet()) {
-      assertEquals(100L + one.getKey(), one.getValue().get());
+    for (Map.Entry<Integer, Future<Long>> result : results.entrySet()) {
+      assertEquals(100L + result.getKey(), result.getValue().get());
     }
     assertEquals(1, calls.streams());
   }
 
   @Test
-  void aStreamThatEndsFailsAllItsCallsAndTheNextCallOpensAnother() throws Exception {
-    List<Future<Long>> asked = new ArrayList<>();
+  void streamFailureFailsPendingCallsAndNextCallReconnects() throws Exception {
+    List<Future<Long>> results = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
-      asked.add(threads.submit(() -> stat(PATIENT)));
+      results.add(threads.submit(() -> stat(TIMEOUT_MILLIS)));
     }
-    awaitWaiting(3);
-    calls.end(Status.UNAVAILABLE.withDescription("gone").asRuntimeException());
-    for (Future<Long> one : asked) {
-      ExecutionException failed = assertThrows(ExecutionException.class, one::get);
+    awaitPending(3);
+    calls.failStreams(Status.UNAVAILABLE.withDescription("gone").asRuntimeException());
+    for (Future<Long> result : results) {
+      ExecutionException failed = assertThrows(ExecutionException.class, result::get);
       assertEquals(Status.Code.UNAVAILABLE, Status.fromThrowable(failed).getCode());
     }
-    Future<Long> next = threads.submit(() -> stat(PATIENT));
-    calls.answer(answer(awaitWaiting(1).get(0), 42));
+    Future<Long> next = threads.submit(() -> stat(TIMEOUT_MILLIS));
+    calls.respond(reply(awaitPending(1).get(0), 42));
     assertEquals(42, next.get());
     assertEquals(2, calls.streams());
   }
 
   @Test
-  void whoHasWaitedLongEnoughGoesAndALateAnswerHarmsNobody() throws Exception {
-    StatusRuntimeException late = assertThrows(StatusRuntimeException.class, () -> stat(50));
-    assertEquals(Status.Code.DEADLINE_EXCEEDED, late.getStatus().getCode());
-    Call unanswered = awaitWaiting(1).get(0);
-    Future<Long> next = threads.submit(() -> stat(PATIENT));
-    Call other = awaitWaiting(2).get(1);
-    calls.answer(answer(unanswered, 1));
-    calls.answer(answer(other, 2));
+  void responseAfterTimeoutIsIgnored() throws Exception {
+    StatusRuntimeException timeout = assertThrows(StatusRuntimeException.class, () -> stat(50));
+    assertEquals(Status.Code.DEADLINE_EXCEEDED, timeout.getStatus().getCode());
+    Call timedOut = awaitPending(1).get(0);
+    Future<Long> next = threads.submit(() -> stat(TIMEOUT_MILLIS));
+    Call other = awaitPending(2).get(1);
+    calls.respond(reply(timedOut, 1));
+    calls.respond(reply(other, 2));
     assertEquals(2, next.get());
     assertEquals(1, calls.streams());
   }
 
   @Test
-  void aThreadThatIsInterruptedGoesAndStaysInterrupted() throws Exception {
+  void interruptCancelsCallAndPreservesFlag() throws Exception {
     Thread caller =
         new Thread(
             () -> {
               StatusRuntimeException failure =
-                  assertThrows(StatusRuntimeException.class, () -> stat(PATIENT));
+                  assertThrows(StatusRuntimeException.class, () -> stat(TIMEOUT_MILLIS));
               assertEquals(Status.Code.CANCELLED, failure.getStatus().getCode());
               assertTrue(Thread.currentThread().isInterrupted());
             });
-    List<Throwable> wrong = Collections.synchronizedList(new ArrayList<>());
-    caller.setUncaughtExceptionHandler((thread, failure) -> wrong.add(failure));
+    List<Throwable> uncaught = Collections.synchronizedList(new ArrayList<>());
+    caller.setUncaughtExceptionHandler((thread, failure) -> uncaught.add(failure));
     caller.start();
-    awaitWaiting(1);
+    awaitPending(1);
     caller.interrupt();
-    caller.join(PATIENT);
-    assertEquals(List.of(), wrong);
+    caller.join(TIMEOUT_MILLIS);
+    assertEquals(List.of(), uncaught);
     assertEquals(Thread.State.TERMINATED, caller.getState());
   }
 }

@@ -11,7 +11,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.CommitFileRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// More writers than a client has memory for whole chunks: 4 MiB, and chunks of one.
+/// Tests more concurrent writers than the 4 MiB memory budget can supply with 1 MiB chunks.
 @Timeout(120)
 final class ManyWritersTest {
   private static final String PATH = "/demo/file";
@@ -31,7 +31,7 @@ final class ManyWritersTest {
   private final byte[] content = new byte[CHUNK];
 
   ManyWritersTest() throws Exception {
-    cluster.files().longChunks();
+    cluster.files().useLargeChunks();
     new Random(1).nextBytes(content);
   }
 
@@ -44,7 +44,7 @@ final class ManyWritersTest {
     return cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting());
   }
 
-  private List<FileWriter> begun(int writers, int bytes) throws SkerryException {
+  private List<FileWriter> startWriters(int writers, int bytes) throws SkerryException {
     List<FileWriter> open = new ArrayList<>();
     for (int i = 0; i < writers; i++) {
       open.add(create());
@@ -66,28 +66,30 @@ final class ManyWritersTest {
   }
 
   @Test
-  void aWriterTakesLittleMoreThanItHasWritten() throws Exception {
-    for (FileWriter writer : begun(12, 300_000)) {
+  void writerReservesMemoryIncrementally() throws Exception {
+    for (FileWriter writer : startWriters(12, 300_000)) {
       writer.close();
       assertEquals(1, chunksOfLastCommit());
     }
   }
 
   @Test
-  void idleOnesGiveTheirMemoryBackAndLoseNothing() throws Exception {
-    int begun = 400_000;
-    chunksOfNewFile(); // who makes a file insists on being its only writer
-    List<FileWriter> idle = begun(16, begun);
+  void idleWritersReleaseMemoryWithoutDataLoss() throws Exception {
+    int initialBytes = 400_000;
+    // Create the file first: a writer that creates it would conflict with the other writers.
+    chunksOfNewFile();
+    List<FileWriter> idle = startWriters(16, initialBytes);
 
     await().atMost(Duration.ofSeconds(30)).until(() -> chunksOfNewFile() == 1);
 
     assertTrue(
         cluster.files().commits().stream()
             .allMatch(
-                commit -> commit.getChunksList().stream().noneMatch(c -> c.getLength() == begun)),
-        "nothing of theirs is committed");
+                commit ->
+                    commit.getChunksList().stream().noneMatch(c -> c.getLength() == initialBytes)),
+        "idle writers must not commit");
     for (FileWriter writer : idle) {
-      writer.write(content, begun, CHUNK - begun);
+      writer.write(content, initialBytes, CHUNK - initialBytes);
       writer.close();
       try (FileReader reader = cluster.skerry().files().open(PATH)) {
         assertArrayEquals(content, reader.stream().readAllBytes());
@@ -96,20 +98,22 @@ final class ManyWritersTest {
   }
 
   @Test
-  void anOutageWhileOneIsIdleCostsHimNothing() throws Exception {
-    int begun = 400_000;
+  void idleWriterSurvivesStorageOutage() throws Exception {
+    int initialBytes = 400_000;
     chunksOfNewFile();
-    cluster.storages().forEach(storage -> storage.mood(Mood.FAILING));
-    List<FileWriter> idle = begun(16, begun);
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.FAILING));
+    List<FileWriter> idle = startWriters(16, initialBytes);
     for (int round = 0;
         round < 3;
-        round++) { // each takes a call's time: they get idle, tried, given up
+        // Each round lasts one request timeout, during which the writers become idle and their
+        // uploads are attempted and abandoned.
+        round++) {
       assertThrows(SkerryException.class, this::chunksOfNewFile);
     }
-    cluster.storages().forEach(storage -> storage.mood(Mood.WELL));
+    cluster.storages().forEach(storage -> storage.setBehavior(Behavior.HEALTHY));
 
     for (FileWriter writer : idle) {
-      writer.write(content, begun, CHUNK - begun);
+      writer.write(content, initialBytes, CHUNK - initialBytes);
       writer.close();
     }
     try (FileReader reader = cluster.skerry().files().open(PATH)) {
@@ -118,8 +122,8 @@ final class ManyWritersTest {
   }
 
   @Test
-  void whatCoversTooMuchIsCommittedInParts() throws Exception {
-    cluster.files().takeChunks(2);
+  void oversizedCommitIsSplit() throws Exception {
+    cluster.files().limitChunksPerCommit(2);
     try (FileWriter writer = cluster.skerry().files().create(PATH, CreateOptions.defaults())) {
       for (int i = 0; i < 5; i++) {
         writer.write(content);

@@ -10,7 +10,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeStorage;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.NewChunk;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Short writes at many places share chunks, and reads between them commit only if they must.
+/// Small scattered writes share chunks, and interleaved reads force a commit only when necessary.
 @Timeout(120)
 final class ScatteredWritesTest {
   private static final String PATH = "/demo/file";
@@ -43,18 +43,18 @@ final class ScatteredWritesTest {
     return cluster.skerry().files().edit(PATH, CreateOptions.defaults().updating());
   }
 
-  private void write(FileEditor editor, int place, int length) throws SkerryException {
+  private void write(FileEditor editor, int offset, int length) throws SkerryException {
     byte[] bytes = new byte[length];
     random.nextBytes(bytes);
-    editor.write(place, bytes, 0, length);
-    expected = Arrays.copyOf(expected, Math.max(expected.length, place + length));
-    System.arraycopy(bytes, 0, expected, place, length);
+    editor.write(offset, bytes, 0, length);
+    expected = Arrays.copyOf(expected, Math.max(expected.length, offset + length));
+    System.arraycopy(bytes, 0, expected, offset, length);
   }
 
-  private void assertReads(FileEditor editor, int place, int length) throws SkerryException {
+  private void assertReads(FileEditor editor, int offset, int length) throws SkerryException {
     byte[] read = new byte[length];
-    assertEquals(length, editor.read(place, read, 0, length));
-    assertArrayEquals(Arrays.copyOfRange(expected, place, place + length), read);
+    assertEquals(length, editor.read(offset, read, 0, length));
+    assertArrayEquals(Arrays.copyOfRange(expected, offset, offset + length), read);
   }
 
   private List<NewChunk> chunks() {
@@ -66,7 +66,7 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void pagesFillFrames() throws Exception {
+  void scatteredPagesArePackedIntoFrames() throws Exception {
     try (FileEditor editor = edit()) {
       for (int page = 0; page < 70; page++) {
         write(editor, page * 37 % 70 * 2 * PAGE, PAGE);
@@ -79,8 +79,8 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void aChunkThatHasJumpedStaysShort() throws Exception {
-    cluster.files().longChunks();
+  void chunkWithExtentMappingsIsLimitedToOneFrame() throws Exception {
+    cluster.files().useLargeChunks();
     try (FileEditor editor = edit()) {
       write(editor, 0, 1);
       for (int page = 1; page <= 100; page++) {
@@ -95,15 +95,15 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void p1AChunkThatIsStoredAgainKeepsItsJumps() throws Exception {
+  void p1RetriedChunkKeepsExtentMappings() throws Exception {
     List<FakeStorage> failing = cluster.storages().subList(0, 2);
-    failing.forEach(node -> node.mood(Mood.FAILING));
+    failing.forEach(node -> node.setBehavior(Behavior.FAILING));
     try (FileEditor editor = edit()) {
       for (int page = 0; page < 33; page++) {
-        write(editor, 2 * page * PAGE, PAGE); // the last one sends the others on their way
+        write(editor, 2 * page * PAGE, PAGE); // the last write starts the upload
       }
-      await().until(() -> failing.stream().allMatch(node -> node.refused() > 0));
-      failing.forEach(node -> node.mood(Mood.WELL));
+      await().until(() -> failing.stream().allMatch(node -> node.rejectedWrites() > 0));
+      failing.forEach(node -> node.setBehavior(Behavior.HEALTHY));
 
       assertReads(editor, 0, expected.length);
     }
@@ -113,7 +113,7 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void jumpsCountTowardsTheSizeOfACommit() throws Exception {
+  void extentMappingsCountTowardCommitLimit() throws Exception {
     try (FileEditor editor = edit()) {
       for (int i = 0; i < 2_500; i++) {
         write(editor, 2 * i, 1);
@@ -127,8 +127,8 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void aFileThatOutgrowsTheMetadataByAJumpLiesOnNodes() throws Exception {
-    cluster.files().keepInline(1_000, 1_000);
+  void writeBeyondInlineThresholdMovesDataToStorageNodes() throws Exception {
+    cluster.files().enableInline(1_000, 1_000);
     try (FileEditor editor = edit()) {
       write(editor, 0, 10);
       write(editor, 20, 10);
@@ -142,7 +142,7 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void onlyReadsOfWhatWasWrittenOrBehindTheEndCommit() throws Exception {
+  void onlyReadsOfDirtyRangesOrPastEofForceCommit() throws Exception {
     try (FileEditor editor = edit()) {
       write(editor, 10 * PAGE, PAGE);
       editor.sync();
@@ -161,7 +161,7 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void p2WhatAWriteHadToCommitIsRead() throws Exception {
+  void p2ReadSeesDataCommittedByOverlappingWrite() throws Exception {
     try (FileEditor editor = edit()) {
       write(editor, 10 * PAGE, PAGE);
       assertReads(editor, 0, PAGE);
@@ -176,12 +176,12 @@ final class ScatteredWritesTest {
   }
 
   @Test
-  void aCommitThatWasPutOffDoesNotLeaveTheEditorOnAVersionThatIsGone() throws Exception {
+  void deferredCommitDoesNotStrandEditorOnSupersededVersion() throws Exception {
     try (FileEditor editor = edit()) {
       for (int page = 0; page < 10; page++) {
         write(editor, 2 * page * PAGE, PAGE);
       }
-      cluster.files().answerOpens(ScatteredWritesTest::firstExtent);
+      cluster.files().rewriteOpenReplies(ScatteredWritesTest::firstExtent);
       assertReads(editor, 0, PAGE);
       try (FileEditor other = edit()) {
         write(other, 15 * PAGE, PAGE);

@@ -14,7 +14,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeSessions;
-import io.skerry.client.fake.FakeStorage.Mood;
+import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.RenewSessionRequest;
@@ -25,22 +25,21 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// Chunks that are not yet committed: what the service is told of them, and the end of their
-/// session.
+/// Tests how uncommitted chunks are reported, released, and handled after session expiry.
 final class UncommittedUploadsTest {
   private static final int CHUNK_BYTES = 256 * 1024;
 
   private final FakeSessions sessions = new FakeSessions(600);
 
   @Test
-  void aSessionTellsWhereItsChunksLieUntilTheyAreCommittedEvenWhileItRests() throws Exception {
-    sessions.rest(3_600_000);
+  void idleSessionReportsReplicaSetsUntilCommit() throws Exception {
+    sessions.setIdleMillis(3_600_000);
     CreateOptions options = CreateOptions.defaults().waitingForAllReplicas();
     try (FakeCluster cluster = new FakeCluster(sessions);
         FileWriter writer = cluster.skerry().files().create("/demo/file", options)) {
-      cluster.storages().get(2).mood(Mood.FAILING);
+      cluster.storages().get(2).setBehavior(Behavior.FAILING);
       writer.write(new byte[3 * CHUNK_BYTES]);
-      cluster.storages().get(2).mood(Mood.WELL);
+      cluster.storages().get(2).setBehavior(Behavior.HEALTHY);
       writer.write(new byte[3 * CHUNK_BYTES]);
 
       int before = sessions.renewed();
@@ -52,15 +51,15 @@ final class UncommittedUploadsTest {
                           .filter(RenewSessionRequest::getIdle)
                           .count()
                       > 1);
-      assertEquals(Set.of(List.of(1, 2), List.of(1, 2, 3)), told());
+      assertEquals(Set.of(List.of(1, 2), List.of(1, 2, 3)), reportedReplicaSets());
 
       writer.sync();
-      await().until(() -> told().isEmpty());
+      await().until(() -> reportedReplicaSets().isEmpty());
     }
   }
 
   @Test
-  void aChunkThatIsUnderWayWhenItsSessionEndsIsStoredAnew() throws Exception {
+  void inFlightChunkIsReuploadedAfterSessionExpiry() throws Exception {
     byte[] content = new byte[CHUNK_BYTES + 1];
     new Random(1).nextBytes(content);
     try (FakeCluster cluster = new FakeCluster(sessions)) {
@@ -81,7 +80,7 @@ final class UncommittedUploadsTest {
   }
 
   @Test
-  void whoHasLostChunksWithHisSessionLearnsItBeforeHeWritesMuchMore() throws Exception {
+  void writerFailsEarlyAfterLosingChunksWithSession() throws Exception {
     try (FakeCluster cluster = new FakeCluster(sessions)) {
       FileSystem files = cluster.skerry().files();
       FileWriter writer = files.create("/demo/file", CreateOptions.defaults());
@@ -94,7 +93,7 @@ final class UncommittedUploadsTest {
   }
 
   @Test
-  void whatIsGivenUpIsGivenBackAndNothingElse() throws Exception {
+  void abortReleasesOnlyUncommittedChunks() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       FileWriter writer = cluster.skerry().files().create("/demo/file", CreateOptions.defaults());
       writer.write(new byte[CHUNK_BYTES]);
@@ -109,7 +108,7 @@ final class UncommittedUploadsTest {
   }
 
   @Test
-  void theKeyOfAFileThatIsNotMadeIsGivenBack() throws Exception {
+  void abortedCreateReleasesFileKey() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       cluster
           .skerry()
@@ -119,7 +118,7 @@ final class UncommittedUploadsTest {
 
       await().until(() -> !cluster.sessions().releases().isEmpty());
       assertEquals(1, cluster.sessions().releases().get(0).getKeysCount());
-      assertEquals(Set.of(), released(cluster), "its chunk serves the next writer");
+      assertEquals(Set.of(), released(cluster), "the chunk must be kept for reuse");
     }
   }
 
@@ -140,7 +139,7 @@ final class UncommittedUploadsTest {
             });
   }
 
-  private Set<List<Integer>> told() {
+  private Set<List<Integer>> reportedReplicaSets() {
     return sessions.renewals().get(sessions.renewed() - 1).getUncommittedList().stream()
         .map(UncommittedReplicaSet::getNodesList)
         .collect(toSet());

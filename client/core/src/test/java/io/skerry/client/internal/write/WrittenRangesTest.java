@@ -7,10 +7,9 @@ import java.util.BitSet;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/// Ranges beside the bits that they stand for.
 final class WrittenRangesTest {
   @Test
-  void rangesOverlapWhereBitsDo() {
+  void matchesBitSetModel() {
     long seed = Long.getLong("seed", System.nanoTime());
     assertDoesNotThrow(() -> compareWithBits(new Random(seed)), "-Dseed=" + seed);
   }

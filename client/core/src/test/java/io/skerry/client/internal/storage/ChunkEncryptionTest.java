@@ -1,0 +1,97 @@
+package io.skerry.client.internal.storage;
+
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.internal.crypto.ChunkCipher;
+import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.ChunkId;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/// P4: blocks are encrypted, and modified, moved or swapped ciphertext fails authentication.
+final class ChunkEncryptionTest {
+  private static final byte[] KEY = new byte[32];
+  private static final ChunkId CHUNK = new ChunkId(0x0000_1234_5678_0001L, 42);
+
+  static {
+    for (int i = 0; i < KEY.length; i++) {
+      KEY[i] = (byte) i;
+    }
+  }
+
+  private static byte[] encrypt(ChunkId chunk, int block, byte[] plain) {
+    byte[] encrypted = new byte[plain.length + BlockLayout.TAG_BYTES];
+    new ChunkCipher(KEY, chunk).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
+    return encrypted;
+  }
+
+  private static boolean decrypts(ChunkId chunk, int block, byte[] encrypted) {
+    byte[] plain = new byte[encrypted.length - BlockLayout.TAG_BYTES];
+    return new ChunkCipher(KEY, chunk).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
+  }
+
+  @Test
+  void p4FormatIsPinned() {
+    byte[] encrypted = encrypt(CHUNK, 3, "skerry".getBytes(StandardCharsets.US_ASCII));
+    assertEquals(
+        "4421b538c2806655a2b2bcd3e46a34f9b1f2e434da33", HexFormat.of().formatHex(encrypted));
+  }
+
+  @Test
+  void p4AllLengthsRoundTrip() {
+    Random random = new Random(7);
+    for (int length : new int[] {0, 1, 15, 16, 17, 4096, 65_535, 65_536}) {
+      byte[] plain = new byte[length];
+      random.nextBytes(plain);
+      byte[] encrypted = encrypt(CHUNK, length, plain);
+      byte[] decrypted = new byte[length];
+      assertTrue(
+          new ChunkCipher(KEY, CHUNK).decrypt(length, ByteBuffer.wrap(encrypted), decrypted, 0));
+      assertArrayEquals(plain, decrypted);
+    }
+  }
+
+  @Test
+  void p4CiphertextContainsNoPlaintext() {
+    byte[] plain = "0123456789abcdef".repeat(64).getBytes(StandardCharsets.US_ASCII);
+    String encrypted = new String(encrypt(CHUNK, 0, plain), StandardCharsets.ISO_8859_1);
+    assertFalse(encrypted.contains("0123"));
+  }
+
+  @Test
+  void p4AnyChangedBitIsDetected() {
+    byte[] encrypted = encrypt(CHUNK, 1, new byte[100]);
+    IntStream.range(0, encrypted.length * 8)
+        .forEach(
+            bit -> {
+              byte[] changed = encrypted.clone();
+              changed[bit / 8] ^= (byte) (1 << bit % 8);
+              assertFalse(decrypts(CHUNK, 1, changed), "bit " + bit);
+            });
+  }
+
+  @Test
+  void p4BlocksCannotBeSwapped() {
+    byte[] first = encrypt(CHUNK, 0, new byte[4096]);
+    assertTrue(decrypts(CHUNK, 0, first));
+    assertFalse(decrypts(CHUNK, 1, first));
+    assertFalse(decrypts(new ChunkId(CHUNK.high(), 43), 0, first));
+    assertFalse(decrypts(CHUNK, 0, Arrays.copyOf(first, first.length - 1)));
+  }
+
+  @Test
+  void p4EqualBlocksHaveDifferentCiphertext() {
+    byte[] plain = new byte[4096];
+    assertFalse(Arrays.equals(encrypt(CHUNK, 0, plain), encrypt(CHUNK, 1, plain)));
+    assertFalse(
+        Arrays.equals(encrypt(CHUNK, 0, plain), encrypt(new ChunkId(CHUNK.high(), 43), 0, plain)));
+  }
+}

@@ -1,0 +1,187 @@
+package io.skerry.storage.server;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.config.StorageConfig;
+import io.skerry.proto.types.Capability;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.Role;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.PresentedCapability;
+import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.testing.FakeMembershipService;
+import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
+import io.skerry.storage.testing.TestChunkClient;
+import io.skerry.storage.testing.TestNodeDirectory;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P7: a node reports corruption that it cannot repair itself.
+final class P7CorruptStoreTest {
+  private static final int BLOCK = 64 * 1024;
+  private static final int PG = 4;
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
+  private static final TestChunk SMALL = TestChunk.random(1, 10, BLOCK);
+  private static final TestChunk LARGE = TestChunk.random(2, 20 * BLOCK, BLOCK);
+
+  @TempDir private Path directory;
+  private FakeMembershipService metadata;
+  private TestNodeDirectory dir;
+  private TestChunkClient alice;
+
+  @BeforeEach
+  void start() throws Exception {
+    TestCa ca = new TestCa("skerry-test");
+    metadata = new FakeMembershipService(ca);
+    dir = TestNodeDirectory.create(directory, ca, "s1", List.of(metadata.address()));
+    alice = new TestChunkClient(dir, ca.issue(Role.USER, "alice"));
+  }
+
+  @AfterEach
+  void stop() {
+    alice.close();
+    metadata.close();
+  }
+
+  /// Also P6: the node keeps serving, because any of its other chunks may be the last good replica.
+  @Test
+  void corruptChunkIndexIsReportedAndIntactChunksAreServed() throws Exception {
+    int chunks = 400; // enough rows for several SST blocks
+    withStore(
+        store -> IntStream.range(1, chunks).parallel().forEach(i -> SMALL.storeIn(store, key(i))));
+    // Reopening flushes the WAL to SST files.
+    withStore(store -> SMALL.storeIn(store, key(chunks)));
+    flipInFirstBlockOfLargestTable();
+    try (StorageServer server = startNode()) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !metadata.heartbeats().getLast().getCorruption().isEmpty());
+      String corruption = metadata.heartbeats().getLast().getCorruption();
+      assertTrue(corruption.startsWith(directory.resolve("data") + ": "), corruption);
+      assertTrue(health(server).body().contains("\"status\":\"degraded\""));
+      assertThrows(StatusRuntimeException.class, () -> read(1));
+      read(chunks - 1);
+    }
+  }
+
+  @Test
+  void corruptChunkThatBlocksWriteIsReportedImmediately() throws Exception {
+    withStore(
+        store -> {
+          SMALL.storeIn(store, key(2));
+          LARGE.storeIn(store, key(3));
+        });
+    try (StorageServer server = startNode()) {
+      // Wait for the first scrub pass, so that the next one is weeks away.
+      await().atMost(TIMEOUT).until(() -> !health(server).body().contains("never"));
+    }
+    flipInFirstBlockOfLargestTable();
+    try (var _ = startNode()) {
+      assertThrows(StatusRuntimeException.class, () -> write(1));
+      await().atMost(TIMEOUT).until(() -> reportedCorrupt().equals(List.of(key(3).chunk())));
+    }
+  }
+
+  @Test
+  void healthReturns503AfterStoreFailure() throws Exception {
+    try (StorageServer server = startNode()) {
+      assertEquals(200, health(server).statusCode());
+      Files.delete(directory.resolve("data/ingest"));
+      assertThrows(StatusRuntimeException.class, () -> write(1));
+      HttpResponse<String> health = health(server);
+      assertEquals(503, health.statusCode());
+      assertTrue(health.body().contains("\"status\":\"failed\""), health.body());
+    }
+  }
+
+  private static ChunkKey key(int counter) {
+    return new ChunkKey(
+        PG, ChunkId.of(FakeMembershipService.INCARNATION, FakeMembershipService.GROUP, counter));
+  }
+
+  private void withStore(Consumer<ChunkStore> action) throws Exception {
+    try (DataDirectory data =
+        DataDirectory.open(directory.resolve("data"), "skerry-test", "s1", Clock.systemUTC())) {
+      action.accept(data.store());
+    }
+  }
+
+  private void flipInFirstBlockOfLargestTable() throws IOException {
+    try (Stream<Path> files = Files.list(directory.resolve("data/chunks"))) {
+      Path table =
+          files
+              .filter(file -> file.toString().endsWith(".sst"))
+              .max(Comparator.comparingLong(file -> file.toFile().length()))
+              .orElseThrow();
+      byte[] bytes = Files.readAllBytes(table);
+      bytes[100] ^= 1;
+      Files.write(table, bytes);
+    }
+  }
+
+  private StorageServer startNode() throws Exception {
+    StorageServer server = StorageServer.start(StorageConfig.read(dir.config()));
+    server.awaitReady();
+    return server;
+  }
+
+  private void write(int counter) {
+    alice.write(capability(counter, ChunkOperation.WRITE), LARGE);
+  }
+
+  private void read(int counter) {
+    alice.read(capability(counter, ChunkOperation.READ), 0, 0);
+  }
+
+  private PresentedCapability capability(int counter, ChunkOperation operation) {
+    long expiresAt = System.currentTimeMillis() + 60_000;
+    return FakeMembershipService.sign(
+        new Capability(
+            key(counter).chunk(),
+            PG,
+            1,
+            operation,
+            "user/alice",
+            metadata.nodeId("s1"),
+            expiresAt));
+  }
+
+  private List<ChunkId> reportedCorrupt() {
+    return metadata.reports().stream()
+        .flatMap(report -> report.getCorruptList().stream())
+        .map(replica -> ChunkMessages.chunk(replica.getChunk()))
+        .distinct()
+        .toList();
+  }
+
+  private static HttpResponse<String> health(StorageServer server) throws Exception {
+    try (HttpClient client = HttpClient.newHttpClient()) {
+      URI uri = URI.create("http://127.0.0.1:" + server.statusPort() + "/health");
+      return client.send(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString());
+    }
+  }
+}

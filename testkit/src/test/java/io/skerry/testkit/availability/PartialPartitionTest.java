@@ -1,0 +1,71 @@
+package io.skerry.testkit.availability;
+
+import static org.awaitility.Awaitility.await;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.fault.PartitionableNetwork;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Individual network links fail while all servers stay up, so Raft alone would not start an
+/// election.
+@Tag("e2e")
+final class PartialPartitionTest {
+  private static final List<String> SERVERS = List.of("m1", "m2", "m3");
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  Path directory;
+
+  @Test
+  void leadershipMovesToFullyConnectedServer() throws SkerryException {
+    ClusterSpec spec = ClusterSpec.standard().withProcesses().withStorage(0).withSites(3);
+    try (PartitionableNetwork network = new PartitionableNetwork(SERVERS.size());
+        LocalCluster cluster = LocalCluster.start(spec, directory, network::attach);
+        Skerry admin = cluster.connect("admin")) {
+      String unreachable = cluster.awaitLeader(0);
+      network.blockLinks((_, callee) -> callee.equals(unreachable));
+      await().atMost(TIMEOUT).until(() -> !leaders(cluster).contains(unreachable));
+      network.heal();
+
+      String rootLeader = cluster.awaitLeader(0);
+      int next = (SERVERS.indexOf(rootLeader) + 1) % SERVERS.size();
+      String preferred = SERVERS.get(next);
+      String bridge = SERVERS.get((next + 1) % SERVERS.size());
+      var _ =
+          admin
+              .cluster()
+              .updateNamespace(
+                  "demo",
+                  NamespaceUpdate.builder()
+                      .leaderSite(String.valueOf((char) ('a' + next)))
+                      .build());
+      await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(1).equals(preferred));
+
+      network.blockLinks((caller, callee) -> !caller.equals(bridge) && !callee.equals(bridge));
+      await().atMost(TIMEOUT).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
+      await().atMost(TIMEOUT).until(() -> problems(admin).contains("network link to " + preferred));
+      admin.files().createDirectory("/demo/meanwhile", 0755);
+
+      network.heal();
+      await().atMost(TIMEOUT).until(() -> !problems(admin).contains("network link to"));
+    }
+  }
+
+  private static List<String> leaders(LocalCluster cluster) {
+    return List.of(cluster.awaitLeader(0), cluster.awaitLeader(1));
+  }
+
+  private static String problems(Skerry admin) throws SkerryException {
+    return admin.cluster().health().problems().toString();
+  }
+}

@@ -1,0 +1,94 @@
+package io.skerry.testkit.support;
+
+import static org.awaitility.Awaitility.await;
+
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.rpc.ChunkGrant;
+import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.MemberMac;
+import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.NodeAddress;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.ReadRequest;
+import io.skerry.proto.types.Role;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.transport.security.ServerNames;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/// Reads the first block of a file with raw RPCs, always from the same node and with the same
+/// capability.
+public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
+  /// @param name the name of a file in `/demo`
+  public static RawBlockRead open(ClientConfig config, LocalCluster cluster, String name)
+      throws IOException {
+    FileRef file = FileRef.newBuilder().setNamespace("demo").addNames(name).build();
+    String leader =
+        cluster.metadataServers().get(Integer.parseInt(cluster.awaitLeader(1).substring(1)) - 1);
+    ManagedChannel server = channel(config, leader, ServerNames.ofRole(Role.METADATA));
+    try {
+      return new RawBlockRead(
+          config,
+          NamespaceServiceGrpc.newBlockingStub(server)
+              .withDeadlineAfter(1, TimeUnit.MINUTES)
+              .openFile(OpenFileRequest.newBuilder().setFile(file).build()));
+    } finally {
+      server.shutdownNow();
+    }
+  }
+
+  public MemberMac member() {
+    return opened.getGrants(0).getMembers(0);
+  }
+
+  /// Waits until the node serves the block, because a write is acknowledged before all replicas
+  /// exist.
+  public void awaitServed() {
+    await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(this::read);
+  }
+
+  /// Sends the read request and returns whether data arrived.
+  ///
+  /// @throws io.grpc.StatusRuntimeException if the node rejects the request
+  public boolean read() throws IOException {
+    ChunkGrant grant = opened.getGrants(0);
+    ReadRequest.Builder request = ReadRequest.newBuilder().setBlocks(1);
+    request
+        .getCapabilityBuilder()
+        .setChunk(grant.getChunk())
+        .setPg(grant.getPg())
+        .setEpoch(grant.getEpoch())
+        .setOperation(grant.getOperation())
+        .setPrincipal(grant.getPrincipal())
+        .setExpiresAtMillis(grant.getExpiresAtMillis())
+        .setKeyVersion(member().getKeyVersion())
+        .setMac(member().getMac());
+    NodeAddress node =
+        opened.getNodesList().stream()
+            .filter(it -> it.getNode() == member().getNode())
+            .findAny()
+            .orElseThrow();
+    ManagedChannel channel = channel(config, node.getAddress(), ServerNames.ofRole(Role.STORAGE));
+    try {
+      return ChunkServiceGrpc.newBlockingStub(channel)
+          .withDeadlineAfter(1, TimeUnit.MINUTES)
+          .read(request.build())
+          .hasNext();
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static ManagedChannel channel(ClientConfig config, String address, String name)
+      throws IOException {
+    return NettyChannelBuilder.forTarget(address)
+        .sslContext(config.tls().clientContext())
+        .overrideAuthority(name)
+        .build();
+  }
+}
