@@ -44,7 +44,7 @@
   </module>
 
   <module name="SuppressionSingleFilter">
-    <property name="files" value="[\\/]client[\\/]cli[\\/]|[\\/]src[\\/]test[\\/]"/>
+    <property name="files" value="[\\/]client[\\/](cli|localcluster)[\\/]|[\\/]src[\\/]test[\\/]"/>
     <property name="id" value="terminal"/>
   </module>
   <module name="SuppressionSingleFilter">

@@ -1,7 +1,6 @@
 package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
-import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 
@@ -9,7 +8,7 @@ import java.util.List;
 /// entry that exists throughout the iteration is returned exactly once.
 public interface DirectoryListing extends Iterable<FileStatus> {
   /// Returns an iterator, which is not thread-safe. If a page cannot be fetched, it throws an
-  /// {@link UncheckedIOException} that wraps a [SkerryException].
+  /// {@link java.io.UncheckedIOException} that wraps a [SkerryException].
   @Override
   Iterator<FileStatus> iterator();
 

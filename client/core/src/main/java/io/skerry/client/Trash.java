@@ -1,7 +1,6 @@
 package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
-import java.io.UncheckedIOException;
 import java.util.List;
 
 /// Deleted files that can still be restored. Enable the trash with `ClusterAdmin.updateNamespace`.
@@ -11,8 +10,8 @@ import java.util.List;
 /// both at the time of deletion and now.
 public interface Trash {
   /// Lists the entries deleted at or below a path, newest first. The first page is fetched eagerly.
-  /// If a later page fails, the iterator throws an {@link UncheckedIOException} that wraps a
-  /// [SkerryException].
+  /// If a later page fails, the iterator throws an {@link java.io.UncheckedIOException} that wraps
+  /// a [SkerryException].
   Iterable<TrashedFile> list(String path) throws SkerryException;
 
   /// Restores an entry to its original path. A directory is restored with the subtree it had when

@@ -36,7 +36,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
           cluster
               .connection()
               .files()
-              .walk(path, recursive ? Integer.MAX_VALUE : 1, /* located= */ true));
+              .walk(path, recursive ? Integer.MAX_VALUE : 1, /* withLocations= */ true));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
         throw HadoopExceptions.of(e);

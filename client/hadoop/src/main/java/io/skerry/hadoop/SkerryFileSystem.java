@@ -439,7 +439,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       throws IOException {
     String directory = beginRead(OperationCounters.LIST_LOCATED_STATUS, path);
     return RemoteIterators.filteringRemoteIterator(
-        new LocatedListing(cluster(), directory, /* tree= */ false),
+        new LocatedListing(cluster(), directory, /* recursive= */ false),
         status -> filter.accept(status.getPath()));
   }
 

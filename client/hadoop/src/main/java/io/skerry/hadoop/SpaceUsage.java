@@ -70,7 +70,7 @@ final class SpaceUsage {
             namespaceSpace.inodes(),
             namespaceSpace.quotaBytes(),
             namespaceSpace.quotaInodes(),
-            /* counting= */ false));
+            /* scanning= */ false));
   }
 
   /// Sets the quotas of a namespace or directory. As in HDFS, -1 clears a quota and

@@ -184,7 +184,8 @@ public final class StandaloneDirectory implements AutoCloseable {
   private <T> void requireUnchanged(String option, Optional<T> requested, T stored) {
     if (requested.isPresent() && !requested.get().equals(stored)) {
       throw LocalClusterException.of(
-          "%s was initialized with %s %s, which cannot be changed in place; see docs/operations/standalone.md"
+          ("%s was initialized with %s %s, which cannot be changed in place; see"
+                  + " docs/operations/standalone.md")
               .formatted(layout.dir(), option, stored));
     }
   }

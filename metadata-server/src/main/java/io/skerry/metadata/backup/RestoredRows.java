@@ -119,7 +119,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   private static Chunk withoutRetainedReplicas(Chunk chunk) {
     return chunk
         .shardSet()
-        .map(coded -> chunk.withShards(coded, /* replicas= */ false))
+        .map(coded -> chunk.withShards(coded, /* keepReplicas= */ false))
         .orElse(chunk);
   }
 

@@ -36,7 +36,8 @@ public final class BackupReport {
     }
     Backup oldest = snapshot.backups().get(0);
     return Optional.of(
-        "%d MiB of deleted data retained for %d backup(s); the oldest is backup %d (created %s, expires %s)"
+        ("%d MiB of deleted data retained for %d backup(s); the oldest is backup %d"
+                + " (created %s, expires %s)")
             .formatted(
                 (bytes + (1 << 20) - 1) >> 20,
                 snapshot.backups().size(),

@@ -45,7 +45,8 @@ public final class ErasureCodingReport {
                 "namespace " + namespace.name(),
                 tooFewNodes(kind),
                 "data stays replicated, which is equally durable but uses more space",
-                "add storage nodes, or disable erasure coding: skerry namespace set %s erasure-coding=none"
+                ("add storage nodes, or disable erasure coding: skerry namespace set %s"
+                        + " erasure-coding=none")
                     .formatted(namespace.name())));
       }
     }

@@ -123,10 +123,7 @@ public final class HealthCheck {
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     List<MissingReplica> missingReplicas = missingReplicas();
     addMissingReplicas(
-        missingReplicas.stream()
-            .filter(missingReplica -> !repair.isRebalancing(missingReplica))
-            .count(),
-        problems);
+        missingReplicas.stream().filter(it -> !repair.isRebalancing(it)).count(), problems);
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     return new Report(
@@ -140,19 +137,26 @@ public final class HealthCheck {
                 repair.describeRebalance().stream(),
                 repair.describeBlockingWriters().stream(),
                 RepairReport.describePoorSpread(snapshot).stream(),
-                new ErasureCodingReport(snapshot).activities().stream(),
-                retention.stream(),
-                compaction.activity().stream(),
-                NamespaceActivityReport.of(snapshot, groups.data(), clock.instant())
-                    .activities()
-                    .stream(),
-                snapshot.unregisteredTokens().stream()
-                    .map(HealthCheck::describeUnregistered)
-                    .distinct(),
-                NamespaceKeys.activities(snapshot, groups).stream())
+                backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
         warnings(snapshot));
+  }
+
+  private Stream<String> backgroundActivities(
+      RootGroupSnapshot snapshot, Optional<String> retention, CompactionReport compaction) {
+    return Stream.of(
+            new ErasureCodingReport(snapshot).activities().stream(),
+            retention.stream(),
+            compaction.activity().stream(),
+            NamespaceActivityReport.of(snapshot, groups.data(), clock.instant())
+                .activities()
+                .stream(),
+            snapshot.unregisteredTokens().stream()
+                .map(HealthCheck::describeUnregistered)
+                .distinct(),
+            NamespaceKeys.activities(snapshot, groups).stream())
+        .flatMap(lines -> lines);
   }
 
   private List<String> warnings(RootGroupSnapshot snapshot) {
@@ -189,7 +193,8 @@ public final class HealthCheck {
   }
 
   private static String describeUnregistered(Token token) {
-    return "%s %s was issued a certificate but has never sent a heartbeat; start it, or run: skerry node revoke %s"
+    return ("%s %s was issued a certificate but has never sent a heartbeat; start it, or"
+            + " run: skerry node revoke %s")
         .formatted(token.role().label(), token.name(), token.name());
   }
 

@@ -56,7 +56,8 @@ final class InconsistencyReport {
       problems.add(
           new HealthProblem(
               "replicas",
-              "possible data loss: %d chunk(s) have no known good replica; corrupt replicas are retained"
+              ("possible data loss: %d chunk(s) have no known good replica; corrupt"
+                      + " replicas are retained")
                   .formatted(unrecoverable),
               "the chunks are repaired as soon as a node with a good replica is up",
               "start the storage nodes that are down (skerry node list), or restore the affected"

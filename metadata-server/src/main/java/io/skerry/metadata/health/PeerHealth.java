@@ -79,7 +79,8 @@ final class PeerHealth {
   }
 
   private static String operatorAction(HeartbeatTracker.Voter server) {
-    return "start the server, or check connectivity to %s; if it is permanently lost: skerry node remove %s --lost"
+    return ("start the server, or check connectivity to %s; if it is permanently lost:"
+            + " skerry node remove %s --lost")
         .formatted(server.address(), server.name());
   }
 

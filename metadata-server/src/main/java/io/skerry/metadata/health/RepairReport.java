@@ -50,15 +50,18 @@ final class RepairReport {
     int remaining = groupsNeeding(node).size();
     Duration maintenance = heartbeats.remainingMaintenance(node.id());
     if (!maintenance.isZero()) {
-      return "in maintenance for another %d s; the other members of its placement groups serve requests"
+      return ("in maintenance for another %d s; the other members of its placement"
+              + " groups serve requests")
           .formatted(maintenance.toSeconds());
     }
     if (!heartbeats.isOut(node.id())) {
-      return "reads and writes go to the other members of its placement groups; its data is re-replicated after %d s of downtime"
+      return ("reads and writes go to the other members of its placement groups; its"
+              + " data is re-replicated after %d s of downtime")
           .formatted(heartbeats.nodeOutTimeout().toSeconds());
     }
     if (remaining > 0) {
-      return "re-replicating its data to other nodes, where available: %d placement group(s) remaining"
+      return ("re-replicating its data to other nodes, where available: %d placement"
+              + " group(s) remaining")
           .formatted(remaining);
     }
     return isStillNeeded(node)

@@ -32,7 +32,8 @@ final class BootstrapFile {
           || material.incarnation() != config.incarnation()
           || material.dataGroups() != config.dataGroups()) {
         throw new StartRefusedException(
-            "bootstrap file %s does not match the configuration: it is for cluster %s, incarnation %d, with %d data groups"
+            ("bootstrap file %s does not match the configuration: it is for cluster %s,"
+                    + " incarnation %d, with %d data groups")
                 .formatted(
                     config.bootstrap().get(),
                     material.cluster(),

@@ -58,7 +58,8 @@ final class DataLock implements AutoCloseable {
       for (Path entry : entries) {
         if (!EXPECTED_ENTRIES.matcher(entry.getFileName().toString()).matches()) {
           throw new StartRefusedException(
-              "data directory %s contains %s, which is not metadata server data; nothing was changed; use an"
+              ("data directory %s contains %s, which is not metadata server data;"
+                          + " nothing was changed; use an")
                       .formatted(directory, entry.getFileName())
                   + " empty directory");
         }

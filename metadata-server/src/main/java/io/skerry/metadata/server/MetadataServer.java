@@ -147,15 +147,7 @@ public final class MetadataServer implements AutoCloseable {
     RaftTransport transport = register(new RaftTransport(tls, config.advertise().toString()));
     AdmissionControl admission = new AdmissionControl(MAX_CALLS);
     Ports ports = new Ports(tls, handlers);
-    DeferredServices services = new DeferredServices();
-    List<ServerInterceptor> interceptors = interceptors(admission);
-    List<ServerServiceDefinition> directServices =
-        List.of(
-            transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
-    registerServer(
-        ports.startMain(
-            config.listen(),
-            new Ports.MainServices(readers, interceptors, directServices, services)));
+    DeferredServices services = startMainPort(ports, transport, admission, readers);
     transport.connect(otherInitialPeers());
     ClusterState state =
         clusterState(new Replicas(config, transport, disk, onFatal).start(clock, this::register));
@@ -179,20 +171,33 @@ public final class MetadataServer implements AutoCloseable {
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
     HealthCheck health = tasks.startHealth(state.heartbeats());
-    HandlerDependencies shared =
-        new HandlerDependencies(resolver, calls, mutations, keys, capabilities);
-    ClusterHandlers.ClusterStatus clusterView =
+    var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities);
+    var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
     JoinHandlers join = new JoinHandlers(resolver, calls, mutations, keys, servers);
     List<ServerInterceptor> joinInterceptors =
         List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
-    openStatus(
-        groups,
-        health,
-        register(new Metrics(groups, state.antiEntropy(), capabilities, admission, reconcilers)));
+    var metrics = new Metrics(groups, state.antiEntropy(), capabilities, admission, reconcilers);
+    openStatus(groups, health, register(metrics));
     register(new StepDownOnShutdown(groups, self.address()));
+  }
+
+  /// Opens the main port for Raft. The other services become available through the result.
+  private DeferredServices startMainPort(
+      Ports ports, RaftTransport transport, AdmissionControl admission, ExecutorService readers)
+      throws StartRefusedException {
+    DeferredServices services = new DeferredServices();
+    List<ServerInterceptor> interceptors = interceptors(admission);
+    List<ServerServiceDefinition> directServices =
+        List.of(
+            transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
+    registerServer(
+        ports.startMain(
+            config.listen(),
+            new Ports.MainServices(readers, interceptors, directServices, services)));
+    return services;
   }
 
   private GroupCalls calls(Executor readers) {

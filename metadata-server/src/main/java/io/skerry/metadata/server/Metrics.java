@@ -55,15 +55,15 @@ final class Metrics implements AutoCloseable {
     HealthMetrics gauges = new HealthMetrics(root, health);
     metrics.gauge(
         "skerry_health_status",
-        "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the leader of group 0.",
+        "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the root group leader.",
         () -> gauges.value(Metrics::severity));
     metrics.gauge(
         "skerry_health_problems",
-        "Problems that skerry health reports. NaN except on the leader of group 0.",
+        "Problems that skerry health reports. NaN except on the root group leader.",
         () -> gauges.value(report -> report.problems().size()));
     metrics.gauge(
         "skerry_replicas_missing",
-        "Missing replicas that await repair. NaN except on the leader of group 0.",
+        "Missing replicas that await repair. NaN except on the root group leader.",
         () -> gauges.value(HealthCheck.Report::missingReplicas));
   }
 

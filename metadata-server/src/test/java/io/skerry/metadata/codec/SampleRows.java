@@ -87,7 +87,7 @@ public final class SampleRows {
   static final Chunk ERASURE_CODED_CHUNK =
       CHUNK_ROW.withShards(
           new Chunk.ShardSet(new ErasureScheme(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
-          /* copies= */ false);
+          /* keepReplicas= */ false);
   static final Chunk SHARD =
       new Chunk(
           ChunkId.of(0xabcdef012345L, 1, 51),

@@ -117,7 +117,7 @@ class OpenFileTableTest {
   @Test
   void newLeaderTreatsEverythingAsLeasedDuringGracePeriod() {
     table.recordOpen(1, FILE, 77);
-    table.onLeaderStart(/* sessions= */ true);
+    table.onLeaderStart(/* hasSessions= */ true);
     InodeId other = new InodeId(6);
     assertTrue(table.isInGracePeriod() && table.isLeased(1, other) && table.isChunkLeased(CHUNK));
     advanceSeconds(5);
@@ -131,7 +131,7 @@ class OpenFileTableTest {
   @Test
   void gracePeriodIsSkippedWithoutSessions() {
     table.recordOpen(1, FILE, 77);
-    table.onLeaderStart(/* sessions= */ false);
+    table.onLeaderStart(/* hasSessions= */ false);
 
     assertFalse(table.isInGracePeriod() || table.isLeased(1, FILE));
   }

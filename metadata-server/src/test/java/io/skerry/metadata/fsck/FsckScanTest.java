@@ -80,7 +80,7 @@ class FsckScanTest {
             new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 5),
             new Acl.Entry(Acl.Tag.MASK, 0, 7),
             new Acl.Entry(Acl.Tag.OTHER, 0, 0));
-    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at("d/e"), /* byDefault= */ true, entries));
+    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at("d/e"), /* isDefault= */ true, entries));
     fixture.runOk(new ImportBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
     write("d/large", 1_000); // the old chunk is retained for the backup
     fixture.mkdir(ALICE, "gone", 0755);

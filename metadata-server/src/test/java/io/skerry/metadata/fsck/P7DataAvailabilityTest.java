@@ -124,7 +124,7 @@ class P7DataAvailabilityTest {
   private Chunk.ShardSet encode() {
     Chunk.ShardSet shardSet =
         new Chunk.ShardSet(new ErasureScheme(2, 2), new ChunkId(id.high(), 1_000), 0);
-    put(chunk().withShards(shardSet, /* copies= */ false));
+    put(chunk().withShards(shardSet, /* keepReplicas= */ false));
     for (int i = 0; i < 4; i++) {
       put(new PlacementGroup(10 + i, 1, List.of(1 + i)).in(10));
       ChunkId shard = shardSet.shard(i);

@@ -279,13 +279,7 @@ final class ModelTree {
     ModelRules.check(
         c.mode() != Rename.RenameMode.NO_REPLACE || to.node().isEmpty(), ALREADY_EXISTS);
     ModelRules.check(!exchange || to.node().isPresent(), NOT_FOUND);
-    ModelRules.check(
-        !moved.isDirectory() || !moved.isSelfOrAncestorOf(to.directory()), INVALID_ARGUMENT);
-    boolean targetIsAncestor =
-        to.node()
-            .filter(o -> o.isDirectory() && o.isSelfOrAncestorOf(from.directory()))
-            .isPresent();
-    ModelRules.check(!targetIsAncestor, exchange ? INVALID_ARGUMENT : DIRECTORY_NOT_EMPTY);
+    checkNoCycle(moved, from, to, exchange);
     if (to.node().equals(from.node())) {
       return;
     }
@@ -323,6 +317,17 @@ final class ModelTree {
       trash.onAccessChanged(moved);
       to.node().filter(other -> exchange).ifPresent(trash::onAccessChanged);
     }
+  }
+
+  private static void checkNoCycle(
+      ModelNode moved, ModelWalk.Location from, ModelWalk.Location to, boolean exchange) {
+    ModelRules.check(
+        !moved.isDirectory() || !moved.isSelfOrAncestorOf(to.directory()), INVALID_ARGUMENT);
+    boolean targetIsAncestor =
+        to.node()
+            .filter(o -> o.isDirectory() && o.isSelfOrAncestorOf(from.directory()))
+            .isPresent();
+    ModelRules.check(!targetIsAncestor, exchange ? INVALID_ARGUMENT : DIRECTORY_NOT_EMPTY);
   }
 
   static void addLink(ModelWalk.Location location, ModelNode node) {

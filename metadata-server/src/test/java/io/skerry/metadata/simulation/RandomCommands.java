@@ -117,7 +117,7 @@ final class RandomCommands {
       case 17 -> new RemoveDirectory(now, caller, targets.emptyDirectory());
       case 18 ->
           chance(3)
-              ? new DeleteTree(now, caller, targets.any(), /* forGood= */ chance(4))
+              ? new DeleteTree(now, caller, targets.any(), /* skipTrash= */ chance(4))
               : new Unlink(now, caller, targets.ofType(FileType.SYMBOLIC_LINK));
       case 19, 20, 21 -> dataCommand(now, caller, session);
       case 22, 23, 24, 25 -> attributeCommand(now, caller);
@@ -221,7 +221,7 @@ final class RandomCommands {
     ModelNode node = restricted.get(Math.min(random.nextInt(4), restricted.size() - 1));
     FileTarget target = new FileTarget(MetadataFixture.NAMESPACE, new InodeId(node.id), List.of());
     if (!node.acl.isEmpty()) {
-      return new SetAcl(now, caller, target, /* byDefault= */ false, List.of());
+      return new SetAcl(now, caller, target, /* isDefault= */ false, List.of());
     }
     OptionalInt none = OptionalInt.empty();
     OptionalLong noTime = OptionalLong.empty();

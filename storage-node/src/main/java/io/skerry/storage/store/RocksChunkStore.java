@@ -187,7 +187,7 @@ public final class RocksChunkStore implements DiskStore {
     boolean onlySmall = chunk.filter(it -> !it.isBulk()).isPresent();
     return onlySmall
         ? rows.thenRun(reclaimer::recordDelete)
-        : rows.thenCompose(unused -> bulkDeleter.submit(key));
+        : rows.thenCompose(_ -> bulkDeleter.submit(key));
   }
 
   /// Returns a placeholder for an unreadable row so that it can still be deleted.

@@ -164,6 +164,8 @@ class P1MetadataServersTest {
   }
 
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
+    // A new leader presumes that servers are up, so a restarted one may still be starting.
+    MetadataJoins.ensureRunning(cluster, List.of());
     cli.succeed("node", "remove", name);
     ClusterNode removed = cluster.server(name);
     await().atMost(TIMEOUT).until(() -> !removed.isAlive());

@@ -141,8 +141,8 @@ class MultiUserMountTest {
 
     assertFails("Permission denied", run(dir, OTHER_UID, "", "cat private"));
     assertEquals("hers", run(dir, aliceUid, "", "cat private"));
-    assertEquals("all", run(dir, OTHER_UID, "", "cat common && echo his >> common"));
-    assertEquals("all\nhis", run(dir, aliceUid, "", "cat common"));
+    assertEquals("all", run(dir, OTHER_UID, "", "cat common && echo more >> common"));
+    assertEquals("all\nmore", run(dir, aliceUid, "", "cat common"));
     assertFails("Operation not permitted", run(dir, OTHER_UID, "", "chmod 600 common"));
     String ownership = run(dir, OTHER_UID, "", "echo x > own; stat -c '%u %g' own");
     assertEquals(OTHER_UID + " " + OTHER_UID, ownership);

@@ -59,14 +59,7 @@ class P6ErasureCodingTest {
     try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
         Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
-      admin
-          .cluster()
-          .updateNamespace(
-              "demo",
-              NamespaceUpdate.builder()
-                  .erasureCoding(new ErasureScheme(4, 2))
-                  .erasureCodingAfter(Duration.ofSeconds(1))
-                  .build());
+      enableErasureCoding(admin);
       write(alice, "/demo/large", Contents.of(1, LARGE));
       write(alice, "/demo/text", Contents.compressible(2, 5 << 20));
       write(alice, "/demo/small", Contents.of(3, 300_000));
@@ -108,6 +101,17 @@ class P6ErasureCodingTest {
     }
   }
 
+  private static void enableErasureCoding(Skerry admin) throws Exception {
+    admin
+        .cluster()
+        .updateNamespace(
+            "demo",
+            NamespaceUpdate.builder()
+                .erasureCoding(new ErasureScheme(4, 2))
+                .erasureCodingAfter(Duration.ofSeconds(1))
+                .build());
+  }
+
   private void assertReaderKeepsVersion(Skerry alice, FileReader reader) throws IOException {
     byte[] before = written.get("/demo/large");
     // supersedes the reader's version; its replicas are already deleted
@@ -124,7 +128,7 @@ class P6ErasureCodingTest {
     alice.files().cloneFile("/demo/large", "/demo/holes", 0644);
     alice.files().punchHole("/demo/holes", 4_000_000, 300_000);
     alice.files().truncate("/demo/holes", 2L * LARGE);
-    Iterator<TreeEntry> entries = alice.files().walk("/demo", 1, /* located= */ true);
+    Iterator<TreeEntry> entries = alice.files().walk("/demo", 1, /* withLocations= */ true);
     do {
       TreeEntry entry = entries.next();
       try (FileReader reader = alice.files().open(entry.status().path())) {

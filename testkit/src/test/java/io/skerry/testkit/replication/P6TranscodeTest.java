@@ -59,14 +59,7 @@ class P6TranscodeTest {
         Skerry admin = Skerry.connect(cluster.config("admin", "a").withMemoryBytes(128L << 20))) {
       ClusterAdmin clusterAdmin = admin.cluster();
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "alice"));
-      clusterAdmin.createNamespace(
-          NamespaceSpec.of("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
-      clusterAdmin.updateNamespace(
-          "old",
-          NamespaceUpdate.builder()
-              .erasureCoding(new ErasureScheme(3, 1))
-              .erasureCodingAfter(AGE)
-              .build());
+      createErasureCodedNamespace(clusterAdmin);
       Contents.write(admin.files(), "/old/large", LARGE);
       Contents.write(admin.files(), "/old/text", TEXT);
       admin.files().cloneFile("/old/text", "/old/clone", 0600);
@@ -103,6 +96,17 @@ class P6TranscodeTest {
       assertArrayEquals(TEXT, Contents.read(admin.files(), "/old/clone"));
       cli.succeed("fsck");
     }
+  }
+
+  private static void createErasureCodedNamespace(ClusterAdmin clusterAdmin) throws Exception {
+    clusterAdmin.createNamespace(
+        NamespaceSpec.of("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
+    clusterAdmin.updateNamespace(
+        "old",
+        NamespaceUpdate.builder()
+            .erasureCoding(new ErasureScheme(3, 1))
+            .erasureCodingAfter(AGE)
+            .build());
   }
 
   /// Also verifies that a transcode continues after the metadata server restarts.

@@ -176,12 +176,12 @@ class P5PermissionTest {
   void handlesCannotBeChainedInInaccessibleDirectory() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      alice.files().createDirectory("/demo/door", 0755);
-      Contents.write(alice.files(), "/demo/door/file", new byte[] {1, 2, 3});
-      alice.files().setMode("/demo/door/file", 0666);
+      alice.files().createDirectory("/demo/locked-parent", 0755);
+      Contents.write(alice.files(), "/demo/locked-parent/file", new byte[] {1, 2, 3});
+      alice.files().setMode("/demo/locked-parent/file", 0666);
       FileSystem bobFiles = bob.files();
-      try (FileReader first = bobFiles.openWithLease("/demo/door/file")) {
-        alice.files().setMode("/demo/door", 0700);
+      try (FileReader first = bobFiles.openWithLease("/demo/locked-parent/file")) {
+        alice.files().setMode("/demo/locked-parent", 0700);
         try (FileReader reader = bobFiles.open(first.inodePath());
             FileEditor editor =
                 bobFiles.edit(
@@ -192,11 +192,11 @@ class P5PermissionTest {
               ErrorCode.CAPABILITY_REFUSED, clientError(() -> bobFiles.open(editor.inodePath())));
           assertEquals(
               ErrorCode.CAPABILITY_REFUSED,
-              clientError(() -> bobFiles.createLink("/demo/round-the-door", reader.inodePath())));
+              clientError(() -> bobFiles.createLink("/demo/bypass-link", reader.inodePath())));
           editor.write(3, new byte[] {4}, 0, 1);
           editor.sync();
 
-          alice.files().rename("/demo/door/file", "/demo/before-the-door", false);
+          alice.files().rename("/demo/locked-parent/file", "/demo/moved-out", false);
           assertEquals(4, Contents.read(bobFiles, reader.inodePath()).length);
         }
       }

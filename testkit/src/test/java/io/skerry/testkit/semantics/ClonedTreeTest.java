@@ -41,7 +41,8 @@ class ClonedTreeTest {
       }
       for (int i = 1; i < DIRECTORIES; i++) {
         String copy = "/demo/cloned/original/" + i;
-        TreeClone result = files.cloneTree("/demo/cloned/original/0", copy, /* keepTimes= */ false);
+        TreeClone result =
+            files.cloneTree("/demo/cloned/original/0", copy, /* preserveTimes= */ false);
         assertEquals(FILES, result.files());
         assertEquals(2, result.directories());
       }

@@ -93,7 +93,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
     FileStatus start = files.stat(path.path());
     Usage usage =
         start.isDirectory()
-            ? usage(start, files.walk(start.path(), Integer.MAX_VALUE, /* located= */ false))
+            ? usage(start, files.walk(start.path(), Integer.MAX_VALUE, /* withLocations= */ false))
             : new Usage(start.size(), 1);
     if (!start.isDirectory() || summary) {
       print(start.path(), usage);

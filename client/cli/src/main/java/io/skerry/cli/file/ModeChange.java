@@ -18,7 +18,7 @@ final class ModeChange {
   private static final int UMASK = 0022;
 
   /// One symbolic operation and the mode bits that it may affect.
-  private record Step(int parseClasses, boolean appliesUmask, char operator, String permissions) {}
+  private record Step(int classes, boolean appliesUmask, char operator, String permissions) {}
 
   private final int absolute;
   private final List<Step> steps;
@@ -72,7 +72,7 @@ final class ModeChange {
     }
     int changed = mode;
     for (Step step : steps) {
-      int bits = bits(step, changed, directory) & step.parseClasses();
+      int bits = bits(step, changed, directory) & step.classes();
       if (step.appliesUmask()) {
         bits &= ~UMASK;
       }
@@ -90,7 +90,7 @@ final class ModeChange {
   /// the clause mentions them.
   private static int bitsToClear(Step step, boolean directory) {
     boolean special = step.permissions().contains("s") || step.permissions().contains("t");
-    return directory && !special ? step.parseClasses() & 0777 : step.parseClasses();
+    return directory && !special ? step.classes() & 0777 : step.classes();
   }
 
   private static int bits(Step step, int mode, boolean directory) {

@@ -21,7 +21,7 @@ record TreeVisitor(ForEachPath pathRunner, int maxDepth, Visitor visitor) {
   void walk(FileSystem files, FileStatus start) throws IOException {
     visitor.visit(start, 0);
     if (start.isDirectory() && maxDepth > 0) {
-      visit(files.walk(start.path(), maxDepth, /* located= */ false), 1);
+      visit(files.walk(start.path(), maxDepth, /* withLocations= */ false), 1);
     }
   }
 

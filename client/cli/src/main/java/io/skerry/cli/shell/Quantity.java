@@ -72,7 +72,7 @@ public final class Quantity {
 
   /// Formats a duration in the syntax of [#parseDuration].
   public static String formatDuration(Duration time) {
-    return Units.formatDuration(time.withNanos(0));
+    return Units.formatDuration(Duration.ofSeconds(time.toSeconds()));
   }
 
   /// Formats seconds with a precision that suits the magnitude: 0.08 s, 2.4 s, 31 s.

@@ -98,7 +98,9 @@ final class ReadOnlyContent implements ChannelContent {
   public void close() {
     synchronized (this) {
       closed = true;
-      refCounts.keySet().stream().filter(reader -> reader != initial).forEach(FileReader::close);
+      refCounts.keySet().stream()
+          .filter(reader -> !reader.equals(initial))
+          .forEach(FileReader::close);
     }
     initial.close();
   }

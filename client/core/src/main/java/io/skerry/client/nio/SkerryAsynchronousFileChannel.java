@@ -126,7 +126,7 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
 
   @Override
   public @Nullable FileLock tryLock(long position, long size, boolean shared) throws IOException {
-    return channel.lock(newLock(position, size, shared), /* waits= */ false);
+    return channel.lock(newLock(position, size, shared), /* blocking= */ false);
   }
 
   private SkerryFileLock newLock(long position, long size, boolean shared) {
@@ -139,7 +139,7 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
   }
 
   private FileLock awaitLock(SkerryFileLock requested) throws IOException {
-    return Objects.requireNonNull(channel.lock(requested, /* waits= */ true));
+    return Objects.requireNonNull(channel.lock(requested, /* blocking= */ true));
   }
 
   /// Lock waits get a dedicated thread because they could otherwise exhaust the executor.

@@ -337,12 +337,12 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   public FileLock lock(long from, long size, boolean shared) throws IOException {
     SkerryFileLock requested = new SkerryFileLock(this, from, size, shared);
-    return Objects.requireNonNull(lock(requested, /* waits= */ true));
+    return Objects.requireNonNull(lock(requested, /* blocking= */ true));
   }
 
   @Override
   public @Nullable FileLock tryLock(long from, long size, boolean shared) throws IOException {
-    return lock(new SkerryFileLock(this, from, size, shared), /* waits= */ false);
+    return lock(new SkerryFileLock(this, from, size, shared), /* blocking= */ false);
   }
 
   /// @return the lock, or null if a conflicting lock is held

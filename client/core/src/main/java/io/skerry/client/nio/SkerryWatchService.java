@@ -47,7 +47,7 @@ final class SkerryWatchService implements WatchService, Closeable {
   SkerryWatchService(SkerryFileSystem fileSystem) {
     this.fileSystem = fileSystem;
     this.closeSentinel =
-        new SkerryWatchKey(this, SkerryPath.parse(fileSystem, "/"), 0, /* tree= */ false);
+        new SkerryWatchKey(this, SkerryPath.parse(fileSystem, "/"), 0, /* recursive= */ false);
   }
 
   SkerryFileSystem fileSystem() {

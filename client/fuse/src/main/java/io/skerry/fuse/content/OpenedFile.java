@@ -330,7 +330,8 @@ public final class OpenedFile {
     boolean attributesDiffer = !attributes.matches(lease.lastStatus());
     runOrDiscardWrites(
         () ->
-            flushAndSync(userFiles == lease.writer().files() ? attributes : CommitAttributes.NONE));
+            flushAndSync(
+                userFiles.equals(lease.writer().files()) ? attributes : CommitAttributes.NONE));
     return Optional.of(lease.lastStatus())
         .filter(status -> attributesDiffer && attributes.matches(status));
   }

@@ -24,7 +24,7 @@ public final class ReadPermission {
   public void require() throws SkerryException {
     long now = System.nanoTime();
     if (now - lastCheckNanos < RECHECK_INTERVAL_NANOS
-        || file.access(/* toWrite= */ false).orElseThrow().files() == userFiles) {
+        || file.access(/* toWrite= */ false).orElseThrow().files().equals(userFiles)) {
       return;
     }
     try {

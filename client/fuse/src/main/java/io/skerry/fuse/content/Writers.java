@@ -43,7 +43,7 @@ final class Writers {
   ///
   /// @param userFiles view of a user that has the file open for writing
   void switchUserIfSetId(FileSystem userFiles) throws SkerryException {
-    if (lease.hasSetIdBits() && lease.writer().files() != userFiles) {
+    if (lease.hasSetIdBits() && !lease.writer().files().equals(userFiles)) {
       CreateOptions options = CreateOptions.defaults().updating().withoutCreating();
       FileEditor userEditor = userFiles.edit(lease.writableInodePath(userFiles), options);
       replaceWith(userEditor);

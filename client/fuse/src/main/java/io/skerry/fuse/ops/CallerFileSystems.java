@@ -77,7 +77,7 @@ public final class CallerFileSystems {
 
   /// Returns whether `files` is the view of the connection's own identity.
   boolean isMountIdentity(FileSystem files) {
-    return files == mountFiles;
+    return files.equals(mountFiles);
   }
 
   /// Returns the view for the caller of a request.

@@ -62,7 +62,7 @@ public final class RequestDispatcher implements RequestHandler {
     directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
     retryPins = new EstaleRetryPins(nodes, openFiles);
     contents = new ContentOperations(openFiles, prefetcher, retryPins);
-    mountOperations = operationsFor(skerry.files(), /* moment= */ -1);
+    mountOperations = operationsFor(skerry.files(), /* generation= */ -1);
   }
 
   private UserOperations operationsFor(FileSystem files, long generation) {

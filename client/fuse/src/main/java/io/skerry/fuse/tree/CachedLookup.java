@@ -12,7 +12,7 @@ import io.skerry.client.spi.LeasedStatus;
 public record CachedLookup(
     long parent, String name, FileSystem userFiles, long generation, LeasedStatus result) {
   boolean isValidFor(FileSystem caller, long currentGeneration) {
-    return userFiles == caller
+    return userFiles.equals(caller)
         && generation == currentGeneration
         && result.untilNanos() - System.nanoTime() > 0;
   }

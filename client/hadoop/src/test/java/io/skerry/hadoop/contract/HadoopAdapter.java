@@ -168,11 +168,11 @@ record HadoopAdapter(FileSystem files, FileContext context, Path root)
     }
   }
 
-  private record InputFile(FSDataInputStream withRoot, long size) implements UnlockableFile {
+  private record InputFile(FSDataInputStream in, long size) implements UnlockableFile {
     @Override
     public byte[] read(long position, int length) throws AdapterException {
       byte[] bytes = new byte[(int) Math.max(0, Math.min(length, size - position))];
-      execute(() -> withRoot.readFully(position, bytes));
+      execute(() -> in.readFully(position, bytes));
       return bytes;
     }
 
@@ -191,7 +191,7 @@ record HadoopAdapter(FileSystem files, FileContext context, Path root)
 
     @Override
     public void close() throws AdapterException {
-      execute(withRoot::close);
+      execute(in::close);
     }
   }
 

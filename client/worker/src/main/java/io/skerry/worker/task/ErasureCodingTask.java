@@ -179,7 +179,7 @@ final class ErasureCodingTask {
             ChunkUpload.start(
                 target,
                 context.nodes(),
-                new UploadRequirements(blockBytes, 1, /* allReceipts= */ true)));
+                new UploadRequirements(blockBytes, 1, /* waitForAllReplicas= */ true)));
       }
       List<ChunkUpload.Summary> summaries = new ArrayList<>();
       for (int i = 0; i < uploads.size(); i++) {

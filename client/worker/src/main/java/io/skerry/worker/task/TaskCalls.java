@@ -63,7 +63,7 @@ final class TaskCalls {
   /// @throws SkerryException `VERSION_CONFLICT` if the range was written concurrently
   void commitCompaction(ReplaceExtentsRequest request) throws SkerryException {
     try {
-      MutationReply unused =
+      MutationReply _ =
           sessions.mutate(
               Sessions.scope(request.getGroup()),
               TaskServiceGrpc.getReplaceExtentsMethod(),
@@ -78,7 +78,7 @@ final class TaskCalls {
   /// @throws SkerryException `STALE` if the chunk was deleted or is already erasure-coded
   void commitErasureCoding(CommitShardsRequest request) throws SkerryException {
     try {
-      MutationReply unused =
+      MutationReply _ =
           sessions.mutate(
               Sessions.scope(request.getGroup()),
               TaskServiceGrpc.getCommitShardsMethod(),

@@ -67,7 +67,8 @@ public record RegisterNode(
     if (role == Role.STORAGE && !sites.isEmpty() && !sites.contains(location.site())) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
-          "The join token of %s was issued for site %s; configure that site, or join with a token for the intended site"
+          ("The join token of %s was issued for site %s; configure that site, or join"
+                  + " with a token for the intended site")
               .formatted(name, sites.getFirst()));
     }
   }

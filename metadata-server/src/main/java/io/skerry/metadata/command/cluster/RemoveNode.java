@@ -50,7 +50,8 @@ public record RemoveNode(int node, boolean lost, List<Integer> unneeded) impleme
     if (existing.up()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Node %s is up and still needed in %d placement groups; drain it and wait for the drain to finish"
+          ("Node %s is up and still needed in %d placement groups; drain it and wait for"
+                  + " the drain to finish")
               .formatted(existing.name(), groups));
     }
     if (!lost) {

@@ -55,7 +55,8 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
     if (others < replicas) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Node %s cannot be drained: %d replicas need %d other storage nodes, but there are only %d; add a node"
+          ("Node %s cannot be drained: %d replicas need %d other storage nodes, but"
+                  + " there are only %d; add a node")
               .formatted(node.name(), replicas, replicas, others));
     }
     for (List<PlacementGroup> stripe : Stripes.of(state.clusterMap().groups())) {

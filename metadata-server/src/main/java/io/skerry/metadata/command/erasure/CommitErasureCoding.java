@@ -91,7 +91,8 @@ public record CommitErasureCoding(
     if (!stripe || nodes != receipts.size()) {
       throw new RejectedException(
           ErrorCode.NOT_ENOUGH_REPLICAS,
-          "Chunk %s: got %d receipts from %d nodes, but %s needs one per shard, each from a different node"
+          ("Chunk %s: got %d receipts from %d nodes, but %s needs one per shard, each"
+                  + " from a different node")
               .formatted(chunk, receipts.size(), nodes, scheme));
     }
   }

@@ -19,6 +19,6 @@ public record ReleaseLocks(
     ChunkAllocation.requireSession(state, caller, owner.session());
     FileLocks.Remaining remaining =
         new FileLocks(state, namespace, inode).release(state, owner, range);
-    return Outcome.done((long) remaining.locks(), remaining.fencingTokenOf());
+    return Outcome.done((long) remaining.locks(), remaining.fencingToken());
   }
 }

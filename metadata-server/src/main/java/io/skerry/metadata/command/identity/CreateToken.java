@@ -74,7 +74,8 @@ public record CreateToken(
     if (!RevokeUnregisteredNode.unregisteredTokens(state, others).isEmpty()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          "%s already has a join token for another role; choose another name, or run skerry node revoke %s"
+          ("%s already has a join token for another role; choose another name, or run"
+                  + " skerry node revoke %s")
               .formatted(name, name));
     }
   }

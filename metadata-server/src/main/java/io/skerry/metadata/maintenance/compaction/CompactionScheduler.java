@@ -47,7 +47,8 @@ public final class CompactionScheduler {
   private int rotation;
 
   /// @param untilMillis time before which the range is not assigned again
-  /// @param conflicts number of attempts that conflicted with a write, minus successful attempts
+  /// @param conflictCount number of attempts that conflicted with a write, minus successful
+  ///   attempts
   /// @param abandoned number of consecutive assignments that were not completed
   private record Lease(long untilMillis, int conflictCount, int abandoned) {}
 

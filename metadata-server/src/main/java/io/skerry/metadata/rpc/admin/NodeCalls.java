@@ -92,7 +92,8 @@ final class NodeCalls {
     if (RepairState.of(dataGroups, state -> state.hasInconsistentPeer(node.id(), shared))) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
-          "other storage nodes may be missing chunks that %s stores; wait until skerry health reports ok"
+          ("other storage nodes may be missing chunks that %s stores; wait until skerry"
+                  + " health reports ok")
               .formatted(node.name()));
     }
     long deadlineNanos = System.nanoTime() + REPLICAS_TIMEOUT.toNanos();
@@ -103,7 +104,8 @@ final class NodeCalls {
       if (missing.size() == MAX_MISSING_REPLICAS || System.nanoTime() - deadlineNanos > 0) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
-            "other storage nodes are still replicating chunks that %s stores; wait until skerry health reports ok"
+            ("other storage nodes are still replicating chunks that %s stores; wait"
+                    + " until skerry health reports ok")
                 .formatted(node.name()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

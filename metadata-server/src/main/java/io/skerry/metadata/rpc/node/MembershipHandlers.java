@@ -152,7 +152,8 @@ public final class MembershipHandlers
         || Long.compareUnsigned(request.getIncarnation(), leader.incarnation()) > 0) {
       throw new RpcException(
           ErrorCode.WRONG_CLUSTER,
-          "this is incarnation %d of cluster %s, but the node belongs to incarnation %d of cluster %s"
+          ("this is incarnation %d of cluster %s, but the node belongs to incarnation %d"
+                  + " of cluster %s")
               .formatted(
                   leader.incarnation(),
                   leader.cluster(),

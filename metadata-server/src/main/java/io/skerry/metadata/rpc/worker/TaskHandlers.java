@@ -205,7 +205,8 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       FileTarget file = new FileTarget(first.namespace(), first.inode(), List.of());
       int extents = range.extents().size();
       content =
-          new OpenForRead(caller, file, /* held= */ true, first.offset(), extents, 0).execute(view);
+          new OpenForRead(caller, file, /* alreadyOpen= */ true, first.offset(), extents, 0)
+              .execute(view);
     } catch (RejectedException e) {
       return ClaimTaskReply.newBuilder().setPending(true).build(); // the file was deleted
     }

@@ -24,7 +24,7 @@ public final class SiteRules {
       if (available < sites.replicasAt(site)) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT,
-            ("Site %s has %d serving storage nodes but needs %d, one per %s; see skerry node list")
+            "Site %s has %d serving storage nodes but needs %d, one per %s; see skerry node list"
                 .formatted(site, available, sites.replicasAt(site), unit));
       }
     }

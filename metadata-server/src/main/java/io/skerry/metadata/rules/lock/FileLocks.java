@@ -106,7 +106,7 @@ public final class FileLocks {
   ///
   /// @param locks number of locks that the owner still holds
   /// @param fencingToken the session's token, or 0 if it has no locks left on the file
-  public record Remaining(int locks, long fencingTokenOf) {}
+  public record Remaining(int locks, long fencingToken) {}
 
   private List<Lock> ownedBy(Lock.Owner owner) {
     return all.stream().filter(lock -> lock.owner().equals(owner)).toList();

@@ -223,7 +223,7 @@ class InlineFilesTest {
             List.of()));
     AllocationRequest large = new AllocationRequest(session, 1, 1, List.of(), 0);
     AllocationRequest inlineEligible =
-        new AllocationRequest(session, 2, 1, List.of(), 0, /* maybeSmall= */ true);
+        new AllocationRequest(session, 2, 1, List.of(), 0, /* allowInline= */ true);
     fixture.assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, fixture.create(ALICE, "f", 0644, large));
 
     List<ChunkId> allocated =

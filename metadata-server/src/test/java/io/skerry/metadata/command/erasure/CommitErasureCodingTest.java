@@ -191,7 +191,8 @@ class CommitErasureCodingTest {
     encode();
     Chunk encoded = row(chunk.id()).orElseThrow();
     change(
-        new Change.Put(encoded.withShards(encoded.shardSet().orElseThrow(), /* copies= */ false)));
+        new Change.Put(
+            encoded.withShards(encoded.shardSet().orElseThrow(), /* keepReplicas= */ false)));
     ClusterIdentity original = fixture.store().get(ClusterIdentity.singletonKey()).orElseThrow();
     ClusterIdentity restored =
         new ClusterIdentity(

@@ -33,7 +33,7 @@ class ExposedFileKeyTest {
 
   @Test
   void keyChangesAfterReadAccessIsRestricted() {
-    fixture.setLeases(new FakeLeases(/* remembers= */ false));
+    fixture.setLeases(new FakeLeases(/* recordsOpens= */ false));
     long session = fixture.openSession(ALICE);
     Inode file = fixture.createFile(ALICE, "f", 0644);
     ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).get(0);
@@ -58,7 +58,7 @@ class ExposedFileKeyTest {
   void deferredOpenDoesNotPreventKeyChange() {
     long first = fixture.createFile(ALICE, "f", 0644).fileKey();
     chmod(0600);
-    FakeLeases leases = new FakeLeases(/* remembers= */ true);
+    FakeLeases leases = new FakeLeases(/* recordsOpens= */ true);
     fixture.setLeases(leases);
     Batch deferringBatch = new Batch(fixture.store(), leases, Optional.empty(), changes -> false);
     assertEquals(

@@ -225,7 +225,7 @@ class SharedDataTest {
     assertEquals(BOB.uid(), copy.ownership().uid());
     assertEquals(mtime, copy.times().mtimeNanos());
     assertEquals(0755, fixture.stat("e").ownership().mode(), "the umask applies");
-    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d"), /* forGood= */ true));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("d"), /* skipTrash= */ true));
     assertEquals(700, fixture.stat("e/closed/f").size());
     assertTrue(exists(chunk));
   }

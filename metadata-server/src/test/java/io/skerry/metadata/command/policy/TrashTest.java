@@ -185,7 +185,7 @@ class TrashTest {
   @Test
   void deletionIsImmediateIfTrashIsDisabledOrSkipped() {
     fixture.createFile(ALICE, "f", 0644);
-    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("f"), /* forGood= */ true));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("f"), /* skipTrash= */ true));
     trash.setRetention(0);
     fixture.createFile(ALICE, "g", 0644);
     assertEquals(0, trash.remove(ALICE, "g"));
@@ -319,7 +319,7 @@ class TrashTest {
             ALICE, Optional.of(new RequestKey(session, 1, 1)), trash.restore(ALICE, entryId));
 
     Outcome first = fixture.submit(request);
-    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("f"), /* forGood= */ true));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, at("f"), /* skipTrash= */ true));
 
     assertEquals(first, fixture.submit(request));
     assertFalse(fixture.exists("f"));

@@ -269,7 +269,8 @@ final class P2LeaseTest {
 
   @Test
   void newLeaderNeverOverestimatesTimeSinceLastDelegation() {
-    VoteRequest next = new VoteRequest(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
+    VoteRequest next =
+        new VoteRequest(TERM + 1, /* preVote= */ false, /* leadershipTransfer= */ false);
     LeaderLeaseTracker winner = running();
     long assumedMillis = winner.onElected(TERM + 1, OTHERS).toMillis();
     assertEquals(360, assumedMillis);

@@ -236,7 +236,7 @@ final class P5ReadHandleTest {
 
   private static OpenForRead openByHandle(Caller caller, Inode file, long version) {
     FileTarget target = new FileTarget(MetadataFixture.NAMESPACE, file.id(), List.of());
-    return new OpenForRead(caller, target, /* held= */ true, 0, 10, version);
+    return new OpenForRead(caller, target, /* alreadyOpen= */ true, 0, 10, version);
   }
 
   private void chmod(String path, int mode) {

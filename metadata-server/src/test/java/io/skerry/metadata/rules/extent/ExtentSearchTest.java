@@ -36,7 +36,7 @@ class ExtentSearchTest {
 
     for (Extent extent : all) {
       for (long start : new long[] {extent.offset(), extent.end() - 1, extent.end()}) {
-        ExtentSearch search = new ExtentSearch(state, file, start, /* seam= */ 0);
+        ExtentSearch search = new ExtentSearch(state, file, start, /* boundary= */ 0);
         List<Extent> found = new ArrayList<>();
         while (!search.isExhausted()) {
           found.addAll(search.next(1 + random.nextInt(200)));

@@ -44,7 +44,7 @@ class P5TreeRemovalTest {
   }
 
   private DeleteTree removal(Optional<TreeDeleteCheck> priorCheck) {
-    return new DeleteTree(fixture.tick(), BOB, at("t"), /* forGood= */ false, priorCheck);
+    return new DeleteTree(fixture.tick(), BOB, at("t"), /* skipTrash= */ false, priorCheck);
   }
 
   private Rename move(String from, String to) {
@@ -97,7 +97,7 @@ class P5TreeRemovalTest {
   @Test
   void stickyDirectoryProtectsFilesOfOtherUsers() {
     fixture.mkdir(ALICE, "t/tmp", 01777);
-    fixture.createFile(BOB, "t/tmp/his", 0644);
+    fixture.createFile(BOB, "t/tmp/bobs", 0644);
     fixture.createFile(ALICE, "t/tmp/hers", 0666);
 
     fixture.assertRejected(ErrorCode.PERMISSION_DENIED, removal(Optional.empty()));
@@ -205,7 +205,7 @@ class P5TreeRemovalTest {
     growTree();
     DeleteTree removal = prepared(Optional.empty());
     fixture.runOk(move("box", "t/box"));
-    fixture.runOk(new DeleteTree(fixture.tick(), ADMIN, at("t/box"), /* forGood= */ true));
+    fixture.runOk(new DeleteTree(fixture.tick(), ADMIN, at("t/box"), /* skipTrash= */ true));
 
     fixture.runOk(removal);
   }

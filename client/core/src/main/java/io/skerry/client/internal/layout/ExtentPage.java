@@ -67,17 +67,7 @@ public record ExtentPage(
   /// @param from the requested offset
   public static ExtentPage of(RemotePath path, OpenFileReply reply, long from)
       throws SkerryException {
-    Map<ChunkId, LocatedChunk> chunks = new HashMap<>();
-    LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
-        .forEach(located -> chunks.put(located.chunk(), located));
-    for (InlineChunk inline : reply.getInlineChunksList()) {
-      InlineBlocks blocks = new InlineBlocks(inline.getCiphertext());
-      chunks.computeIfPresent(id(inline.getChunk()), (id, located) -> located.with(blocks));
-    }
-    for (ErasureCodedChunkInfo coded : reply.getErasureCodedChunksList()) {
-      chunks.computeIfPresent(
-          id(coded.getChunk()), (id, it) -> it.with(shardLocations(coded, chunks)));
-    }
+    Map<ChunkId, LocatedChunk> chunks = locateChunks(reply);
     Map<Long, ContentKey> keys = new HashMap<>();
     for (FileKey key : reply.getKeysList()) {
       keys.put(key.getId(), new ContentKey(key.getKey()));
@@ -117,6 +107,21 @@ public record ExtentPage(
         inOrder,
         reply.getChunksProof(),
         reply.getLayoutVersion());
+  }
+
+  private static Map<ChunkId, LocatedChunk> locateChunks(OpenFileReply reply) {
+    Map<ChunkId, LocatedChunk> chunks = new HashMap<>();
+    LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
+        .forEach(located -> chunks.put(located.chunk(), located));
+    for (InlineChunk inline : reply.getInlineChunksList()) {
+      InlineBlocks blocks = new InlineBlocks(inline.getCiphertext());
+      chunks.computeIfPresent(id(inline.getChunk()), (id, located) -> located.with(blocks));
+    }
+    for (ErasureCodedChunkInfo coded : reply.getErasureCodedChunksList()) {
+      chunks.computeIfPresent(
+          id(coded.getChunk()), (id, it) -> it.with(shardLocations(coded, chunks)));
+    }
+    return chunks;
   }
 
   private static ShardLocations shardLocations(

@@ -7,7 +7,6 @@ import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
@@ -51,8 +50,8 @@ public final class MetadataCaller {
   /// Sends a request and waits for the response.
   ///
   /// @param impersonation the impersonated user; empty for the client's own identity
-  /// @throws StatusRuntimeException on failure: DEADLINE_EXCEEDED on timeout, or CANCELLED if
-  ///   interrupted, with the interrupt flag left set
+  /// @throws io.grpc.StatusRuntimeException on failure: DEADLINE_EXCEEDED on timeout, or CANCELLED
+  ///   if interrupted, with the interrupt flag left set
   public <Q, R> R call(
       MethodDescriptor<Q, R> method,
       Q request,

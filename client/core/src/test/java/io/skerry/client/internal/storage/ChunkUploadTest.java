@@ -22,9 +22,9 @@ import org.junit.jupiter.api.Timeout;
 final class ChunkUploadTest {
   private static final int BLOCK_BYTES = 256 << 10;
   private static final UploadRequirements TWO_REPLICAS =
-      new UploadRequirements(BLOCK_BYTES, 2, /* allReceipts= */ false);
+      new UploadRequirements(BLOCK_BYTES, 2, /* waitForAllReplicas= */ false);
   private static final UploadRequirements ALL_REPLICAS =
-      new UploadRequirements(BLOCK_BYTES, 2, /* allReceipts= */ true);
+      new UploadRequirements(BLOCK_BYTES, 2, /* waitForAllReplicas= */ true);
 
   private final StorageFixture fixture = new StorageFixture();
   private final byte[] block = new byte[BLOCK_BYTES + BlockLayout.TAG_BYTES];
@@ -57,7 +57,9 @@ final class ChunkUploadTest {
   /// Uploads one block and returns the nodes whose receipts were accepted.
   private List<Integer> store(ChunkUpload upload) throws InterruptedException {
     send(upload, 0);
-    upload.end(new ChunkUpload.Summary(BLOCK_BYTES, checksum, block.length));
+    upload.end(
+        new ChunkUpload.Summary(
+            /* length= */ BLOCK_BYTES, checksum, /* encryptedBytes= */ block.length));
     return upload.awaitReceipts().orElseThrow().stream().map(Receipt::getNode).toList();
   }
 

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 /// Tests how long an upload waits for slow replicas.
 final class SlowReplicaPolicyTest {
   private static final UploadRequirements TWO_REPLICAS =
-      new UploadRequirements(4096, 2, /* allReceipts= */ false);
+      new UploadRequirements(4096, 2, /* waitForAllReplicas= */ false);
   private static final UploadRequirements ALL_REPLICAS =
-      new UploadRequirements(4096, 2, /* allReceipts= */ true);
+      new UploadRequirements(4096, 2, /* waitForAllReplicas= */ true);
   private static final ChunkReplica LOCAL = member(1, "a", /* up= */ true);
   private static final ChunkReplica OTHER = member(2, "a", /* up= */ true);
   private static final ChunkReplica REMOTE = member(3, "b", /* up= */ true);
