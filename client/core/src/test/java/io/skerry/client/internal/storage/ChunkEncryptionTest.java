@@ -18,28 +18,31 @@ import org.junit.jupiter.api.Test;
 
 /// P4: blocks are encrypted, and modified, moved or swapped ciphertext fails authentication.
 final class ChunkEncryptionTest {
-  private static final byte[] KEY = new byte[32];
   private static final ChunkId CHUNK = new ChunkId(0x0000_1234_5678_0001L, 42);
 
-  static {
-    for (int i = 0; i < KEY.length; i++) {
-      KEY[i] = (byte) i;
-    }
+  /// Random per test, because the JDK's GCM cipher rejects reuse of a key and nonce.
+  private final byte[] key = new byte[32];
+
+  ChunkEncryptionTest() {
+    new Random().nextBytes(key);
   }
 
-  private static byte[] encrypt(ChunkId chunk, int block, byte[] plain) {
+  private byte[] encrypt(ChunkId chunk, int block, byte[] plain) {
     byte[] encrypted = new byte[plain.length + BlockLayout.TAG_BYTES];
-    new ChunkCipher(KEY, chunk).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
+    new ChunkCipher(key, chunk).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
     return encrypted;
   }
 
-  private static boolean decrypts(ChunkId chunk, int block, byte[] encrypted) {
+  private boolean decrypts(ChunkId chunk, int block, byte[] encrypted) {
     byte[] plain = new byte[encrypted.length - BlockLayout.TAG_BYTES];
-    return new ChunkCipher(KEY, chunk).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
+    return new ChunkCipher(key, chunk).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
   }
 
   @Test
   void p4FormatIsPinned() {
+    for (int i = 0; i < key.length; i++) {
+      key[i] = (byte) i;
+    }
     byte[] encrypted = encrypt(CHUNK, 3, "skerry".getBytes(StandardCharsets.US_ASCII));
     assertEquals(
         "4421b538c2806655a2b2bcd3e46a34f9b1f2e434da33", HexFormat.of().formatHex(encrypted));
@@ -54,7 +57,7 @@ final class ChunkEncryptionTest {
       byte[] encrypted = encrypt(CHUNK, length, plain);
       byte[] decrypted = new byte[length];
       assertTrue(
-          new ChunkCipher(KEY, CHUNK).decrypt(length, ByteBuffer.wrap(encrypted), decrypted, 0));
+          new ChunkCipher(key, CHUNK).decrypt(length, ByteBuffer.wrap(encrypted), decrypted, 0));
       assertArrayEquals(plain, decrypted);
     }
   }

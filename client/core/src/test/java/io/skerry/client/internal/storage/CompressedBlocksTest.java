@@ -35,19 +35,18 @@ final class CompressedBlocksTest {
   private static final String GOLDEN_BLOCK =
       "1fffffb7d0f9b0f35b8bb3c549786f6352372f6c944a3c6ffd3694476512cb45a4a322";
 
-  private static final byte[] KEY = new byte[32];
+  /// Random per test, because the JDK's GCM cipher rejects reuse of a key and nonce.
+  private final byte[] key = new byte[32];
 
-  static {
-    for (int i = 0; i < KEY.length; i++) {
-      KEY[i] = (byte) i;
-    }
+  CompressedBlocksTest() {
+    new Random().nextBytes(key);
   }
 
-  private static BlockCompressor compressor() {
+  private BlockCompressor compressor() {
     return new BlockCompressor(Compression.ZSTD.number());
   }
 
-  private static byte[] text(int length) {
+  private byte[] text(int length) {
     byte[] line =
         "2026-12-18 10:00:00 INFO a line of a log, number 0000\n".getBytes(StandardCharsets.UTF_8);
     byte[] text = new byte[length];
@@ -58,15 +57,15 @@ final class CompressedBlocksTest {
     return text;
   }
 
-  private static byte[] random(int length) {
+  private byte[] random(int length) {
     byte[] bytes = new byte[length];
     new Random(length).nextBytes(bytes);
     return bytes;
   }
 
-  private static byte[] decrypt(EncryptedChunk chunk, ChunkId id) throws UnreadableBlockException {
+  private byte[] decrypt(EncryptedChunk chunk, ChunkId id) throws UnreadableBlockException {
     PlaintextBlocks plain =
-        new PlaintextBlocks(new ChunkCipher(KEY, id), new byte[chunk.length()], 0);
+        new PlaintextBlocks(new ChunkCipher(key, id), new byte[chunk.length()], 0);
     for (BlockRun frame : chunk.frames()) {
       int offset = frame.offset();
       for (int i = 0; i < frame.blocks(); i++) {
@@ -94,7 +93,7 @@ final class CompressedBlocksTest {
             half)) {
       byte[] padded = new byte[content.length + 7];
       System.arraycopy(content, 0, padded, 3, content.length);
-      ChunkCipher cipher = new ChunkCipher(KEY, CHUNK);
+      ChunkCipher cipher = new ChunkCipher(key, CHUNK);
       EncryptedChunk chunk = new EncryptedChunk(cipher, BLOCK, new ArrayPool(0), compressor());
       int first = Math.min(content.length, 2 * BLOCK);
       chunk.add(padded, 3, first);
@@ -103,7 +102,7 @@ final class CompressedBlocksTest {
       }
       long encryptedBytes = chunk.summary().encryptedBytes();
       assertArrayEquals(content, decrypt(chunk, CHUNK));
-      chunk.reencrypt(new ChunkCipher(KEY, OTHER));
+      chunk.reencrypt(new ChunkCipher(key, OTHER));
       assertArrayEquals(content, decrypt(chunk, OTHER));
       assertEquals(encryptedBytes, chunk.summary().encryptedBytes());
     }
@@ -130,7 +129,7 @@ final class CompressedBlocksTest {
     assertEquals(0, new BlockCompressor(77).compress(text(BLOCK), 0, BLOCK, target, 0));
   }
 
-  private static byte[] encryptedFrame(byte[] frame) {
+  private byte[] encryptedFrame(byte[] frame) {
     byte[] encrypted = new byte[frame.length + BlockLayout.TAG_BYTES];
     cipher().encryptCompressed(3, ByteBuffer.wrap(frame), encrypted, 0);
     return encrypted;
@@ -138,20 +137,19 @@ final class CompressedBlocksTest {
 
   /// Encrypts a dummy block first, because the JDK rejects consecutive use of the same key and
   /// nonce.
-  private static ChunkCipher cipher() {
-    new ChunkCipher(KEY, OTHER).encrypt(9, ByteBuffer.allocate(1), new byte[17], 0);
-    return new ChunkCipher(KEY, CHUNK);
+  private ChunkCipher cipher() {
+    new ChunkCipher(key, OTHER).encrypt(9, ByteBuffer.allocate(1), new byte[17], 0);
+    return new ChunkCipher(key, CHUNK);
   }
 
-  private static byte[] compressed(byte[] plain) {
+  private byte[] compressed(byte[] plain) {
     byte[] target = new byte[plain.length + 1024];
     return Arrays.copyOf(target, Zstandard.compress(plain, 0, plain.length, target, 0));
   }
 
-  private static boolean decrypts(byte[] encrypted, int plainBytes)
-      throws UnreadableBlockException {
+  private boolean decrypts(byte[] encrypted, int plainBytes) throws UnreadableBlockException {
     PlaintextBlocks plain =
-        new PlaintextBlocks(new ChunkCipher(KEY, CHUNK), new byte[2 * BLOCK], 0);
+        new PlaintextBlocks(new ChunkCipher(key, CHUNK), new byte[2 * BLOCK], 0);
     return plain.add(3, ByteBuffer.wrap(encrypted), plainBytes);
   }
 
@@ -186,9 +184,12 @@ final class CompressedBlocksTest {
 
   @Test
   void p4FormatIsPinned() throws Exception {
+    for (int i = 0; i < key.length; i++) {
+      key[i] = (byte) i;
+    }
     byte[] content = new byte[BLOCK];
     Arrays.fill(content, (byte) 'x');
-    PlaintextBlocks plain = new PlaintextBlocks(new ChunkCipher(KEY, CHUNK), new byte[BLOCK], 0);
+    PlaintextBlocks plain = new PlaintextBlocks(new ChunkCipher(key, CHUNK), new byte[BLOCK], 0);
     ByteBuffer golden = ByteBuffer.wrap(HexFormat.of().parseHex(GOLDEN_BLOCK));
     assertTrue(
         plain.add(3, golden, BLOCK),
