@@ -42,6 +42,7 @@
     <format.mode>check</format.mode>
     <format.root>${project.basedir}</format.root>
     <format.skip>true</format.skip>
+    <format.java>java</format.java>
     <shade.skip>false</shade.skip>
 
     <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
@@ -622,7 +623,7 @@
             </goals>
             <configuration>
               <skip>${format.skip}</skip>
-              <executable>java</executable>
+              <executable>${format.java}</executable>
               <arguments>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</argument>
                 <argument>--add-exports=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</argument>
@@ -812,6 +813,17 @@
   </build>
 
   <profiles>
+    <!-- No toolchain is selected when Maven runs on JDK 25, and the java on the PATH may be older. -->
+    <profile>
+      <id>maven-on-25</id>
+      <activation>
+        <jdk>25</jdk>
+      </activation>
+      <properties>
+        <format.java>${java.home}/bin/java</format.java>
+      </properties>
+    </profile>
+
     <!-- -Dquick: no dependency checks, distribution archive or shaded jar. -->
     <profile>
       <id>quick</id>

@@ -8,8 +8,8 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.*;
 
 /**
- * File system benchmark for any org.apache.hadoop.fs.FileSystem (--uri scheme://...) or
- * plain file paths (--uri /some/mounted/dir). Every phase is bounded in time and in count.
+ * File system benchmark for any org.apache.hadoop.fs.FileSystem (--uri scheme://...) or plain file
+ * paths (--uri /some/mounted/dir). Every phase is bounded in time and in count.
  */
 public final class FsBench extends Workloads {
 

@@ -11,8 +11,8 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Runs multithreaded benchmark phases and records the CPU time of the client, the servers and
- * other processes. Requires Linux (/proc).
+ * Runs multithreaded benchmark phases and records the CPU time of the client, the servers and other
+ * processes. Requires Linux (/proc).
  */
 abstract class Phases {
   String label = "peer", pidFile;
@@ -188,8 +188,8 @@ abstract class Phases {
   }
 
   /**
-   * Returns the busy CPU seconds of the whole machine. Subtracting client and server time gives
-   * the usage of unrelated processes and the kernel.
+   * Returns the busy CPU seconds of the whole machine. Subtracting client and server time gives the
+   * usage of unrelated processes and the kernel.
    */
   double systemCpu() {
     try {
