@@ -44,15 +44,15 @@ import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import picocli.CommandLine;
-import picocli.CommandLine.Command;
 import picocli.CommandLine.Help;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -61,14 +61,14 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 ///
 /// Only the requested command is instantiated, because reading the annotations of all commands
 /// takes longer than most commands run. A command declares its subcommands in its `@Command`
-/// annotation; each needs a public constructor that takes the [CommandContext].
+/// annotation. Each [Subcommand] receives the [CommandContext] after construction.
 final class CommandTable {
   private static final String VERSION = "skerry 0.1.0";
 
   /// Maps the aliases that commands declare to their primary names.
   private static final Map<String, String> ALIASES = Map.of("umount", "unmount");
 
-  private static final List<Group> GROUPS =
+  private final List<Group> groups =
       List.of(
           new Group(
               "Getting started",
@@ -98,7 +98,7 @@ final class CommandTable {
                   new Entry("find", FindCommand::new),
                   new Entry("checksum", ChecksumCommand::new),
                   new Entry("watch", WatchCommand::new),
-                  new Entry("trash", _ -> new TrashCommand()))),
+                  new Entry("trash", TrashCommand::new))),
           new Group(
               "Transfers",
               List.of(
@@ -113,20 +113,20 @@ final class CommandTable {
           new Group(
               "Namespaces and access",
               List.of(
-                  new Entry("namespace", _ -> new NamespaceCommand()),
-                  new Entry("user", _ -> new UserCommand()),
-                  new Entry("group", _ -> new GroupCommand()),
-                  new Entry("token", _ -> new TokenCommand()),
-                  new Entry("key", _ -> new KeyCommand()))),
+                  new Entry("namespace", NamespaceCommand::new),
+                  new Entry("user", UserCommand::new),
+                  new Entry("group", GroupCommand::new),
+                  new Entry("token", TokenCommand::new),
+                  new Entry("key", KeyCommand::new))),
           new Group(
               "Cluster operations",
               List.of(
                   new Entry("health", HealthCommand::new),
                   new Entry("explain", ExplainCommand::new),
-                  new Entry("node", _ -> new NodeCommand()),
-                  new Entry("job", _ -> new JobCommand()),
+                  new Entry("node", NodeCommand::new),
+                  new Entry("job", JobCommand::new),
                   new Entry("fsck", FsckCommand::new),
-                  new Entry("backup", _ -> new BackupCommand()),
+                  new Entry("backup", BackupCommand::new),
                   new Entry("upgrade", UpgradeCommand::new))),
           new Group(
               "Servers and setup",
@@ -134,17 +134,15 @@ final class CommandTable {
                   new Entry("init", InitCommand::new),
                   new Entry("join", JoinCommand::new),
                   new Entry("server", ServerCommand::new),
-                  new Entry("cert", _ -> new CertCommand()),
-                  new Entry("warm", CommandTable::warm))),
+                  new Entry("cert", CertCommand::new),
+                  new Entry("warm", this::warm))),
           new Group(
               "Development",
-              List.of(
-                  new Entry("dev", _ -> new DevCommand()),
-                  new Entry("bench", _ -> new BenchCommand()))));
+              List.of(new Entry("dev", DevCommand::new), new Entry("bench", BenchCommand::new))));
 
   private record Group(String title, List<Entry> entries) {}
 
-  private record Entry(String name, Function<CommandContext, Object> constructor) {}
+  private record Entry(String name, Supplier<Object> constructor) {}
 
   private final CommandContext context;
 
@@ -160,27 +158,32 @@ final class CommandTable {
     CommandLine root = new CommandLine(spec);
     root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
     root.getHelpSectionMap()
-        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandTable::groupedCommandList);
+        .put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, this::groupedCommandList);
 
     String name = arguments.length == 0 ? "" : ALIASES.getOrDefault(arguments[0], arguments[0]);
-    List<Entry> all = GROUPS.stream().flatMap(group -> group.entries().stream()).toList();
+    List<Entry> all = groups.stream().flatMap(group -> group.entries().stream()).toList();
     List<Entry> requested = all.stream().filter(entry -> entry.name().equals(name)).toList();
     for (Entry entry : requested.isEmpty() ? all : requested) {
       root.addSubcommand(
-          entry.name(), new CommandLine(entry.constructor().apply(context), this::instantiate));
+          entry.name(), new CommandLine(withContext(entry.constructor().get()), this::instantiate));
     }
     return root;
   }
 
   private <T> T instantiate(Class<T> type) throws Exception {
-    return type.isAnnotationPresent(Command.class)
-        ? type.getConstructor(CommandContext.class).newInstance(context)
-        : CommandLine.defaultFactory().create(type);
+    return withContext(CommandLine.defaultFactory().create(type));
   }
 
-  private static String groupedCommandList(Help help) {
+  private <T> T withContext(T instance) {
+    if (instance instanceof Subcommand command) {
+      command.setContext(context);
+    }
+    return instance;
+  }
+
+  private String groupedCommandList(Help help) {
     StringBuilder text = new StringBuilder();
-    for (Group group : GROUPS) {
+    for (Group group : groups) {
       List<String> names = group.entries().stream().map(Entry::name).toList();
       Map<String, Help> commands = new LinkedHashMap<>(help.subcommands());
       commands.values().removeIf(command -> !names.contains(command.commandSpec().name()));
@@ -189,12 +192,11 @@ final class CommandTable {
     return text.toString();
   }
 
-  private static QuickstartCommand quickstart(CommandContext context) {
-    return new QuickstartCommand(context, (inner, args) -> new CommandLineRunner(inner).run(args));
+  private static QuickstartCommand quickstart() {
+    return new QuickstartCommand((inner, args) -> new CommandLineRunner(inner).run(args));
   }
 
-  private static WarmCommand warm(CommandContext context) {
-    return new WarmCommand(
-        context, args -> new CommandLineRunner(context.withFreshOptions()).run(args));
+  private WarmCommand warm() {
+    return new WarmCommand(args -> new CommandLineRunner(context.withFreshOptions()).run(args));
   }
 }

@@ -47,10 +47,6 @@ public record ClusterSpec(
     return new ClusterSpec(metadata, storage, count, heap, settings, capacityBytes, processes);
   }
 
-  public ClusterSpec withHeap(String size) {
-    return new ClusterSpec(metadata, storage, sites, size, settings, capacityBytes, processes);
-  }
-
   /// Returns a copy that overrides one setting of the metadata servers.
   public ClusterSpec withSetting(String key, String value) {
     SortedMap<String, String> updated = new TreeMap<>(settings);

@@ -31,6 +31,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionFactory;
 import org.awaitility.core.ConditionTimeoutException;
 
 /// A running test cluster, with methods that inject faults. It has the users admin, alice and bob,
@@ -142,9 +143,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Waits until a metadata group has a running leader and returns its name.
   public String awaitLeader(int group) {
     try {
-      return await()
-          .atMost(START_DEADLINE)
-          .pollInterval(POLL)
+      return poll()
           .ignoreExceptions()
           .until(() -> leaderOf(group), Optional::isPresent)
           .orElseThrow();
@@ -185,11 +184,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Waits until the root group reports exactly this many storage nodes as up.
   public void awaitStorageNodesUp(int count) {
     try (Skerry admin = connect("admin")) {
-      await()
-          .atMost(START_DEADLINE)
-          .pollInterval(POLL)
-          .ignoreExceptions()
-          .until(() -> upStorageNodes(admin.cluster().describe()) == count);
+      poll().ignoreExceptions().until(() -> upStorageNodes(admin.cluster().describe()) == count);
     } catch (ConditionTimeoutException e) {
       throw new IllegalStateException(
           "timed out waiting for " + count + " storage nodes to be up" + logTails(), e);
@@ -322,10 +317,7 @@ public final class LocalCluster implements AutoCloseable {
     try (Skerry admin = connect("admin")) {
       new Provisioner(layout, admin)
           .createDemo(Provisioner.REPLICAS); // tests may add storage nodes later
-      await()
-          .atMost(START_DEADLINE)
-          .pollInterval(POLL)
-          .until(() -> isPlacementReady(admin.cluster().describe()));
+      poll().until(() -> isPlacementReady(admin.cluster().describe()));
       if (spec.storage() >= Provisioner.REPLICAS) {
         awaitWritable();
       }
@@ -337,9 +329,7 @@ public final class LocalCluster implements AutoCloseable {
   /// Waits until a write succeeds. Data groups learn of storage nodes shortly after the root group.
   private void awaitWritable() {
     try (Skerry alice = connect("alice")) {
-      await()
-          .atMost(START_DEADLINE)
-          .pollInterval(POLL)
+      poll()
           .ignoreExceptions()
           .until(
               () -> {
@@ -372,6 +362,10 @@ public final class LocalCluster implements AutoCloseable {
           .flatMap(ClusterDescription.MetadataGroup::leader)
           .filter(name -> servers.containsKey(name) && server(name).isAlive());
     }
+  }
+
+  private static ConditionFactory poll() {
+    return await().atMost(START_DEADLINE).pollInterval(POLL);
   }
 
   private static long upStorageNodes(ClusterDescription description) {

@@ -4,10 +4,10 @@ import io.skerry.cli.admin.namespace.NamespaceSetting;
 import io.skerry.cli.admin.node.NodeUsage;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
@@ -26,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,7 +40,6 @@ import picocli.CommandLine.Parameters;
     description =
         "Accepts any subject that skerry health reports (a server, metadata group, placement group"
             + " or namespace), a file or a user.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry explain s1",
       "  skerry explain node s1",
@@ -50,7 +48,7 @@ import picocli.CommandLine.Parameters;
       "  skerry explain namespace demo",
       "  skerry explain file /demo/report.pdf"
     })
-public final class ExplainCommand implements Callable<Integer> {
+public final class ExplainCommand extends Subcommand {
   private static final Pattern NUMBERED = Pattern.compile("(pg|(metadata )?group)[/ ][0-9]{1,9}");
   private static final String ANY_SERVER = "node ";
 
@@ -67,20 +65,15 @@ public final class ExplainCommand implements Callable<Integer> {
               + " (placement group).")
   private List<String> words = List.of();
 
-  private final CommandContext context;
   private final List<String> lines = new ArrayList<>();
   private final List<Object> problems = new ArrayList<>();
-
-  public ExplainCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() throws IOException {
     String subject = String.join(" ", words).replaceFirst("^file (?=/|\\w+://)", "");
     boolean path = subject.startsWith("/") || subject.contains("://");
     List<RemotePath> paths = path ? List.of(RemotePath.parse(subject)) : List.of();
-    try (Skerry skerry = new Connections(context).open(paths)) {
+    try (Skerry skerry = new Connections(context()).open(paths)) {
       if (path) {
         explainFile(skerry, paths.getFirst());
       } else if (NUMBERED.matcher(subject).matches()) {
@@ -96,7 +89,7 @@ public final class ExplainCommand implements Callable<Integer> {
     }
     if (json) {
       Object all = Json.object("subject", subject, "lines", lines, "problems", problems);
-      context.terminal().line(Json.text(all));
+      terminal().json(all);
     }
     return ExitCode.DONE;
   }
@@ -105,7 +98,7 @@ public final class ExplainCommand implements Callable<Integer> {
     if (json) {
       lines.add(line.strip());
     } else {
-      context.terminal().line(line);
+      printLine(line);
     }
   }
 

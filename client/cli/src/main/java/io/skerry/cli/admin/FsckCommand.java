@@ -2,10 +2,10 @@ package io.skerry.cli.admin;
 
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.FsckFinding;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
@@ -27,14 +26,13 @@ import picocli.CommandLine.Parameters;
     description =
         "Verifies directory entries, inodes, chunk references and counters without changing"
             + " anything. Replicas are verified continuously in the background; see skerry health.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin fsck",
       "  skerry --as admin fsck /demo/photos        report on one directory tree",
       "  skerry --as admin fsck --data              list files that are unreadable now",
       "  skerry --as admin fsck --without site/b    list files that depend on site b"
     })
-public final class FsckCommand implements Callable<Integer> {
+public final class FsckCommand extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -61,19 +59,15 @@ public final class FsckCommand implements Callable<Integer> {
               + " Takes as long as a full check.")
   private String path = "";
 
-  private final CommandContext context;
   private final List<Object> jsonFindings = new ArrayList<>();
   private long findings;
-
-  public FsckCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() throws IOException {
     Optional<RemotePath> tree =
         path.isEmpty() ? Optional.empty() : Optional.of(RemotePath.parse(path));
-    int exitCode = AdminRunner.run(context, tree.stream().toList(), skerry -> check(skerry, tree));
+    int exitCode =
+        AdminRunner.run(context(), tree.stream().toList(), skerry -> check(skerry, tree));
     return findings == 0 ? exitCode : ExitCode.FAILED;
   }
 
@@ -92,9 +86,9 @@ public final class FsckCommand implements Callable<Integer> {
       rows += skerry.cluster().fsckData(without, reporter(inside));
     }
     if (json) {
-      context.terminal().line(Json.text(Json.object("rows", rows, "findings", jsonFindings)));
+      terminal().json(Json.object("rows", rows, "findings", jsonFindings));
     } else {
-      context.terminal().line(rows + " rows checked, " + findings + " problems found");
+      printLine(rows + " rows checked, " + findings + " problems found");
     }
   }
 
@@ -123,7 +117,7 @@ public final class FsckCommand implements Callable<Integer> {
         jsonFindings.add(
             Json.object("subject", finding.subject(), "description", finding.description()));
       } else {
-        context.terminal().line(finding.subject() + ": " + finding.description());
+        printLine(finding.subject() + ": " + finding.description());
       }
     };
   }

@@ -1,14 +1,12 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -16,26 +14,19 @@ import picocli.CommandLine.Option;
 @Command(
     name = "health",
     header = "Show cluster health; exit with 1 if the status is failed.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry health", "  skerry health --json"})
-public final class HealthCommand implements Callable<Integer> {
+public final class HealthCommand extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
-
-  private final CommandContext context;
-
-  public HealthCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() throws IOException {
     HealthReport report;
-    try (Skerry skerry = new Connections(context).open()) {
+    try (Skerry skerry = new Connections(context()).open()) {
       report = skerry.cluster().health();
     }
     if (json) {
-      context.terminal().line(Json.text(json(report)));
+      terminal().json(json(report));
     } else {
       print(report);
     }
@@ -67,15 +58,14 @@ public final class HealthCommand implements Callable<Integer> {
   }
 
   private void print(HealthReport report) {
-    Terminal terminal = context.terminal();
-    terminal.line("status: " + report.status());
-    terminal.line("missing replicas: " + report.missingReplicas());
-    terminal.line("inconsistent replicas: " + report.inconsistent());
-    report.warnings().forEach(warning -> terminal.line("warning: " + warning));
-    report.activities().forEach(terminal::line);
+    printLine("status: " + report.status());
+    printLine("missing replicas: " + report.missingReplicas());
+    printLine("inconsistent replicas: " + report.inconsistent());
+    report.warnings().forEach(warning -> printLine("warning: " + warning));
+    report.activities().forEach(this::printLine);
     for (HealthReport.Problem problem : report.problems()) {
-      terminal.line("");
-      terminal.line(problem.subject() + ": " + problem.description());
+      printLine("");
+      printLine(problem.subject() + ": " + problem.description());
       printAction("automatic action", problem.automaticAction());
       printAction("operator action", problem.operatorAction());
     }
@@ -83,7 +73,7 @@ public final class HealthCommand implements Callable<Integer> {
 
   private void printAction(String label, String action) {
     if (!action.isEmpty()) {
-      context.terminal().line("  " + label + ": " + action);
+      printLine("  " + label + ": " + action);
     }
   }
 }

@@ -1,10 +1,9 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -12,25 +11,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "resume",
     header = "Resume a paused background job.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin job resume rebalance"})
-public final class JobResume implements Callable<Integer> {
+public final class JobResume extends AdminCommand {
   @Parameters(paramLabel = "JOB", description = "Job name, as shown by skerry job list.")
   private String name = "";
 
-  private final CommandContext context;
-
-  public JobResume(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          cluster.pauseJob(name, Duration.ZERO);
-          context.terminal().line("resumed " + name);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    cluster.pauseJob(name, Duration.ZERO);
+    printLine("resumed " + name);
   }
 }

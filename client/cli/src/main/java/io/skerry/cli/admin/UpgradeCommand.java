@@ -1,13 +1,11 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UpgradeStatus;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,34 +17,23 @@ import picocli.CommandLine.Option;
       "Upgrade servers one at a time. You can roll back until the upgrade is finalized.",
       "Finalizing enables the new version's features and locks out older versions."
     },
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry upgrade", "  skerry --as admin upgrade --finalize"})
-public final class UpgradeCommand implements Callable<Integer> {
+public final class UpgradeCommand extends AdminCommand {
   @Option(names = "--finalize", description = "Raise the cluster's format level. Cannot be undone.")
   private boolean finalizeUpgrade;
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public UpgradeCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> print(finalizeUpgrade ? cluster.finalizeUpgrade() : cluster.upgradeStatus()));
+  protected void run(ClusterAdmin cluster) throws IOException {
+    print(finalizeUpgrade ? cluster.finalizeUpgrade() : cluster.upgradeStatus());
   }
 
   private void print(UpgradeStatus status) {
-    Terminal terminal = context.terminal();
     if (json) {
-      terminal.line(
-          Json.text(
-              Json.object("formatLevel", status.formatLevel(), "supported", status.supported())));
+      terminal()
+          .json(Json.object("formatLevel", status.formatLevel(), "supported", status.supported()));
       return;
     }
     Table table = new Table("SERVER", "SUPPORTS");
@@ -54,8 +41,8 @@ public final class UpgradeCommand implements Callable<Integer> {
         .supported()
         .forEach(
             (server, level) -> table.row(server, level == 0 ? "no response" : "level " + level));
-    table.print(terminal);
-    terminal.line("The cluster has format level " + status.formatLevel() + ". " + nextStep(status));
+    table.print(terminal());
+    printLine("The cluster has format level " + status.formatLevel() + ". " + nextStep(status));
   }
 
   private static String nextStep(UpgradeStatus status) {

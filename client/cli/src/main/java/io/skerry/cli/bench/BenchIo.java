@@ -1,8 +1,8 @@
 package io.skerry.cli.bench;
 
 import io.skerry.cli.bench.DataBenchOptions.Trial;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "io",
     header = "Benchmark sequential writes and reads of one large file per thread.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench io --rounds 3 --cold",
       "  skerry bench io --threads 4 --size 1024 --json",
@@ -30,7 +28,7 @@ import picocli.CommandLine.Option;
       "  skerry bench io --threads 1 --files 64",
       "  skerry bench io --text --path /photos"
     })
-public final class BenchIo implements Callable<Integer> {
+public final class BenchIo extends Subcommand {
   private static final int MIB = 1 << 20;
   private static final int DEFAULT_SIZE_MIB = 1024;
   private static final int MAX_SIZE_MIB = 1 << 20;
@@ -66,17 +64,9 @@ public final class BenchIo implements Callable<Integer> {
 
   @Mixin private final DataBenchOptions content = new DataBenchOptions();
 
-  private final CommandContext context;
-
-  public BenchIo(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    if (size < 1 || size > MAX_SIZE_MIB) {
-      throw CommandException.usage("--size must be between 1 and " + MAX_SIZE_MIB);
-    }
+    CommandException.requireInRange("--size", size, 1, MAX_SIZE_MIB);
     if (filesPerThread < 1 || filesPerThread > MAX_FILES || (random && filesPerThread != 1)) {
       throw CommandException.usage(
           "--files must be between 1 and " + MAX_FILES + " and cannot be combined with --random");
@@ -84,7 +74,7 @@ public final class BenchIo implements Callable<Integer> {
     content.validate();
     int[] counts = options.threadCounts(random ? RANDOM_THREADS : SEQUENTIAL_THREADS);
     DataBenchOptions.Workload work = random ? this::runRandom : this::runSequential;
-    return BenchRun.run(context, options, run -> content.run(run, counts, work));
+    return BenchRun.run(context(), options, run -> content.run(run, counts, work));
   }
 
   private int size(Trial trial) {

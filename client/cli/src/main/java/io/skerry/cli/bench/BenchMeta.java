@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -12,7 +12,6 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Option;
 @Command(
     name = "meta",
     header = "Benchmark mkdir, create, stat, rename, delete and list.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench meta --threads 1,16,64",
       "  skerry bench meta --threads 16 --seconds 10 --warm-up 5 --delete --list 10000 --json",
@@ -30,7 +28,7 @@ import picocli.CommandLine.Option;
       "  skerry bench meta --large 1000000",
       "  skerry bench meta --fill 1000000 --path /demo/many"
     })
-public final class BenchMeta implements Callable<Integer> {
+public final class BenchMeta extends Subcommand {
   private static final int THREADS = 8;
   private static final int WARM_THREADS = 16;
   private static final int MAX_WARM_SECONDS = 600;
@@ -83,20 +81,10 @@ public final class BenchMeta implements Callable<Integer> {
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
-  private final CommandContext context;
-
-  public BenchMeta(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    if (warmUp < 0 || warmUp > MAX_WARM_SECONDS) {
-      throw CommandException.usage("--warm-up must be between 0 and " + MAX_WARM_SECONDS);
-    }
-    if (cacheMebibytes < 0 || cacheMebibytes > MAX_CACHE_MEBIBYTES) {
-      throw CommandException.usage("--cache must be between 0 and " + MAX_CACHE_MEBIBYTES);
-    }
+    CommandException.requireInRange("--warm-up", warmUp, 0, MAX_WARM_SECONDS);
+    CommandException.requireInRange("--cache", cacheMebibytes, 0, MAX_CACHE_MEBIBYTES);
     if (large.isPresent() && fill.isPresent()) {
       throw CommandException.usage("--large and --fill are mutually exclusive");
     }
@@ -109,13 +97,13 @@ public final class BenchMeta implements Callable<Integer> {
           "--large and --fill cannot be combined with --delete, --hot, --list or --cache");
     }
     if (large.isPresent()) {
-      return BenchRun.run(context, options, new LargeDirectoryBenchmark(large.get()));
+      return BenchRun.run(context(), options, new LargeDirectoryBenchmark(large.get()));
     }
     if (fill.isPresent()) {
-      return BenchRun.run(context, options, new NamespaceFiller(fill.get()));
+      return BenchRun.run(context(), options, new NamespaceFiller(fill.get()));
     }
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(context, options, run -> phases(run, counts));
+    return BenchRun.run(context(), options, run -> phases(run, counts));
   }
 
   private void phases(BenchRun run, int[] counts) throws IOException, InterruptedException {

@@ -37,13 +37,9 @@ final class BenchOptions {
   /// Validates the options. Call before connecting.
   void validate() {
     for (int count : threads) {
-      if (count < 1 || count > MAX_THREADS) {
-        throw CommandException.usage("--threads must be between 1 and " + MAX_THREADS);
-      }
+      CommandException.requireInRange("--threads", count, 1, MAX_THREADS);
     }
-    if (seconds < 1 || seconds > MAX_SECONDS) {
-      throw CommandException.usage("--seconds must be between 1 and " + MAX_SECONDS);
-    }
+    CommandException.requireInRange("--seconds", seconds, 1, MAX_SECONDS);
     if (path().isRoot()) {
       throw CommandException.usage("--path must be a namespace or a directory in one");
     }

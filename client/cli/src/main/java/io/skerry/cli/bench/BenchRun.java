@@ -279,16 +279,15 @@ final class BenchRun {
     String command = options.commandLine();
     context
         .terminal()
-        .line(
-            Json.text(
-                Json.object(
-                    "command",
-                    command,
-                    "machine",
-                    machine,
-                    "phases",
-                    phases,
-                    "missingReplicas",
-                    missingReplicas)));
+        .json(
+            Json.object(
+                "command",
+                command,
+                "machine",
+                machine,
+                "phases",
+                phases,
+                "missingReplicas",
+                missingReplicas));
   }
 }

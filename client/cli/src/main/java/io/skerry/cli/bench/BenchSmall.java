@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
@@ -9,7 +9,6 @@ import io.skerry.client.FileWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,13 +17,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "small",
     header = "Benchmark creating, reading and deleting small files.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench small --threads 16",
       "  skerry bench small --bytes 65537 --threads 1,8",
       "  skerry bench small --threads 1,8,32 --rounds 3 --json"
     })
-public final class BenchSmall implements Callable<Integer> {
+public final class BenchSmall extends Subcommand {
   private static final int[] THREADS = {1, 8, 32};
   private static final int MAX_FILES = 20_000;
   private static final int BYTES = 4096;
@@ -38,20 +36,12 @@ public final class BenchSmall implements Callable<Integer> {
 
   @Mixin private final DataBenchOptions content = new DataBenchOptions();
 
-  private final CommandContext context;
-
-  public BenchSmall(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    if (bytes < 1 || bytes > MAX_BYTES) {
-      throw CommandException.usage("--bytes must be between 1 and " + MAX_BYTES);
-    }
+    CommandException.requireInRange("--bytes", bytes, 1, MAX_BYTES);
     content.validate();
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(context, options, run -> content.run(run, counts, this::phases));
+    return BenchRun.run(context(), options, run -> content.run(run, counts, this::phases));
   }
 
   private void phases(BenchRun run, DataBenchOptions.Trial trial)

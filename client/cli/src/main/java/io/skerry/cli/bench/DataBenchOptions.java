@@ -57,12 +57,8 @@ final class DataBenchOptions {
 
   /// Validates the options. Call before connecting.
   void validate() {
-    if (warmUp < 0 || warmUp > MAX_WARM_SECONDS) {
-      throw CommandException.usage("--warm-up must be between 0 and " + MAX_WARM_SECONDS);
-    }
-    if (rounds < 1 || rounds > MAX_ROUNDS) {
-      throw CommandException.usage("--rounds must be between 1 and " + MAX_ROUNDS);
-    }
+    CommandException.requireInRange("--warm-up", warmUp, 0, MAX_WARM_SECONDS);
+    CommandException.requireInRange("--rounds", rounds, 1, MAX_ROUNDS);
     if (cold) {
       PageCache.checkDroppable();
     }

@@ -1,15 +1,14 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
 import io.skerry.localcluster.ServerProcess;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -18,34 +17,27 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     header = "Add a server to the running local cluster.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry dev add storage",
       "  skerry dev add storage --site b",
       "  skerry dev add metadata"
     })
-public final class DevAdd implements Callable<Integer> {
+public final class DevAdd extends Subcommand {
   @Parameters(paramLabel = "ROLE", description = "metadata, storage or worker.")
   private String role = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevAdd(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     ServerRole serverRole = ServerRole.of(role);
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     if (cluster.processes(ServerRole.METADATA).stream().noneMatch(ServerProcess::isAlive)) {
       throw CommandException.of("the cluster is not running; start it with: skerry dev start");
     }
     int count = cluster.processes(serverRole).size();
-    String site = context.globals().site().orElse(LocalPlan.site(0));
-    new ClusterStart(cluster, new ShellLauncher(context))
+    String site = context().globals().site().orElse(LocalPlan.site(0));
+    new ClusterStart(cluster, new ShellLauncher(context()))
         .add(LocalPlan.node(serverRole, count, site));
     return ExitCode.DONE;
   }

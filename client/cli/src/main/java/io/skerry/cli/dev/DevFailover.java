@@ -6,6 +6,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.Deadline;
@@ -19,7 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.function.ToDoubleFunction;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -34,9 +34,8 @@ import picocli.CommandLine.Option;
       "Failover time runs from SIGKILL until the first request started after it completes.",
       "Between failovers, the server is restarted and the cluster returns to health."
     },
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry dev failover", "  skerry dev failover --tries 5 --threads 16 --json"})
-public final class DevFailover implements Callable<Integer> {
+public final class DevFailover extends Subcommand {
   private static final int MAX_TRIES = 1_000;
   private static final int MAX_THREADS = 256;
   private static final int METADATA_GROUP = 1;
@@ -77,12 +76,6 @@ public final class DevFailover implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevFailover(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (tries < 1 || tries > MAX_TRIES || threads < 2 || threads > MAX_THREADS) {
@@ -95,11 +88,11 @@ public final class DevFailover implements Callable<Integer> {
     if (settleSeconds < 0) {
       throw CommandException.usage("--settle must not be negative");
     }
-    LocalCluster cluster = directory.cluster(context);
-    cluster.requireSeparateProcesses(context.command());
+    LocalCluster cluster = directory.cluster(context());
+    cluster.requireSeparateProcesses(context().command());
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
-    CommandContext local = context.withVariable("SKERRY_DIR", cluster.layout().dir().toString());
+    CommandContext local = context().withVariable("SKERRY_DIR", cluster.layout().dir().toString());
     long errors;
     try (Skerry admin = cluster.admin(ADMIN_TIMEOUT);
         Skerry user = new Connections(local).openWithCaches(List.of(path), CACHE_BYTES, 0)) {
@@ -169,12 +162,11 @@ public final class DevFailover implements Callable<Integer> {
             leader.node().name(),
             planned ? load.reads().longestPauseMillis() : load.reads().millisSince(killed),
             planned ? load.writes().longestPauseMillis() : load.writes().millisSince(killed));
-    cluster.withLock(() -> leader.start(new ShellLauncher(context)));
+    cluster.withLock(() -> leader.start(new ShellLauncher(context())));
     new Deadline(RECOVERY_TIMEOUT, "the start of " + leader.node().name())
         .await(() -> isServing(leader), leader::checkAlive);
     if (!json) {
-      context
-          .terminal()
+      terminal()
           .step(
               String.format(
                   Locale.ROOT,
@@ -195,11 +187,11 @@ public final class DevFailover implements Callable<Integer> {
       Map<String, Object> all =
           Json.object(
               "tries", results, "reads", reads.json(), "writes", writes.json(), "errors", errors);
-      context.terminal().line(Json.text(all));
+      terminal().json(all);
     } else {
-      context.terminal().line("reads: " + reads.text());
-      context.terminal().line("writes: " + writes.text());
-      context.terminal().line("failed requests: " + errors);
+      printLine("reads: " + reads.text());
+      printLine("writes: " + writes.text());
+      printLine("failed requests: " + errors);
     }
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.localcluster.Deadline;
@@ -13,7 +13,6 @@ import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,9 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "kill",
     header = "Kill servers immediately (SIGKILL).",
     description = "Returns when health reports the server as down, which takes about 10 seconds.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry dev kill leader", "  skerry dev kill leader:1", "  skerry dev kill all"})
-public final class DevKill implements Callable<Integer> {
+public final class DevKill extends Subcommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Option(names = "--no-wait", description = "Do not wait until the cluster detects the failure.")
@@ -41,16 +39,10 @@ public final class DevKill implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevKill(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
-    List<ServerProcess> killed = Signals.send(context, cluster, node, "KILL", "killed");
+    LocalCluster cluster = directory.cluster(context());
+    List<ServerProcess> killed = Signals.send(context(), cluster, node, "KILL", "killed");
     new Deadline(TIMEOUT, "the exit of the killed servers")
         .await(() -> killed.stream().noneMatch(ServerProcess::isAlive), () -> {});
     if (!noWait && killed.size() == 1 && hasQuorum(cluster)) {
@@ -68,12 +60,12 @@ public final class DevKill implements Callable<Integer> {
   }
 
   private void awaitReportedDown(LocalCluster cluster, LocalNode killed) {
-    context.terminal().note("waiting until the cluster detects the failure (skip with --no-wait)");
+    terminal().note("waiting until the cluster detects the failure (skip with --no-wait)");
     try (Skerry admin = cluster.admin(TIMEOUT)) {
       new Deadline(TIMEOUT, "failure detection")
           .await(() -> isReportedDown(admin.cluster(), killed.name()), () -> {});
     } catch (LocalClusterException e) {
-      context.terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
+      terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
     }
   }
 

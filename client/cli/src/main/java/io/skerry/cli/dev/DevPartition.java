@@ -1,9 +1,8 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -26,14 +24,13 @@ import picocli.CommandLine.Parameters;
       "The first partition restarts the servers one at a time behind a proxy. Requires Linux but"
           + " not root. skerry dev stop heals all partitions.",
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry dev partition leader:1 on",
       "  skerry dev partition s2 on",
       "  skerry dev partition s2 off",
       "  skerry dev partition all off"
     })
-public final class DevPartition implements Callable<Integer> {
+public final class DevPartition extends Subcommand {
   @Parameters(
       index = "0",
       paramLabel = "NODE",
@@ -50,15 +47,9 @@ public final class DevPartition implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevPartition(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     return switch (state) {
       case "on" -> isolate(cluster);
       case "off" -> reconnect(cluster);
@@ -68,17 +59,16 @@ public final class DevPartition implements Callable<Integer> {
   }
 
   private int isolate(LocalCluster cluster) throws IOException {
-    cluster.requireSeparateProcesses(context.command());
+    cluster.requireSeparateProcesses(context().command());
     if (cluster.processes().stream().noneMatch(ServerProcess::isAlive)) {
       throw CommandException.of("the cluster is not running; start it with: skerry dev start");
     }
     names(cluster); // validate the name before restarting anything
     RelayController relays = new RelayController(cluster);
-    relays.enable(new ShellLauncher(context));
+    relays.enable(new ShellLauncher(context()));
     List<String> names = names(cluster);
     relays.updateIsolatedNodes(isolated -> isolated.addAll(names));
-    Terminal terminal = context.terminal();
-    names.forEach(name -> terminal.line("isolated " + name));
+    names.forEach(name -> printLine("isolated " + name));
     return ExitCode.DONE;
   }
 
@@ -96,7 +86,7 @@ public final class DevPartition implements Callable<Integer> {
       }
     }
     relays.updateIsolatedNodes(current -> current.removeAll(names));
-    names.forEach(name -> context.terminal().line("reconnected " + name));
+    names.forEach(name -> printLine("reconnected " + name));
     return ExitCode.DONE;
   }
 

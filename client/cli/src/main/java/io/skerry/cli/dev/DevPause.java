@@ -1,9 +1,8 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -12,9 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "pause",
     header = "Pause servers (SIGSTOP).",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry dev pause s1", "  skerry dev pause leader:1", "  skerry dev pause all"})
-public final class DevPause implements Callable<Integer> {
+public final class DevPause extends Subcommand {
   @Parameters(
       paramLabel = "NODE",
       description =
@@ -24,15 +22,9 @@ public final class DevPause implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevPause(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    Signals.send(context, directory.cluster(context), node, "STOP", "paused");
+    Signals.send(context(), directory.cluster(context()), node, "STOP", "paused");
     return ExitCode.DONE;
   }
 }

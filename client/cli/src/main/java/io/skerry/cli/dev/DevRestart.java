@@ -1,14 +1,13 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -17,9 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restart",
     header = "Restart servers, or start them if they are stopped.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry dev restart s1", "  skerry dev restart leader", "  skerry dev restart all"})
-public final class DevRestart implements Callable<Integer> {
+public final class DevRestart extends Subcommand {
   @Parameters(
       paramLabel = "NODE",
       description =
@@ -29,15 +27,9 @@ public final class DevRestart implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevRestart(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     cluster.layout().requireCompatible();
     List<ServerProcess> processes = cluster.select(node);
     cluster.withLock(
@@ -45,11 +37,11 @@ public final class DevRestart implements Callable<Integer> {
           ClusterStop.stop(processes);
           RelayController relays = new RelayController(cluster);
           if (relays.isEnabled()) {
-            relays.start(new ShellLauncher(context));
+            relays.start(new ShellLauncher(context()));
           }
           for (ServerProcess process : processes) {
-            process.start(new ShellLauncher(context));
-            context.terminal().line("restarted " + process.node().name());
+            process.start(new ShellLauncher(context()));
+            printLine("restarted " + process.node().name());
           }
         });
     return ExitCode.DONE;

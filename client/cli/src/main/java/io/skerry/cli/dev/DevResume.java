@@ -1,9 +1,8 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -12,9 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "resume",
     header = "Resume paused servers (SIGCONT).",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry dev resume s1", "  skerry dev resume leader:1", "  skerry dev resume all"})
-public final class DevResume implements Callable<Integer> {
+public final class DevResume extends Subcommand {
   @Parameters(
       paramLabel = "NODE",
       description =
@@ -24,15 +22,9 @@ public final class DevResume implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevResume(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    Signals.send(context, directory.cluster(context), node, "CONT", "resumed");
+    Signals.send(context(), directory.cluster(context()), node, "CONT", "resumed");
     return ExitCode.DONE;
   }
 }

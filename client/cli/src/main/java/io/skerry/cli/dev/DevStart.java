@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout.Description;
@@ -11,7 +11,6 @@ import io.skerry.localcluster.LocalPlan;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -24,13 +23,12 @@ import picocli.CommandLine.Option;
     description =
         "Without options, starts the existing cluster or standalone server. With options, converts"
             + " a standalone server to a multi-process cluster and replicates its data.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry dev start",
       "  skerry dev start --metadata 3 --storage 4 --sites 2",
       "  SKERRY_SERVER_OPTS=-XX:+TieredCompilation skerry dev start   best for sustained load"
     })
-public final class DevStart implements Callable<Integer> {
+public final class DevStart extends Subcommand {
   private static final int METADATA = 3;
   private static final int STORAGE = 3;
 
@@ -51,36 +49,28 @@ public final class DevStart implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext context;
-
-  public DevStart(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     LocalPlan plan =
         new LocalPlan(
             metadata.orElse(METADATA), storage.orElse(STORAGE), worker.orElse(1), sites.orElse(1));
     Optional<Description> existing = cluster.layout().read();
     boolean sized = Stream.of(metadata, storage, worker, sites).anyMatch(Optional::isPresent);
     if (sized && existing.filter(Description::standalone).isPresent()) {
-      new ClusterStart(cluster, new ShellLauncher(context)).grow(plan);
+      new ClusterStart(cluster, new ShellLauncher(context())).grow(plan);
     } else {
       existing.ifPresent(this::requireMatchingOptions);
-      new ClusterStart(cluster, new ShellLauncher(context)).run(plan);
+      new ClusterStart(cluster, new ShellLauncher(context())).run(plan);
     }
-    AotTrainingLauncher.start(context, cluster.layout().dir());
-    context.terminal().line("");
-    new StatusText(cluster).print(context.terminal());
-    context.terminal().line("");
+    AotTrainingLauncher.start(context(), cluster.layout().dir());
+    printLine("");
+    new StatusText(cluster).print(terminal());
+    printLine("");
     if (directory.value().isPresent()) {
-      context.terminal().line("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
+      printLine("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
     }
-    context
-        .terminal()
-        .line("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(context.command()));
+    printLine("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(context().command()));
     return ExitCode.DONE;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
@@ -9,7 +9,6 @@ import io.skerry.localcluster.ServerProcess;
 import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -17,20 +16,13 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "stop",
     header = "Stop the local cluster and keep its data.",
-    footerHeading = "%nExamples:%n",
     footer = "  skerry dev stop")
-public final class DevStop implements Callable<Integer> {
+public final class DevStop extends Subcommand {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
-
-  private final CommandContext context;
-
-  public DevStop(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     new StandaloneProcess(cluster.layout()).awaitInitialized();
     cluster.layout().readOrFail();
     cluster.withLock(
@@ -42,9 +34,7 @@ public final class DevStop implements Callable<Integer> {
           new RelayController(cluster).stop();
           String forced =
               killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
-          context
-              .terminal()
-              .line("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
+          printLine("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
         });
     return ExitCode.DONE;
   }

@@ -1,7 +1,7 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
@@ -9,7 +9,6 @@ import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -17,23 +16,16 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "wipe",
     header = "Stop the local cluster and delete all its data.",
-    footerHeading = "%nExamples:%n",
     footer = "  skerry dev wipe")
-public final class DevWipe implements Callable<Integer> {
+public final class DevWipe extends Subcommand {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
-
-  private final CommandContext context;
-
-  public DevWipe(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context);
+    LocalCluster cluster = directory.cluster(context());
     Path dir = cluster.layout().dir();
     if (!Files.isDirectory(dir)) {
-      context.terminal().line("no cluster in " + dir);
+      printLine("no cluster in " + dir);
       return ExitCode.DONE;
     }
     cluster.withLock(
@@ -53,7 +45,7 @@ public final class DevWipe implements Callable<Integer> {
         Files.delete(dir);
       }
     }
-    context.terminal().line("wiped " + dir);
+    printLine("wiped " + dir);
     return ExitCode.DONE;
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.ClusterStop;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -39,12 +39,11 @@ import picocli.CommandLine.Option;
       "Run it after building or upgrading Skerry, and after changing the JDK.",
       "The caches are optional."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry warm                 after a build",
       "  sudo skerry warm            if root owns the installation"
     })
-public final class WarmCommand implements Callable<Integer> {
+public final class WarmCommand extends Subcommand {
   /// Uses two metadata servers to exercise both the leader and the follower code.
   private static final LocalPlan PLAN = new LocalPlan(2, 1, 1, 1);
 
@@ -65,11 +64,9 @@ public final class WarmCommand implements Callable<Integer> {
       description = "Run only the training workload.")
   private Optional<String> trainingDir = Optional.empty();
 
-  private final CommandContext context;
   private final InProcessRunner runner;
 
-  public WarmCommand(CommandContext context, InProcessRunner runner) {
-    this.context = context;
+  public WarmCommand(InProcessRunner runner) {
     this.runner = runner;
   }
 
@@ -78,7 +75,7 @@ public final class WarmCommand implements Callable<Integer> {
     if (trainingDir.isPresent()) {
       return new AotTrainingRun(runner, Path.of(trainingDir.get())).run();
     }
-    Path libraries = context.distributionOrFail().resolve("lib");
+    Path libraries = context().distributionOrFail().resolve("lib");
     if (!Files.isWritable(libraries)) {
       throw CommandException.of(
           libraries + ": not writable; run this as the owner of the distribution");
@@ -95,21 +92,19 @@ public final class WarmCommand implements Callable<Integer> {
         throw CommandException.of(
             "another skerry warm is running in " + libraries + "; wait for it to finish");
       }
-      AotTrainingDirectory.clearAbandoned(libraries, context.terminal());
+      AotTrainingDirectory.clearAbandoned(libraries, terminal());
       try (AotTrainingDirectory dir = AotTrainingDirectory.create(libraries)) {
         warm(dir);
       }
     }
-    context
-        .terminal()
-        .line(
-            "startup caches built in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
+    printLine(
+        "startup caches built in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
     return ExitCode.DONE;
   }
 
   private void warm(AotTrainingDirectory workspace) throws IOException {
     Path dir = workspace.path();
-    CommandContext recording = context.withVariable(ShellLauncher.RECORD, dir.toString());
+    CommandContext recording = context().withVariable(ShellLauncher.RECORD, dir.toString());
     LocalCluster cluster = new LocalCluster(workspace.layout());
     Files.createDirectories(cluster.layout().dir());
     String leader;
@@ -122,7 +117,7 @@ public final class WarmCommand implements Callable<Integer> {
       if (cluster.exists()) {
         List<String> killed = ClusterStop.stop(cluster.processes(), TIMEOUT);
         if (!killed.isEmpty()) {
-          context.terminal().error(String.join(" ", killed) + ": killed after shutdown timed out");
+          terminal().error(String.join(" ", killed) + ": killed after shutdown timed out");
         }
       }
     }
@@ -138,14 +133,14 @@ public final class WarmCommand implements Callable<Integer> {
     launch(cluster, Map.of(), "warm", "--train", dir.toString());
     // Train the CLI cache on one short command, because a larger cache slows every start. The
     // launcher script builds it, since it knows the JVM options.
-    Files.deleteIfExists(context.distributionOrFail().resolve("lib").resolve("cli.aot"));
+    Files.deleteIfExists(context().distributionOrFail().resolve("lib").resolve("cli.aot"));
     launch(cluster, Map.of("SKERRY_TRAIN", "1"), "ls", "-l", "/demo");
   }
 
   private void launch(LocalCluster cluster, Map<String, String> variables, String... args)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(context.distributionOrFail().resolve("bin").resolve("skerry").toString());
+    command.add(context().distributionOrFail().resolve("bin").resolve("skerry").toString());
     command.addAll(List.of(args));
     ProcessBuilder builder =
         new ProcessBuilder(command)
@@ -198,7 +193,7 @@ public final class WarmCommand implements Callable<Integer> {
     Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
     Files.move(
         cache,
-        ServerJvm.cache(context, role),
+        ServerJvm.cache(context(), role),
         StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
   }

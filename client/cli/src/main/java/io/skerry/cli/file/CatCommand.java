@@ -1,13 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -15,23 +13,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cat",
     header = "Write files to standard output.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry cat /demo/notes.txt", "  skerry cat /demo/part-* | gzip > all.gz"})
-public final class CatCommand implements Callable<Integer> {
+public final class CatCommand extends PathCommand {
   private static final int BUFFER_BYTES = 256 * 1024;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public CatCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
-    return ForEachPath.run(context, paths, this::write);
+    return forEachPath(paths, this::write);
   }
 
   private void write(FileSystem files, RemotePath path) throws IOException {
@@ -39,8 +30,8 @@ public final class CatCommand implements Callable<Integer> {
     try (FileReader reader = files.open(path.path());
         InputStream stream = reader.stream()) {
       for (int n = stream.read(buffer); n >= 0; n = stream.read(buffer)) {
-        context.terminal().out().write(buffer, 0, n);
-        if (context.terminal().hasOutputError()) {
+        terminal().out().write(buffer, 0, n);
+        if (terminal().hasOutputError()) {
           return;
         }
       }

@@ -1,13 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,14 +14,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "chmod",
     header = "Change permission bits.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry chmod 640 /demo/report.pdf",
       "  skerry chmod u+x,go-w /demo/run.sh",
       "  skerry chmod -R a+rX /demo/photos",
       "  skerry chmod -- -w /demo/report.pdf"
     })
-public final class ChangeModeCommand implements Callable<Integer> {
+public final class ChangeModeCommand extends PathCommand {
   @Option(
       names = {"-R", "--recursive"},
       description = "Change directories and their contents recursively.")
@@ -42,16 +39,10 @@ public final class ChangeModeCommand implements Callable<Integer> {
       description = "Files or directories to change.")
   private List<String> paths = List.of();
 
-  private final ForEachPath pathRunner;
-
-  public ChangeModeCommand(CommandContext context) {
-    this.pathRunner = new ForEachPath(context);
-  }
-
   @Override
   public Integer call() {
     ModeChange change = ModeChange.parse(mode);
-    return pathRunner.run(paths, (files, path) -> change(files, path, change));
+    return forEachPath(paths, (files, path) -> change(files, path, change));
   }
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
@@ -63,6 +54,6 @@ public final class ChangeModeCommand implements Callable<Integer> {
             files.setMode(entry, change.apply(status.mode(), status.isDirectory()));
           }
         };
-    new TreeChange(pathRunner, files, setMode).run(start, recursive);
+    new TreeChange(this, files, setMode).run(start, recursive);
   }
 }

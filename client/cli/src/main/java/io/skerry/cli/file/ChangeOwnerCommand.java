@@ -1,14 +1,12 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,13 +15,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "chown",
     header = "Change owner and group.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin chown bob /demo/report.pdf",
       "  skerry --as admin chown -R bob:staff /demo/photos",
       "  skerry chown :staff /demo/report.pdf"
     })
-public final class ChangeOwnerCommand implements Callable<Integer> {
+public final class ChangeOwnerCommand extends PathCommand {
   @Option(
       names = {"-R", "--recursive"},
       description = "Change directories and their contents recursively.")
@@ -47,12 +44,6 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
       description = "Files or directories to change.")
   private List<String> paths = List.of();
 
-  private final ForEachPath pathRunner;
-
-  public ChangeOwnerCommand(CommandContext context) {
-    this.pathRunner = new ForEachPath(context);
-  }
-
   @Override
   public Integer call() {
     int colon = owner.indexOf(':');
@@ -61,7 +52,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
     if (user.isEmpty() && group.isEmpty()) {
       throw CommandException.usage("chown: expected OWNER, :GROUP or OWNER:GROUP");
     }
-    return pathRunner.run(paths, (files, path) -> change(files, path, user, group));
+    return forEachPath(paths, (files, path) -> change(files, path, user, group));
   }
 
   private static Optional<String> nonEmpty(String text) {
@@ -72,7 +63,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
     LinkPolicy links = noDereference || recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW;
-    new TreeChange(pathRunner, files, (entry, _) -> files.setOwner(entry, user, group, links))
+    new TreeChange(this, files, (entry, _) -> files.setOwner(entry, user, group, links))
         .run(files.stat(path.path()), recursive);
   }
 }

@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,9 +22,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "checksum",
     header = "Print SHA-256 digests, in the format of sha256sum.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry checksum /demo/backup.tar", "  skerry checksum -r /demo/photos"})
-public final class ChecksumCommand implements Callable<Integer> {
+public final class ChecksumCommand extends PathCommand {
   private static final int BUFFER_BYTES = 256 * 1024;
   private static final int MAX_CONCURRENT_FILES = 16;
 
@@ -44,20 +41,13 @@ public final class ChecksumCommand implements Callable<Integer> {
       description = "Files to checksum, or directories with -r.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-  private final ForEachPath pathRunner;
   private final List<Map<String, Object>> results = new ArrayList<>();
-
-  public ChecksumCommand(CommandContext context) {
-    this.context = context;
-    this.pathRunner = new ForEachPath(context);
-  }
 
   @Override
   public Integer call() {
-    int exitCode = pathRunner.run(paths, this::checksumPath);
+    int exitCode = forEachPath(paths, this::checksumPath);
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -78,10 +68,10 @@ public final class ChecksumCommand implements Callable<Integer> {
       TreeVisitor.Visitor add =
           (entry, depth) -> {
             if (entry.isRegular()) {
-              digests.add(pathRunner.reportingInOrder(() -> read(files, entry.path())));
+              digests.add(reportingInOrder(() -> read(files, entry.path())));
             }
           };
-      new TreeVisitor(pathRunner, Integer.MAX_VALUE, add).walk(files, start);
+      new TreeVisitor(this, Integer.MAX_VALUE, add).walk(files, start);
     }
   }
 
@@ -94,7 +84,7 @@ public final class ChecksumCommand implements Callable<Integer> {
     if (json) {
       results.add(Json.object("path", path, "sha256", digest));
     } else {
-      context.terminal().line(digest + "  " + path);
+      printLine(digest + "  " + path);
     }
   }
 

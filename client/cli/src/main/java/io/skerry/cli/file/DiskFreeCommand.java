@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
@@ -12,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,9 +19,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "df",
     header = "Show capacity and free space.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry df -h", "  skerry df --json /demo"})
-public final class DiskFreeCommand implements Callable<Integer> {
+public final class DiskFreeCommand extends PathCommand {
   private static final long KIB = 1024;
 
   @Option(
@@ -37,23 +34,18 @@ public final class DiskFreeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Namespaces (default: all).")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
   private final List<Map<String, Object>> results = new ArrayList<>();
-
-  public DiskFreeCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() {
     Table table =
         new Table(
             "Namespace", "Size", "Used", "Available", "Use%", "Replicas", "Files", "Data", "Quota");
-    int exitCode = ForEachPath.run(context, paths, (files, path) -> measure(files, path, table));
+    int exitCode = forEachPath(paths, (files, path) -> measure(files, path, table));
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     } else if (!results.isEmpty()) {
-      table.print(context.terminal());
+      table.print(terminal());
     }
     return exitCode;
   }

@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,9 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "du",
     header = "Show the size of directory trees, excluding replication.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry du -sh /demo", "  skerry du -h /demo/photos"})
-public final class DiskUsageCommand implements Callable<Integer> {
+public final class DiskUsageCommand extends PathCommand {
   private static final long KIB = 1024;
 
   @Option(
@@ -52,14 +49,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-  private final ForEachPath pathRunner;
   private final List<Map<String, Object>> results = new ArrayList<>();
-
-  public DiskUsageCommand(CommandContext context) {
-    this.context = context;
-    this.pathRunner = new ForEachPath(context);
-  }
 
   /// The total size and file count of a tree.
   private record Usage(long bytes, long files) {
@@ -70,9 +60,9 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int exitCode = pathRunner.run(paths, this::measure);
+    int exitCode = forEachPath(paths, this::measure);
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -118,9 +108,9 @@ public final class DiskUsageCommand implements Callable<Integer> {
     try {
       return usage(directory.status(), directory.entries());
     } catch (UncheckedIOException e) {
-      pathRunner.reportOrRethrow(FailureReason.cause(e));
+      reportOrRethrow(FailureReason.cause(e));
     } catch (IOException e) {
-      pathRunner.reportOrRethrow(e);
+      reportOrRethrow(e);
     }
     return new Usage(0, 0);
   }
@@ -131,6 +121,6 @@ public final class DiskUsageCommand implements Callable<Integer> {
       return;
     }
     String size = Long.toString(bytes ? usage.bytes() : (usage.bytes() + KIB - 1) / KIB);
-    context.terminal().line((human ? Quantity.formatBytes(usage.bytes()) : size) + '\t' + path);
+    printLine((human ? Quantity.formatBytes(usage.bytes()) : size) + '\t' + path);
   }
 }

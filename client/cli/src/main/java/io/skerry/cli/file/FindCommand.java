@@ -1,9 +1,7 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -15,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -25,13 +22,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "find",
     header = "Search for files in directory trees.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry find /demo -name '*.jpg'",
       "  skerry find /demo -type f -size +100M",
       "  skerry find /demo -maxdepth 1 -type d --json"
     })
-public final class FindCommand implements Callable<Integer> {
+public final class FindCommand extends PathCommand {
   @Option(
       names = "-name",
       paramLabel = "PATTERN",
@@ -71,21 +67,13 @@ public final class FindCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to search.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-  private final ForEachPath pathRunner;
-
-  public FindCommand(CommandContext context) {
-    this.context = context;
-    this.pathRunner = new ForEachPath(context);
-  }
-
   @Override
   public Integer call() {
     Predicate<FileStatus> filter = byName().and(byType()).and(bySize());
     List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = pathRunner.run(paths, (files, path) -> find(files, path, filter, found));
+    int exitCode = forEachPath(paths, (files, path) -> find(files, path, filter, found));
     if (json) {
-      context.terminal().line(Json.text(found));
+      terminal().json(found);
     }
     return exitCode;
   }
@@ -104,13 +92,10 @@ public final class FindCommand implements Callable<Integer> {
           if (json) {
             found.add(StatusText.json(status));
           } else {
-            context
-                .terminal()
-                .out()
-                .print(context.terminal().sanitize(status.path()) + (nul ? '\0' : '\n'));
+            terminal().out().print(terminal().sanitize(status.path()) + (nul ? '\0' : '\n'));
           }
         };
-    new TreeVisitor(pathRunner, maxDepth, print).walk(files, files.stat(path.path()));
+    new TreeVisitor(this, maxDepth, print).walk(files, files.stat(path.path()));
   }
 
   private Predicate<FileStatus> byName() {

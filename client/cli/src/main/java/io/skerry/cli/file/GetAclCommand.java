@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,27 +18,21 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "getfacl",
     header = "Show access control lists (ACLs).",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry getfacl /demo/photos", "  skerry getfacl --json /demo/report.pdf"})
-public final class GetAclCommand implements Callable<Integer> {
+public final class GetAclCommand extends PathCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
   private final List<Map<String, Object>> results = new ArrayList<>();
-
-  public GetAclCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(context, paths, this::show);
+    int exitCode = forEachPath(paths, this::show);
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -57,12 +49,12 @@ public final class GetAclCommand implements Callable<Integer> {
               "default", entries(acls.defaults())));
       return;
     }
-    context.terminal().line("# file: " + path.path());
-    context.terminal().line("# owner: " + acls.status().owner());
-    context.terminal().line("# group: " + acls.status().group());
+    printLine("# file: " + path.path());
+    printLine("# owner: " + acls.status().owner());
+    printLine("# group: " + acls.status().group());
     print("", acls.access());
     print("default:", acls.defaults());
-    context.terminal().line("");
+    printLine("");
   }
 
   private void print(String prefix, List<AclEntry> entries) {
@@ -77,7 +69,7 @@ public final class GetAclCommand implements Callable<Integer> {
       int effective = masked ? entry.permissions() & mask : entry.permissions();
       String note =
           effective == entry.permissions() ? "" : "\t#effective:" + AclText.permissions(effective);
-      context.terminal().line(prefix + AclText.format(entry) + note);
+      printLine(prefix + AclText.format(entry) + note);
     }
   }
 

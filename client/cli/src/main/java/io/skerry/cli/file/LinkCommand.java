@@ -1,13 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,13 +14,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ln",
     header = "Create a hard or symbolic link.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry ln /demo/report-7.pdf /demo/also.pdf",
       "  skerry ln -s report-7.pdf /demo/latest.pdf",
       "  skerry ln -sf ../b /demo/a/link"
     })
-public final class LinkCommand implements Callable<Integer> {
+public final class LinkCommand extends PathCommand {
   @Option(
       names = {"-s", "--symbolic"},
       description = "Create a symbolic link instead of a hard link.")
@@ -42,16 +39,10 @@ public final class LinkCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "LINK", description = "Path of the link.")
   private String link = "";
 
-  private final CommandContext context;
-
-  public LinkCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
-    return ForEachPath.run(
-        context, List.of(link), symbolic ? List.of() : List.of(target), this::createOrReplace);
+    return forEachPath(
+        List.of(link), symbolic ? List.of() : List.of(target), this::createOrReplace);
   }
 
   private void createOrReplace(FileSystem files, RemotePath path) throws IOException {

@@ -2,9 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Terminal;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -16,7 +13,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,14 +21,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "ls",
     header = "List directories.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry ls /                 list namespaces",
       "  skerry ls -l /demo",
       "  skerry ls -lhR /demo/photos",
       "  skerry ls --json /demo"
     })
-public final class ListCommand implements Callable<Integer> {
+public final class ListCommand extends PathCommand {
   /// Number of subdirectories per level whose first page is prefetched.
   private static final int PAGES_AHEAD = 8;
 
@@ -85,21 +80,14 @@ public final class ListCommand implements Callable<Integer> {
       description = "Files or directories to list (default: /).")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-  private final ForEachPath pathRunner;
   private final List<Map<String, Object>> results = new ArrayList<>();
   private boolean first = true;
 
-  public ListCommand(CommandContext context) {
-    this.context = context;
-    this.pathRunner = new ForEachPath(context);
-  }
-
   @Override
   public Integer call() {
-    int exitCode = pathRunner.run(paths, this::list);
+    int exitCode = forEachPath(paths, this::list);
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -136,9 +124,8 @@ public final class ListCommand implements Callable<Integer> {
 
   private void printDirectory(FileSystem files, RemotePath path, List<FileStatus> entries)
       throws IOException {
-    Terminal terminal = context.terminal();
     if (!json && (recursive || paths.size() > 1)) {
-      terminal.line((first ? "" : "\n") + path.path() + ':');
+      printLine((first ? "" : "\n") + path.path() + ':');
       first = false;
     }
     List<FileStatus> visible = new ArrayList<>();
@@ -152,8 +139,7 @@ public final class ListCommand implements Callable<Integer> {
     if (recursive) {
       try (OrderedPrefetcher subdirectories = new OrderedPrefetcher(PAGES_AHEAD)) {
         for (FileStatus entry : visible.stream().filter(FileStatus::isDirectory).toList()) {
-          subdirectories.add(
-              pathRunner.reportingInOrder(() -> prefetch(files, path.child(entry.name()))));
+          subdirectories.add(reportingInOrder(() -> prefetch(files, path.child(entry.name()))));
         }
       }
     }
@@ -180,9 +166,9 @@ public final class ListCommand implements Callable<Integer> {
     if (json) {
       entries.forEach(entry -> results.add(StatusText.json(entry)));
     } else if (detailed) {
-      StatusText.lines(entries, names, human).forEach(context.terminal()::line);
+      StatusText.lines(entries, names, human).forEach(this::printLine);
     } else {
-      names.forEach(context.terminal()::line);
+      names.forEach(this::printLine);
     }
   }
 }

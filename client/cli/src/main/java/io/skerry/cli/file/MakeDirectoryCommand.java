@@ -1,13 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,9 +14,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mkdir",
     header = "Create directories.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry mkdir /demo/photos", "  skerry mkdir -p -m 750 /demo/photos/2026/summer"})
-public final class MakeDirectoryCommand implements Callable<Integer> {
+public final class MakeDirectoryCommand extends PathCommand {
   private static final int MODE = 0755;
   private static final int UMASK = 022;
 
@@ -36,20 +33,13 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to create.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public MakeDirectoryCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     // Without --mode, the conventional umask applies unless a default ACL overrides it.
     int umask = mode.isPresent() ? 0 : UMASK;
     int requestedMode =
         mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE | UMASK);
-    return ForEachPath.run(
-        context, paths, (files, path) -> create(files, path, requestedMode, umask));
+    return forEachPath(paths, (files, path) -> create(files, path, requestedMode, umask));
   }
 
   private void create(FileSystem files, RemotePath path, int requestedMode, int umask)

@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -11,7 +10,6 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,14 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "mv",
     header = "Rename or move files and directories within a namespace.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry mv /demo/draft.txt /demo/final.txt",
       "  skerry mv /demo/a.jpg /demo/b.jpg /demo/photos",
       "  skerry mv -n /demo/a /demo/b       fail if /demo/b exists",
       "  skerry mv --exchange /demo/current /demo/next"
     })
-public final class MoveCommand implements Callable<Integer> {
+public final class MoveCommand extends PathCommand {
   @Option(
       names = {"-f", "--force"},
       description = "Overwrite existing files (the default).")
@@ -53,12 +50,6 @@ public final class MoveCommand implements Callable<Integer> {
       description = "Paths to move, followed by the destination.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public MoveCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     if (force && noClobber) {
@@ -73,8 +64,8 @@ public final class MoveCommand implements Callable<Integer> {
     if (noTargetDirectory && sources.size() > 1) {
       throw CommandException.usage("mv: -T requires exactly one source");
     }
-    return ForEachPath.run(
-        context, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
+    return forEachPath(
+        sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
   }
 
   private void move(FileSystem files, RemotePath source, RemotePath target) throws IOException {

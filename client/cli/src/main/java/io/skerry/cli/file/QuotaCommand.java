@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileSystem;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,13 +26,12 @@ import picocli.CommandLine.Parameters;
           + " background scan. Large trees must be copied into a quota directory rather than moved,"
           + " as if it were a separate file system."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry quota /demo/projects/ice",
       "  skerry --as admin quota --space 500G --inodes 1000000 /demo/projects/ice",
       "  skerry --as admin quota --space none /demo/projects/ice"
     })
-public final class QuotaCommand implements Callable<Integer> {
+public final class QuotaCommand extends PathCommand {
   @Option(
       names = "--space",
       paramLabel = "SIZE",
@@ -56,18 +53,13 @@ public final class QuotaCommand implements Callable<Integer> {
       description = "Directories, or paths inside them.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
   private final List<Map<String, Object>> results = new ArrayList<>();
-
-  public QuotaCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(context, paths, this::process);
+    int exitCode = forEachPath(paths, this::process);
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -81,7 +73,7 @@ public final class QuotaCommand implements Callable<Integer> {
       quota.ifPresent(status -> results.add(toJson(path, status)));
     } else {
       String message = quota.map(QuotaCommand::summary).orElse("no directory quota applies");
-      context.terminal().line(path + ": " + message);
+      printLine(path + ": " + message);
     }
   }
 

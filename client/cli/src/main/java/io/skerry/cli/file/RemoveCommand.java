@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -9,7 +8,6 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,14 +16,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rm",
     header = "Remove files and directories.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry rm /demo/old.txt",
       "  skerry rm -r /demo/photos",
       "  skerry rm -f /demo/maybe",
       "  skerry rm -r --skip-trash /demo/scratch"
     })
-public final class RemoveCommand implements Callable<Integer> {
+public final class RemoveCommand extends PathCommand {
   @Option(
       names = {"-r", "-R", "--recursive"},
       description = "Remove directories and their contents recursively.")
@@ -49,18 +46,12 @@ public final class RemoveCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories to remove.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public RemoveCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     if (emptyDirectories && skipTrash && !recursive) {
       throw CommandException.usage("rm: --skip-trash requires -r to remove a directory");
     }
-    return ForEachPath.run(context, paths, this::remove);
+    return forEachPath(paths, this::remove);
   }
 
   private void remove(FileSystem files, RemotePath path) throws IOException {

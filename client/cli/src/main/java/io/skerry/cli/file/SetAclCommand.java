@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,14 +17,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "setfacl",
     header = "Modify access control lists (ACLs).",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry setfacl -m user:bob:rw- /demo/report.pdf",
       "  skerry setfacl -R -m group:staff:r-x,d:group:staff:r-x /demo/photos",
       "  skerry setfacl -x user:bob /demo/report.pdf",
       "  skerry setfacl -b /demo/report.pdf       keep only the permission bits"
     })
-public final class SetAclCommand implements Callable<Integer> {
+public final class SetAclCommand extends PathCommand {
   @Option(
       names = {"-m", "--modify"},
       paramLabel = "ENTRIES",
@@ -59,12 +56,6 @@ public final class SetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final ForEachPath pathRunner;
-
-  public SetAclCommand(CommandContext context) {
-    this.pathRunner = new ForEachPath(context);
-  }
-
   @Override
   public Integer call() {
     if (modify.isEmpty() && remove.isEmpty() && !removeAll && !removeDefault) {
@@ -74,7 +65,7 @@ public final class SetAclCommand implements Callable<Integer> {
     modify.ifPresent(text -> toSet.addAll(AclText.parse(text, /* withPermissions= */ true)));
     List<AclText.EntrySpec> toRemove = new ArrayList<>();
     remove.ifPresent(text -> toRemove.addAll(AclText.parse(text, /* withPermissions= */ false)));
-    return pathRunner.run(paths, (files, path) -> change(files, path, toSet, toRemove));
+    return forEachPath(paths, (files, path) -> change(files, path, toSet, toRemove));
   }
 
   private void change(
@@ -89,7 +80,7 @@ public final class SetAclCommand implements Callable<Integer> {
             change(files, entry, status.isDirectory(), new AclChanges(toSet, toRemove));
           }
         };
-    new TreeChange(pathRunner, files, editAcl)
+    new TreeChange(this, files, editAcl)
         .run(
             files.stat(path.path(), recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW),
             recursive);

@@ -1,9 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Terminal;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -13,7 +10,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,14 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "stat",
     header = "Show a file's attributes.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry stat /demo/report.pdf",
       "  skerry stat -c '%%n %%s %%U:%%G %%a' /demo/report.pdf",
       "  skerry stat -L /demo/latest.pdf",
       "  skerry stat --json /demo"
     })
-public final class StatCommand implements Callable<Integer> {
+public final class StatCommand extends PathCommand {
   @Option(
       names = {"-c", "--format"},
       paramLabel = "FORMAT",
@@ -50,18 +45,12 @@ public final class StatCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public StatCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     List<Map<String, Object>> results = new ArrayList<>();
-    int exitCode = ForEachPath.run(context, paths, (files, path) -> show(files, path, results));
+    int exitCode = forEachPath(paths, (files, path) -> show(files, path, results));
     if (json) {
-      context.terminal().line(Json.text(results));
+      terminal().json(results);
     }
     return exitCode;
   }
@@ -72,27 +61,26 @@ public final class StatCommand implements Callable<Integer> {
     if (json) {
       results.add(StatusText.json(status));
     } else if (format.isPresent()) {
-      context.terminal().line(formatted(format.get(), status));
+      printLine(formatted(format.get(), status));
     } else {
       print(status);
     }
   }
 
   private void print(FileStatus status) {
-    Terminal terminal = context.terminal();
     String target = status.linkTarget().map(to -> " -> " + to).orElse("");
-    terminal.line("  File: " + status.path() + target);
-    terminal.line(
+    printLine("  File: " + status.path() + target);
+    printLine(
         String.format(
             Locale.ROOT, "  Size: %-15d Type: %s", status.size(), ModeText.typeName(status)));
-    terminal.line(
+    printLine(
         String.format(
             Locale.ROOT,
             " Inode: %-15d Links: %d  Version: %d",
             status.inode(),
             status.links(),
             status.version()));
-    terminal.line(
+    printLine(
         String.format(
             Locale.ROOT,
             "Access: (%04o/%s)  Uid: (%d/%s)  Gid: (%d/%s)",
@@ -102,9 +90,9 @@ public final class StatCommand implements Callable<Integer> {
             status.owner(),
             status.gid(),
             status.group()));
-    terminal.line("Access: " + StatusText.fullTime(status.atime()));
-    terminal.line("Modify: " + StatusText.fullTime(status.mtime()));
-    terminal.line("Change: " + StatusText.fullTime(status.ctime()));
+    printLine("Access: " + StatusText.fullTime(status.atime()));
+    printLine("Modify: " + StatusText.fullTime(status.mtime()));
+    printLine("Change: " + StatusText.fullTime(status.ctime()));
   }
 
   private static String formatted(String format, FileStatus status) {

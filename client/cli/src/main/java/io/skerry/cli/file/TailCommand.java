@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileReader;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,14 +17,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "tail",
     header = "Print the last lines of files.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry tail /demo/app.log            the last 10 lines",
       "  skerry tail -n 100 /demo/app.log",
       "  skerry tail -n +5 /demo/app.log      start at line 5",
       "  skerry tail -c 1K /demo/app.log"
     })
-public final class TailCommand implements Callable<Integer> {
+public final class TailCommand extends PathCommand {
   private static final int BLOCK_BYTES = 64 * 1024;
 
   @Option(
@@ -45,18 +42,13 @@ public final class TailCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
   private boolean first = true;
-
-  public TailCommand(CommandContext context) {
-    this.context = context;
-  }
 
   @Override
   public Integer call() {
     long amount = amount(bytes.orElse(lines));
     boolean fromStart = bytes.orElse(lines).startsWith("+");
-    return ForEachPath.run(context, paths, (files, path) -> write(files, path, amount, fromStart));
+    return forEachPath(paths, (files, path) -> write(files, path, amount, fromStart));
   }
 
   private static long amount(String text) {
@@ -68,7 +60,7 @@ public final class TailCommand implements Callable<Integer> {
       throws IOException {
     try (FileReader reader = files.open(path.path())) {
       if (paths.size() > 1) {
-        context.terminal().line((first ? "" : "\n") + "==> " + path.path() + " <==");
+        printLine((first ? "" : "\n") + "==> " + path.path() + " <==");
         first = false;
       }
       copy(reader, startOffset(reader, amount, fromStart));
@@ -139,8 +131,8 @@ public final class TailCommand implements Callable<Integer> {
     byte[] block = new byte[BLOCK_BYTES];
     try (InputStream stream = reader.stream(from)) {
       for (int n = stream.read(block); n >= 0; n = stream.read(block)) {
-        context.terminal().out().write(block, 0, n);
-        if (context.terminal().hasOutputError()) {
+        terminal().out().write(block, 0, n);
+        if (terminal().hasOutputError()) {
           return;
         }
       }

@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
@@ -19,7 +18,6 @@ import java.time.format.DateTimeFormatter;
 import java.time.temporal.TemporalAccessor;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,12 +26,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "touch",
     header = "Update file timestamps, or create empty files.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry touch /demo/new.txt",
       "  skerry touch -c -m -d 2026-01-31T12:00:00Z /demo/report.pdf"
     })
-public final class TouchCommand implements Callable<Integer> {
+public final class TouchCommand extends PathCommand {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern(
           "[yyyy-MM-dd'T'HH:mm:ss[.SSSSSSSSS][.SSSSSS][.SSS][XXX]][yyyy-MM-dd"
@@ -59,16 +56,10 @@ public final class TouchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to update or create.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public TouchCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     Optional<Instant> time = date.map(TouchCommand::parseTime);
-    return ForEachPath.run(context, paths, (files, path) -> touch(files, path, time));
+    return forEachPath(paths, (files, path) -> touch(files, path, time));
   }
 
   static Instant parseTime(String text) {

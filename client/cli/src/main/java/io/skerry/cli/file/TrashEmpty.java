@@ -1,13 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.FileSystem;
 import io.skerry.client.TrashedFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -20,30 +18,23 @@ import picocli.CommandLine.Parameters;
           + " trees",
       "that other users deleted. To bypass the trash, use skerry rm --skip-trash."
     },
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
-public final class TrashEmpty implements Callable<Integer> {
+public final class TrashEmpty extends PathCommand {
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
       description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public TrashEmpty(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
-    return ForEachPath.run(context, paths, this::empty);
+    return forEachPath(paths, this::empty);
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {
     List<TrashedFile> found = new ArrayList<>();
     files.trash().list(path.path()).forEach(found::add);
     long purged = files.trash().purge(path.names().getFirst(), found);
-    context.terminal().line(path + ": " + purged + " permanently deleted");
+    printLine(path + ": " + purged + " permanently deleted");
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
@@ -13,7 +12,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,13 +20,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "list",
     header = "List restorable files, most recently deleted first.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry trash list /demo",
       "  skerry trash list /demo/photos -n 1000",
       "  skerry trash list --json /demo"
     })
-public final class TrashList implements Callable<Integer> {
+public final class TrashList extends PathCommand {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
@@ -48,24 +45,19 @@ public final class TrashList implements Callable<Integer> {
       description = "List entries deleted at or below these paths.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
   private final List<TrashedFile> found = new ArrayList<>();
   private boolean truncated;
 
-  public TrashList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(context, paths, this::list);
+    int exitCode = forEachPath(paths, this::list);
     if (json) {
-      context.terminal().line(Json.text(found.stream().map(TrashList::json).toList()));
+      terminal().json(found.stream().map(TrashList::json).toList());
     } else if (!found.isEmpty()) {
-      table().print(context.terminal());
+      table().print(terminal());
     }
     if (truncated) {
-      context.terminal().error("output truncated; use -n to show more entries");
+      terminal().error("output truncated; use -n to show more entries");
     }
     return exitCode;
   }

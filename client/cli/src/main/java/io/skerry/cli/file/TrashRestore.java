@@ -2,7 +2,6 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
@@ -17,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,14 +30,13 @@ import picocli.CommandLine.Parameters;
       "restored with its contents. Use -r for a tree that was deleted one entry at a time, for",
       "example by rm -r on a mount."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry trash restore /demo/photos",
       "  skerry trash restore -r --since 2h /demo/photos",
       "  skerry trash restore /demo/report.txt --to /demo/report.old",
       "  skerry trash restore /demo --id 17      ID from skerry trash list"
     })
-public final class TrashRestore implements Callable<Integer> {
+public final class TrashRestore extends PathCommand {
   @Option(
       names = {"-r", "-R", "--recursive"},
       description = "Restore all entries deleted at or below PATH.")
@@ -66,12 +63,6 @@ public final class TrashRestore implements Callable<Integer> {
       description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public TrashRestore(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     if (recursive && (id != 0 || !to.isEmpty())) {
@@ -81,8 +72,7 @@ public final class TrashRestore implements Callable<Integer> {
       throw CommandException.usage("trash restore: --id and --to require exactly one PATH");
     }
     List<String> targets = to.isEmpty() ? List.of() : List.of(to);
-    return ForEachPath.run(
-        context, paths, targets, recursive ? this::restoreAll : this::restoreOne);
+    return forEachPath(paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
   private Predicate<TrashedFile> ageFilter() {
@@ -120,7 +110,7 @@ public final class TrashRestore implements Callable<Integer> {
   }
 
   private void printRestored(FileStatus restored) {
-    context.terminal().line("restored " + restored.path());
+    printLine("restored " + restored.path());
   }
 
   private static FileStatus restoreInPlace(FileSystem files, TrashedFile file) throws IOException {
@@ -167,7 +157,7 @@ public final class TrashRestore implements Callable<Integer> {
           throw remote;
         }
         failedInodes.add(file.status().inode());
-        context.terminal().error(FailureReason.describe(e));
+        terminal().error(FailureReason.describe(e));
       }
     }
     if (!failedInodes.isEmpty()) {

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 final class TreeChange {
   private static final int HELPER_THREADS = 31;
 
-  private final ForEachPath pathRunner;
+  private final PathCommand command;
   private final FileSystem files;
   private final Change change;
   private final ParallelTraversal traversal = new ParallelTraversal(HELPER_THREADS);
@@ -32,9 +32,9 @@ final class TreeChange {
     void apply(String path, FileStatus entry) throws IOException;
   }
 
-  /// Creates a traversal that reports per-entry errors to `pathRunner`.
-  TreeChange(ForEachPath pathRunner, FileSystem files, Change change) {
-    this.pathRunner = pathRunner;
+  /// Creates a traversal that reports per-entry errors to `command`.
+  TreeChange(PathCommand command, FileSystem files, Change change) {
+    this.command = command;
     this.files = files;
     this.change = change;
   }
@@ -60,7 +60,7 @@ final class TreeChange {
 
   private void visit(FileStatus status) {
     try {
-      pathRunner.runEntry(() -> changeAll(PinnedPath.of(status), status));
+      command.runEntry(() -> changeAll(PinnedPath.of(status), status));
     } catch (IOException | RuntimeException | Error e) {
       outcome.completeExceptionally(e);
     }
@@ -73,7 +73,7 @@ final class TreeChange {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      pathRunner.reportOrRethrow(e); // another user's directory may contain the caller's files
+      command.reportOrRethrow(e); // another user's directory may contain the caller's files
     }
     if (status.isDirectory()) {
       Iterator<FileStatus> entries = files.list(path).iterator();

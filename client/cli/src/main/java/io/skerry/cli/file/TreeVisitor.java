@@ -8,9 +8,9 @@ import java.util.Iterator;
 
 /// Traverses a remote tree in pre-order.
 ///
-/// @param pathRunner receives errors for directories that cannot be listed
+/// @param command receives errors for directories that cannot be listed
 /// @param maxDepth maximum number of levels below the start
-record TreeVisitor(ForEachPath pathRunner, int maxDepth, Visitor visitor) {
+record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
   /// Callback for each entry.
   interface Visitor {
     void visit(FileStatus status, int depth) throws IOException;
@@ -30,7 +30,7 @@ record TreeVisitor(ForEachPath pathRunner, int maxDepth, Visitor visitor) {
       TreeEntry entry = entries.next();
       visitor.visit(entry.status(), depth);
       if (entry.status().isDirectory() && depth < maxDepth) {
-        pathRunner.runEntry(() -> visit(entry.entries(), depth + 1));
+        command.runEntry(() -> visit(entry.entries(), depth + 1));
       }
     }
   }

@@ -3,10 +3,10 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.Skerry;
@@ -19,7 +19,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -36,7 +35,6 @@ import picocli.CommandLine.Parameters;
       "Changes are retained for a week by default. To resume later, pass a cursor to --from. Each"
           + " --json event has a cursor, and --cursor prints the current one."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry watch /demo                        stream new changes in the namespace",
       "  skerry watch --json /demo/inbox           print one JSON object per change",
@@ -45,7 +43,7 @@ import picocli.CommandLine.Parameters;
       "  skerry watch --from $cursor --until-idle 2 /demo",
       "                                            print the changes since then and exit"
     })
-public final class WatchCommand implements Callable<Integer> {
+public final class WatchCommand extends Subcommand {
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
@@ -78,29 +76,23 @@ public final class WatchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "File or directory to watch.")
   private String path = "";
 
-  private final CommandContext context;
-
-  public WatchCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException, InterruptedException {
     if (count < 1 || idleSeconds.filter(seconds -> !(seconds > 0 && seconds < 1e9)).isPresent()) {
       throw CommandException.usage("watch: --count and --until-idle must be positive");
     }
     RemotePath watched = RemotePath.parse(path);
-    try (Skerry skerry = new Connections(context).open(List.of(watched));
+    try (Skerry skerry = new Connections(context()).open(List.of(watched));
         ChangeFeed feed =
             from.isPresent()
                 ? skerry.files().watch(watched.path(), from.get())
                 : skerry.files().watch(watched.path())) {
       if (printCursor) {
-        context.terminal().step(feed.cursor());
+        terminal().step(feed.cursor());
         return ExitCode.DONE;
       }
-      if (context.terminal().isInteractive()) {
-        context.terminal().note("watching " + watched.path() + " (press Ctrl-C to stop)");
+      if (terminal().isInteractive()) {
+        terminal().note("watching " + watched.path() + " (press Ctrl-C to stop)");
       }
       return follow(feed);
     }
@@ -115,13 +107,13 @@ public final class WatchCommand implements Callable<Integer> {
     while (true) {
       List<ChangeEvent> events = next(feed, wait);
       for (ChangeEvent event : events) {
-        context.terminal().line(json ? json(event) : text(event));
+        printLine(json ? json(event) : text(event));
         remaining--;
         if (remaining == 0) {
           return ExitCode.DONE;
         }
       }
-      if (context.terminal().hasOutputError() || (events.isEmpty() && idleSeconds.isPresent())) {
+      if (terminal().hasOutputError() || (events.isEmpty() && idleSeconds.isPresent())) {
         return ExitCode.DONE;
       }
     }
@@ -140,9 +132,7 @@ public final class WatchCommand implements Callable<Integer> {
           throw e;
         }
         if (!warned) {
-          context
-              .terminal()
-              .error(FailureReason.describe(e) + "; retrying, no changes will be missed");
+          terminal().error(FailureReason.describe(e) + "; retrying, no changes will be missed");
           warned = true;
         }
       }

@@ -1,5 +1,5 @@
 /// The file commands. Names and flags follow coreutils where it differs from `hdfs dfs`.
-/// `ForEachPath` provides the shared loop over path arguments and its error handling.
+/// `PathCommand` provides the shared loop over path arguments and its error handling.
 @NullMarked
 package io.skerry.cli.file;
 

@@ -2,9 +2,9 @@ package io.skerry.cli.mount;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.fuse.Mount;
 import io.skerry.fuse.MountOptions;
@@ -13,7 +13,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,14 +24,13 @@ import picocli.CommandLine.Parameters;
     description =
         "Runs in the background until skerry unmount DIR. Without allow_other, all access uses your"
             + " identity.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry mount /demo ~/demo",
       "  skerry mount -o ro,staleness=5s /demo/photos /mnt/photos",
       "  skerry --as gateway mount -o allow_other /demo /mnt/demo",
       "  skerry mount --foreground /demo /mnt/demo"
     })
-public final class MountCommand implements Callable<Integer> {
+public final class MountCommand extends Subcommand {
   @Option(
       names = "-o",
       paramLabel = "OPTION",
@@ -82,12 +80,6 @@ public final class MountCommand implements Callable<Integer> {
       description = "Mount point: an existing local directory.")
   private String dir = "";
 
-  private final CommandContext context;
-
-  public MountCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     RemotePath remote = RemotePath.parse(path);
@@ -95,15 +87,15 @@ public final class MountCommand implements Callable<Integer> {
       throw CommandException.usage("/: cannot be mounted; specify a namespace, for example /demo");
     }
     MountOptions mountOptions = MountArguments.parse(remote.path(), options);
-    Path local = MountArguments.mountPoint(context, dir);
+    Path local = MountArguments.mountPoint(context(), dir);
     if (!foreground) {
       BackgroundMount background =
-          new BackgroundMount(context, MountArguments.logFile(context, log), local);
+          new BackgroundMount(context(), MountArguments.logFile(context(), log), local);
       background.start(path, options);
       return ExitCode.DONE;
     }
     try (Skerry skerry =
-        new Connections(context)
+        new Connections(context())
             .openWithCaches(
                 List.of(remote),
                 mountOptions.metadataCacheBytes(),
@@ -121,6 +113,6 @@ public final class MountCommand implements Callable<Integer> {
   }
 
   private void logLine(String line) {
-    context.terminal().note(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+    terminal().note(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
   }
 }

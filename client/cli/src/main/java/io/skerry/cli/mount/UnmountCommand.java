@@ -1,11 +1,10 @@
 package io.skerry.cli.mount;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.fuse.linux.MountPoint;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,14 +14,13 @@ import picocli.CommandLine.Parameters;
     name = "unmount",
     aliases = "umount",
     header = "Unmount a Skerry file system.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry unmount ~/demo",
       "  skerry unmount -l ~/demo     even while files are open",
       "  skerry unmount -f ~/demo     even if it hangs",
       "  skerry umount ~/demo         alias of unmount"
     })
-public final class UnmountCommand implements Callable<Integer> {
+public final class UnmountCommand extends Subcommand {
   @Option(
       names = {"-l", "--lazy"},
       description = "Detach immediately. Open files remain usable until closed.")
@@ -38,24 +36,18 @@ public final class UnmountCommand implements Callable<Integer> {
   @Parameters(paramLabel = "DIR", arity = "1..*", description = "Mount points.")
   private List<String> dirs = List.of();
 
-  private final CommandContext context;
-
-  public UnmountCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() {
     int exitCode = ExitCode.DONE;
     for (String dir : dirs) {
       try {
-        MountPoint point = new MountPoint(MountArguments.mountPoint(context, dir));
+        MountPoint point = new MountPoint(MountArguments.mountPoint(context(), dir));
         if (force) {
           point.abort();
         }
         point.unmount(lazy || force);
       } catch (IOException e) {
-        context.terminal().error(String.valueOf(e.getMessage()));
+        terminal().error(String.valueOf(e.getMessage()));
         exitCode = ExitCode.FAILED;
       }
     }

@@ -8,7 +8,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import java.io.IOException;
@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -26,9 +25,8 @@ import picocli.CommandLine.Option;
     name = "quickstart",
     header = "Start a standalone server, store a directory tree, and read it back as another user.",
     description = "Uses the local cluster if there is one. Replaces /demo/quickstart.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry quickstart", "  skerry quickstart --dir /tmp/trial"})
-public final class QuickstartCommand implements Callable<Integer> {
+public final class QuickstartCommand extends Subcommand {
   private static final String TARGET = "/demo/quickstart";
 
   /// Runs a command line in this process.
@@ -43,21 +41,17 @@ public final class QuickstartCommand implements Callable<Integer> {
       description = "Directory of the server (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
-  private final CommandContext context;
-  private final Terminal terminal;
   private final Runner runner;
   private int steps;
 
-  public QuickstartCommand(CommandContext context, Runner runner) {
-    this.context = context;
-    this.terminal = context.terminal();
+  public QuickstartCommand(Runner runner) {
     this.runner = runner;
   }
 
   @Override
   public Integer call() throws IOException {
     long begin = System.nanoTime();
-    LocalCluster cluster = DirectoryOption.cluster(context, directory);
+    LocalCluster cluster = DirectoryOption.cluster(context(), directory);
     Path dir = cluster.layout().dir();
     boolean existing = cluster.exists();
     step(
@@ -65,9 +59,9 @@ public final class QuickstartCommand implements Callable<Integer> {
             ? "Using the existing cluster in " + dir
             : "Starting a standalone server: metadata server, storage node and worker in one"
                 + " process");
-    new ClusterStart(cluster, new ShellLauncher(context)).runDemo();
-    Clients clients = new Clients(context, dir, runner);
-    SampleTree tree = SampleTree.choose(context);
+    new ClusterStart(cluster, new ShellLauncher(context())).runDemo();
+    Clients clients = new Clients(context(), dir, runner);
+    SampleTree tree = SampleTree.choose(context());
     if (existing) {
       clients.run("alice", "rm", "-r", "-f", TARGET).orFail();
     }
@@ -75,28 +69,30 @@ public final class QuickstartCommand implements Callable<Integer> {
     Path copy = Files.createTempDirectory("skerry-quickstart");
     try {
       step("Reading it back as user bob");
-      terminal.step("   " + clients.run("bob", "get", "-r", TARGET, copy.toString()).orFail());
+      terminal().step("   " + clients.run("bob", "get", "-r", TARGET, copy.toString()).orFail());
       compare(tree, copy.resolve("quickstart"));
     } finally {
       SampleTree.delete(copy);
     }
     showPermissions(clients, tree);
     suggest(cluster);
-    terminal.step(
-        "\nquickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
-    AotTrainingLauncher.start(context, dir);
+    terminal()
+        .step("\nquickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
+    AotTrainingLauncher.start(context(), dir);
     return ExitCode.DONE;
   }
 
   private void step(String text) {
     steps++;
-    terminal.step((steps == 1 ? "" : "\n") + steps + ". " + text);
+    terminal().step((steps == 1 ? "" : "\n") + steps + ". " + text);
   }
 
   private void store(Clients clients, SampleTree tree) throws IOException {
     step("Storing " + tree.root() + " as " + TARGET + ", as user alice");
-    terminal.step(
-        "   " + clients.run("alice", tree.putArguments(TARGET).toArray(String[]::new)).orFail());
+    terminal()
+        .step(
+            "   "
+                + clients.run("alice", tree.putArguments(TARGET).toArray(String[]::new)).orFail());
     if (tree.hasNonWorldReadableEntries()) {
       clients.run("alice", "chmod", "-R", "a+rX", TARGET).orFail();
     }
@@ -106,11 +102,11 @@ public final class QuickstartCommand implements Callable<Integer> {
     step("Comparing the SHA-256 digest of every file");
     List<String> differences = tree.differences(copy);
     if (!differences.isEmpty()) {
-      differences.stream().limit(10).forEach(difference -> terminal.line("   " + difference));
+      differences.stream().limit(10).forEach(difference -> printLine("   " + difference));
       throw CommandException.of(
           differences.size() + " differences between the original and the copy");
     }
-    terminal.step("   " + tree.fileCount() + " files, all equal; tree digest: " + tree.digest());
+    terminal().step("   " + tree.fileCount() + " files, all equal; tree digest: " + tree.digest());
   }
 
   private void showPermissions(Clients clients, SampleTree tree) {
@@ -120,15 +116,15 @@ public final class QuickstartCommand implements Callable<Integer> {
     if (result.exitCode() == ExitCode.DONE) {
       throw CommandException.of("bob's write was not refused");
     }
-    terminal.step("   refused: " + result.error());
+    terminal().step("   refused: " + result.error());
   }
 
   private void suggest(LocalCluster cluster) {
     step("Running servers");
-    new StatusText(cluster).print(terminal);
-    terminal.line("\nTry next:");
+    new StatusText(cluster).print(terminal());
+    printLine("\nTry next:");
     if (directory.isPresent()) {
-      terminal.line("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
+      printLine("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
     }
     suggest("ls -l " + TARGET, "list files as alice");
     suggest("health", "check the cluster");
@@ -139,6 +135,6 @@ public final class QuickstartCommand implements Callable<Integer> {
   }
 
   private void suggest(String arguments, String purpose) {
-    terminal.line("   %s %-44s  # %s".formatted(context.command(), arguments, purpose));
+    printLine("   %s %-44s  # %s".formatted(context().command(), arguments, purpose));
   }
 }

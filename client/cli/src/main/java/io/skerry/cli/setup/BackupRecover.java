@@ -1,11 +1,10 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,12 +19,11 @@ import picocli.CommandLine.Parameters;
             + " of each metadata group is used. Changes that reached no survivor are lost, even if"
             + " they were acknowledged. The data directories are not modified, but are temporarily"
             + " copied next to FILE, which needs as much free space.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry backup recover --quorum-lost last.skerry --master-key /safe/master.key \\",
       "         --from /var/lib/skerry/metadata/data"
     })
-public final class BackupRecover implements Callable<Integer> {
+public final class BackupRecover extends Subcommand {
   @Parameters(paramLabel = "FILE", description = "Backup file to write.")
   private String file = "";
 
@@ -51,19 +49,13 @@ public final class BackupRecover implements Callable<Integer> {
           "Confirm that quorum is permanently lost and that acknowledged changes may be missing.")
   boolean quorumLost;
 
-  private final CommandContext context;
-
-  public BackupRecover(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     List<String> arguments = new ArrayList<>(List.of("recover"));
     Stream.concat(Stream.of(file, masterKey), from.stream().distinct())
-        .forEach(path -> arguments.add(context.localPath(path).toString()));
-    MetadataTool.run(context, arguments);
-    context.terminal().line("wrote " + file + "; next: skerry backup restore");
+        .forEach(path -> arguments.add(context().localPath(path).toString()));
+    MetadataTool.run(context(), arguments);
+    printLine("wrote " + file + "; next: skerry backup restore");
     return ExitCode.DONE;
   }
 }

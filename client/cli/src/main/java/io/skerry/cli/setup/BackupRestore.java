@@ -1,15 +1,13 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -24,12 +22,11 @@ import picocli.CommandLine.Parameters;
             + " and DIR/keys to each new server's machine, as for skerry init. If the new servers"
             + " use the old addresses, storage nodes and clients reconnect automatically."
             + " Otherwise, update the storage nodes' configuration and restart them.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry backup restore monday.skerry --master-key /safe/master.key --dir new \\",
       "         --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a --metadata m3=10.0.1.1@b"
     })
-public final class BackupRestore implements Callable<Integer> {
+public final class BackupRestore extends Subcommand {
   private static final int TIMEOUT_SECONDS = 24 * 3_600;
 
   @Parameters(paramLabel = "FILE", description = "Backup file to restore.")
@@ -45,36 +42,29 @@ public final class BackupRestore implements Callable<Integer> {
 
   @Mixin private final InitialServers servers = new InitialServers();
 
-  private final CommandContext context;
-
-  public BackupRestore(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    Path backup = context.localPath(file);
+    Path backup = context().localPath(file);
     if (!Files.isReadable(backup) || Files.isDirectory(backup)) {
       throw CommandException.of(backup + ": not a readable file");
     }
-    Path key = servers.masterKey(context);
+    Path key = servers.masterKey(context());
     boolean copied = !Files.exists(key);
-    servers.importMasterKey(context, context.localPath(masterKey));
+    servers.importMasterKey(context(), context().localPath(masterKey));
     String cluster = "";
     try {
       Map<String, Object> source =
           Json.object("backup", backup.toString(), "masterKey", key.toString());
-      cluster = servers.write(context, source, TIMEOUT_SECONDS);
+      cluster = servers.write(context(), source, TIMEOUT_SECONDS);
     } finally {
       if (copied && cluster.isEmpty()) {
         Files.delete(key); // do not leave a possibly wrong key behind
       }
     }
-    Terminal terminal = context.terminal();
-    terminal.line("restored cluster " + cluster + " in " + servers.dir(context));
-    servers.printNextSteps(context);
-    terminal.line("users, permissions and revocations have reverted to the time of the backup;");
-    terminal.line("all join tokens and access tokens are invalid");
+    printLine("restored cluster " + cluster + " in " + servers.dir(context()));
+    servers.printNextSteps(context());
+    printLine("users, permissions and revocations have reverted to the time of the backup;");
+    printLine("all join tokens and access tokens are invalid");
     return ExitCode.DONE;
   }
 }

@@ -1,12 +1,11 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -21,12 +20,11 @@ import picocli.CommandLine.Parameters;
         "Use this if the last administrator's certificate has expired, or if all metadata servers"
             + " were offline when theirs expired. All other users and servers rejoin with a new"
             + " token.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry cert issue --offline admin admin /tmp/renewed --master-key /safe/master.key \\",
       "         --from /var/lib/skerry/metadata/data"
     })
-public final class CertIssue implements Callable<Integer> {
+public final class CertIssue extends Subcommand {
   @Parameters(index = "0", paramLabel = "ROLE", description = "admin or metadata.")
   private String role = "";
 
@@ -60,12 +58,6 @@ public final class CertIssue implements Callable<Integer> {
           "Sign with the CA key stored in the --from directory, without contacting the cluster.")
   boolean offline;
 
-  private final CommandContext context;
-
-  public CertIssue(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (!List.of("admin", "metadata").contains(role)) {
@@ -74,9 +66,9 @@ public final class CertIssue implements Callable<Integer> {
     }
     List<String> arguments = new ArrayList<>(List.of("issue-cert", role, name));
     Stream.of(dir, masterKey, from)
-        .forEach(path -> arguments.add(context.localPath(path).toString()));
-    MetadataTool.run(context, arguments);
-    context.terminal().line("wrote " + dir + "; replace the expired credentials with these files");
+        .forEach(path -> arguments.add(context().localPath(path).toString()));
+    MetadataTool.run(context(), arguments);
+    printLine("wrote " + dir + "; replace the expired credentials with these files");
     return ExitCode.DONE;
   }
 }

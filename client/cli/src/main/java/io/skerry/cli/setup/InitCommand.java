@@ -1,15 +1,13 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,14 +19,13 @@ import picocli.CommandLine.Option;
     description =
         "Afterward, copy DIR/NAME and DIR/keys to the same paths on each metadata server's machine"
             + " and run: skerry server metadata --config DIR/NAME/conf/metadata.yaml",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry init --dir /etc/skerry --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a \\",
       "              --metadata m3=10.0.1.1@b",
       "  skerry init --dir new --metadata m1=host1:9400",
       "  skerry init --dir new --metadata m1=host1 --master-key vault.key"
     })
-public final class InitCommand implements Callable<Integer> {
+public final class InitCommand extends Subcommand {
   private static final int MAX_DATA_GROUPS = 256;
   private static final int TIMEOUT_SECONDS = 60;
 
@@ -51,30 +48,21 @@ public final class InitCommand implements Callable<Integer> {
               + " generate a key).")
   private Optional<String> masterKey = Optional.empty();
 
-  private final CommandContext context;
-
-  public InitCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    if (dataGroups < 1 || dataGroups > MAX_DATA_GROUPS) {
-      throw CommandException.usage("--data-groups must be between 1 and " + MAX_DATA_GROUPS);
-    }
-    Path dir = servers.dir(context);
+    CommandException.requireInRange("--data-groups", dataGroups, 1, MAX_DATA_GROUPS);
+    Path dir = servers.dir(context());
     if (masterKey.isPresent()) {
-      servers.importMasterKey(context, context.localPath(masterKey.get()));
+      servers.importMasterKey(context(), context().localPath(masterKey.get()));
     }
-    Path key = servers.masterKey(context);
+    Path key = servers.masterKey(context());
     Map<String, Object> values = Json.object("dataGroups", dataGroups, "masterKey", key.toString());
     name.ifPresent(chosen -> values.put("cluster", chosen));
-    String cluster = servers.write(context, values, TIMEOUT_SECONDS);
-    Terminal terminal = context.terminal();
-    terminal.line("created cluster " + cluster + " in " + dir);
-    terminal.line("master key file: " + key + "; keep a copy outside the cluster");
-    servers.printNextSteps(context);
-    terminal.line("then add storage nodes: skerry --as admin token create storage s1 --site a");
+    String cluster = servers.write(context(), values, TIMEOUT_SECONDS);
+    printLine("created cluster " + cluster + " in " + dir);
+    printLine("master key file: " + key + "; keep a copy outside the cluster");
+    servers.printNextSteps(context());
+    printLine("then add storage nodes: skerry --as admin token create storage s1 --site a");
     return ExitCode.DONE;
   }
 }

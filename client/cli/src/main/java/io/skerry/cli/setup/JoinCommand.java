@@ -1,8 +1,8 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ClientConfigFile;
@@ -27,7 +27,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -40,14 +39,13 @@ import picocli.CommandLine.Parameters;
     description =
         "A user token adds an identity to your configuration file. A server token creates DIR/conf"
             + " with the server's certificates and configuration.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry join skj1.aGVsbG8...",
       "  skerry join skj1.aGVsbG8... --dir /etc/skerry/s1 --host 10.0.0.7",
       "  skerry join skj1.aGVsbG8... --dir /etc/skerry/m4 --host 10.0.0.8 \\",
       "              --master-key /etc/skerry/keys/master.key"
     })
-public final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand extends Subcommand {
   private static final int TIMEOUT_SECONDS = 30;
   private static final int STORAGE_PORT = 9410;
   private static final int METADATA_PORT = 9400;
@@ -107,15 +105,10 @@ public final class JoinCommand implements Callable<Integer> {
           "Monitoring port on the loopback address (default: PORT+2, or 9422 for a worker).")
   private Optional<Integer> statusPort = Optional.empty();
 
-  private final CommandContext context;
-
-  public JoinCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    if (directory.isPresent() && Files.exists(context.localPath(directory.get()).resolve("conf"))) {
+    if (directory.isPresent()
+        && Files.exists(context().localPath(directory.get()).resolve("conf"))) {
       throw CommandException.of(directory.get() + ": already contains a conf directory");
     }
     hostOption = hostOption.map(HostPort::stripBrackets);
@@ -133,8 +126,8 @@ public final class JoinCommand implements Callable<Integer> {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
     Duration timeout =
-        Duration.ofSeconds(context.globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
-    PendingKey pending = PendingKey.of(context, token);
+        Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
+    PendingKey pending = PendingKey.of(context(), token);
     JoinedIdentity identity = requestIdentity(pending, timeout);
     if (Role.parse(identity.role()).filter(Role::isServer).isPresent()) {
       configureServer(identity);
@@ -163,7 +156,7 @@ public final class JoinCommand implements Callable<Integer> {
   private void configureServer(JoinedIdentity identity) throws IOException {
     // The token is now consumed, so tolerate missing or superfluous options rather than lose the
     // identity.
-    Path dir = context.localPath(directory.orElse(identity.name()));
+    Path dir = context().localPath(directory.orElse(identity.name()));
     boolean worker = identity.role().equals(Role.WORKER.label());
     int port = portOption.orElse(identity.bootstrap().isPresent() ? METADATA_PORT : STORAGE_PORT);
     String host = hostOption.orElseGet(() -> localAddressFor(identity.metadataServers()));
@@ -177,26 +170,24 @@ public final class JoinCommand implements Callable<Integer> {
             new HostPort(host, joinPort.orElse(port + 1)).toString());
     Path key =
         masterKey
-            .map(context::localPath)
+            .map(context()::localPath)
             .orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
     NodeFiles.writeServer(dir, identity, addresses, key, learner);
     if (identity.bootstrap().isPresent() && !Files.exists(key)) {
-      context.terminal().line("copy the cluster's master key to " + key + ", mode 0600");
+      printLine("copy the cluster's master key to " + key + ", mode 0600");
     }
     Path config = dir.resolve("conf").resolve(identity.role() + ".yaml");
-    context.terminal().line("joined " + identity.cluster() + " as " + identity.name());
+    printLine("joined " + identity.cluster() + " as " + identity.name());
     if (!worker) {
-      context.terminal().line("advertised address: " + addresses.advertise());
+      printLine("advertised address: " + addresses.advertise());
     }
-    context
-        .terminal()
-        .line(
-            "start the server with: "
-                + context.command()
-                + " server "
-                + identity.role()
-                + " --config "
-                + config);
+    printLine(
+        "start the server with: "
+            + context().command()
+            + " server "
+            + identity.role()
+            + " --config "
+            + config);
   }
 
   /// Returns the local address that routes to one of the servers. Sends no packets.
@@ -229,16 +220,16 @@ public final class JoinCommand implements Callable<Integer> {
   }
 
   private void configureUser(JoinedIdentity identity) throws IOException {
-    Path config = ClientConfigFile.of(context.processEnvironment()).path().toAbsolutePath();
+    Path config = ClientConfigFile.of(context().processEnvironment()).path().toAbsolutePath();
     Path dir =
         config.resolveSibling("identities").resolve(identity.cluster()).resolve(identity.name());
     NodeFiles.writeIdentity(dir, identity);
     IdentityRegistration.register(
-        context,
+        context(),
         new IdentityRegistration.Entry(
             identity.cluster(), identity.metadataServers(), identity.name(), dir));
-    context.terminal().line("joined " + identity.cluster() + " as " + identity.name());
-    context.terminal().line("configuration file: " + config);
+    printLine("joined " + identity.cluster() + " as " + identity.name());
+    printLine("configuration file: " + config);
   }
 
   /// Reads only the first non-empty line, so that a pasted token does not need to be followed by

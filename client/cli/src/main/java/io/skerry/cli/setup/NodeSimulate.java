@@ -2,11 +2,11 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.SiteReplicasFormat;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.proto.types.SiteReplicas;
@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -33,14 +32,13 @@ import picocli.CommandLine.Option;
       "one. Changes nothing. Assumes that data is spread evenly over placement groups.",
       "Simulating 10,000 nodes takes about a minute."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry node simulate --add 2",
       "  skerry node simulate --drain s3,s4",
       "  skerry node simulate --site-replicas berlin=2,paris=1 --add 4 --site berlin",
       "  skerry node simulate --nodes 200 --sites 2 --racks 10 --capacity 40T --used 70 --add 20"
     })
-public final class NodeSimulate implements Callable<Integer> {
+public final class NodeSimulate extends Subcommand {
   private static final int MAX_NODES = 20_000;
   private static final int REPLICAS = 3;
 
@@ -101,12 +99,6 @@ public final class NodeSimulate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public NodeSimulate(CommandContext context) {
-    this.context = context;
-  }
-
   /// A storage node in the simulation. Sizes are in bytes.
   private record SimulatedNode(String name, String site, String rack, long capacity, long used) {}
 
@@ -116,7 +108,7 @@ public final class NodeSimulate implements Callable<Integer> {
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
       Files.writeString(spec, text);
-      MetadataTool.run(context, List.of("simulate", "--spec", spec.toString()));
+      MetadataTool.run(context(), List.of("simulate", "--spec", spec.toString()));
       return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);
@@ -167,7 +159,7 @@ public final class NodeSimulate implements Callable<Integer> {
 
   private List<SimulatedNode> clusterNodes() throws IOException {
     ClusterDescription description;
-    try (Skerry skerry = new Connections(context).open()) {
+    try (Skerry skerry = new Connections(context()).open()) {
       description = skerry.cluster().describe();
     }
     return description.nodes().stream()
@@ -224,10 +216,10 @@ public final class NodeSimulate implements Callable<Integer> {
   /// Returns templates for the added nodes, located at the site and rack that `--site` names, if
   /// any. That site or rack may be new.
   private List<SimulatedNode> templates(List<SimulatedNode> eligible, SiteReplicas constraint) {
-    if (add == 0 || context.globals().site().isEmpty()) {
+    if (add == 0 || context().globals().site().isEmpty()) {
       return eligible;
     }
-    String[] location = context.globals().site().get().split("/", 2);
+    String[] location = context().globals().site().get().split("/", 2);
     String site = location[0];
     if (!constraint.allows(site)) {
       throw CommandException.usage(

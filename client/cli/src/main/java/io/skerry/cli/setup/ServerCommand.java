@@ -1,13 +1,12 @@
 package io.skerry.cli.setup;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,13 +18,12 @@ import picocli.CommandLine.Parameters;
     description =
         "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other"
             + " JVM options.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry server standalone --dir /var/lib/skerry     (see: skerry server standalone --help)",
       "  skerry server metadata --config /etc/skerry/m1/conf/metadata.yaml",
       "  skerry server storage --config /etc/skerry/s1/conf/storage.yaml"
     })
-public final class ServerCommand implements Callable<Integer> {
+public final class ServerCommand extends Subcommand {
   @Parameters(
       paramLabel = "ROLE",
       description = "metadata, storage, worker, or standalone for all three in one process.")
@@ -38,21 +36,15 @@ public final class ServerCommand implements Callable<Integer> {
       description = "Server configuration file.")
   private String config = "";
 
-  private final CommandContext context;
-
-  public ServerCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     ServerRole serverRole = ServerRole.of(role);
-    Path file = context.localPath(config);
+    Path file = context().localPath(config);
     if (!Files.isReadable(file)) {
       throw CommandException.of(config + ": No such file or directory");
     }
     List<String> command =
-        ServerJvm.command(context, serverRole, List.of("--config", file.toString()));
+        ServerJvm.command(context(), serverRole, List.of("--config", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     HugePages.detect().configure(serverRole, builder.environment());
     Process process = builder.start();

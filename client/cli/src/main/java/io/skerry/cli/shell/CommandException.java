@@ -21,6 +21,13 @@ public final class CommandException extends RuntimeException {
     return new CommandException(message, ExitCode.USAGE);
   }
 
+  /// Throws a usage error unless an option's value is between `min` and `max`, inclusive.
+  public static void requireInRange(String option, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw usage(option + " must be between " + min + " and " + max);
+    }
+  }
+
   public int exitCode() {
     return exitCode;
   }

@@ -37,6 +37,11 @@ public final class Terminal {
     out.print('\n');
   }
 
+  /// Prints a value to standard output as one line of [Json].
+  public void json(Object value) {
+    line(Json.text(value));
+  }
+
   /// Replaces control characters if the output is a TTY, so that untrusted file names cannot inject
   /// escape sequences. Piped output is unchanged.
   public String sanitize(String text) {

@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -21,14 +20,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cp",
     header = "Copy files and directories within the cluster.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry cp /demo/a.txt /demo/b.txt",
       "  skerry cp -r -p /demo/photos /backup",
       "  skerry cp -r --reflink /demo/photos /demo/photos-before",
       "  skerry put FILE /demo      use put and get for local files"
     })
-public final class CopyCommand implements Callable<Integer> {
+public final class CopyCommand extends Subcommand {
   @Mixin private final TransferOptions options = new TransferOptions();
 
   @Option(
@@ -49,29 +47,23 @@ public final class CopyCommand implements Callable<Integer> {
       description = "Paths to copy, followed by the destination.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public CopyCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     List<RemotePath> all = new ArrayList<>(paths.stream().map(RemotePath::parse).toList());
     RemotePath target = all.removeLast();
     List<RemotePath> sources = List.copyOf(all);
     all.add(target);
-    try (Skerry skerry = new Connections(context).open(all)) {
+    try (Skerry skerry = new Connections(context()).open(all)) {
       FileSystem files = skerry.files();
       Optional<FileStatus> into = OverwritePolicy.targetDirectory(files, target, sources.size());
-      TransferJob job = new TransferJob(context, options, "copied");
+      TransferJob job = new TransferJob(context(), options, "copied");
       RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
       for (RemotePath source : sources) {
         Target destination = Target.ofArgument(target).orEntry(into, source.name());
         job.runSource(() -> copy(copy, files, source, destination));
       }
       int exitCode = job.finish();
-      if (options.json() || options.statistics() || context.terminal().isInteractive()) {
+      if (options.json() || options.statistics() || terminal().isInteractive()) {
         job.printSummary(skerry.statistics());
       }
       return exitCode;

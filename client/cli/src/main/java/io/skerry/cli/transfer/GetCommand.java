@@ -2,15 +2,14 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -23,13 +22,12 @@ import picocli.CommandLine.Parameters;
       "Preserves modes, modification times and symbolic links. Files appear only when complete.",
       "Clears the setuid and setgid bits of files, and does not follow links below TARGET."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry get /demo/report.pdf                 into the current directory",
       "  skerry get -r /demo/photos /tmp",
       "  skerry get -r --site b --stats /demo/photos copy"
     })
-public final class GetCommand implements Callable<Integer> {
+public final class GetCommand extends Subcommand {
   @Mixin private final TransferOptions options = new TransferOptions();
 
   @Parameters(
@@ -39,19 +37,13 @@ public final class GetCommand implements Callable<Integer> {
           "Cluster paths, followed by a local destination (default: the current directory).")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public GetCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     boolean hasTarget = paths.size() > 1;
     String targetArgument = hasTarget ? paths.getLast() : ".";
     List<RemotePath> sources =
         paths.subList(0, hasTarget ? paths.size() - 1 : 1).stream().map(RemotePath::parse).toList();
-    Path target = context.localPath(targetArgument);
+    Path target = context().localPath(targetArgument);
     boolean into = Files.isDirectory(target);
     if (!into && (sources.size() > 1 || targetArgument.endsWith("/"))) {
       throw CommandException.of(targetArgument + ": Not a directory");
@@ -60,9 +52,9 @@ public final class GetCommand implements Callable<Integer> {
     if (!into && (parent == null || !Files.isDirectory(parent))) {
       throw CommandException.of(targetArgument + ": No such file or directory");
     }
-    try (Skerry skerry = new Connections(context).open(sources)) {
+    try (Skerry skerry = new Connections(context()).open(sources)) {
       FileSystem files = skerry.files();
-      TransferJob job = new TransferJob(context, options, "fetched");
+      TransferJob job = new TransferJob(context(), options, "fetched");
       Download download = new Download(job, files);
       for (RemotePath source : sources) {
         job.runSource(

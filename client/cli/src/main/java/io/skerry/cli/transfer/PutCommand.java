@@ -2,8 +2,8 @@ package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -13,7 +13,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -29,14 +28,13 @@ import picocli.CommandLine.Parameters;
           + " not followed.",
       "If SOURCE is -, reads standard input and writes it to the file TARGET.",
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry put report.pdf /demo",
       "  skerry put -r photos /demo                 becomes /demo/photos",
       "  skerry put -r -f --parallel 8 site /demo/www",
       "  pg_dump shop | skerry put - /demo/shop.sql"
     })
-public final class PutCommand implements Callable<Integer> {
+public final class PutCommand extends Subcommand {
   @Mixin private final TransferOptions options = new TransferOptions();
 
   @Parameters(
@@ -46,20 +44,14 @@ public final class PutCommand implements Callable<Integer> {
       description = "Local paths, followed by a destination in the cluster.")
   private List<String> paths = List.of();
 
-  private final CommandContext context;
-
-  public PutCommand(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     RemotePath target = RemotePath.parse(paths.getLast());
     List<String> sources = paths.subList(0, paths.size() - 1);
-    try (Skerry skerry = new Connections(context).open(List.of(target))) {
+    try (Skerry skerry = new Connections(context()).open(List.of(target))) {
       FileSystem files = skerry.files();
       Optional<FileStatus> into = OverwritePolicy.targetDirectory(files, target, sources.size());
-      TransferJob job = new TransferJob(context, options, "stored");
+      TransferJob job = new TransferJob(context(), options, "stored");
       Upload upload = new Upload(job, files);
       for (String source : sources) {
         job.runSource(() -> put(upload, source, target, into));
@@ -86,7 +78,7 @@ public final class PutCommand implements Callable<Integer> {
       upload.stream(System.in, destination);
       return;
     }
-    Path source = context.localPath(argument);
+    Path source = context().localPath(argument);
     if (!Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandException.of(argument + ": No such file or directory");
     }

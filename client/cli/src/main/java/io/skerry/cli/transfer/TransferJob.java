@@ -217,7 +217,7 @@ final class TransferJob {
     double seconds = (System.nanoTime() - start) / 1e9;
     Terminal terminal = context.terminal();
     if (options.json()) {
-      terminal.line(Json.text(json(statistics, seconds)));
+      terminal.json(json(statistics, seconds));
       return;
     }
     if (options.quiet()) {

@@ -66,9 +66,7 @@ final class TransferOptions {
   }
 
   int parallel() {
-    if (parallel < 1 || parallel > MAX_PARALLEL) {
-      throw CommandException.usage("--parallel must be between 1 and " + MAX_PARALLEL);
-    }
+    CommandException.requireInRange("--parallel", parallel, 1, MAX_PARALLEL);
     return parallel;
   }
 

@@ -19,7 +19,8 @@ import picocli.CommandLine;
 class NodeSimulateTest {
   private static Map<String, Object> spec(String options) throws IOException {
     CommandContext context = CommandContext.ofProcess();
-    NodeSimulate command = new NodeSimulate(context);
+    NodeSimulate command = new NodeSimulate();
+    command.setContext(context);
     new CommandLine(command)
         .addMixin("globals", context.globals())
         .parseArgs(("--nodes 6 --sites 3 --capacity 1200 " + options).split(" ", -1));

@@ -1,18 +1,16 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,12 +23,11 @@ import picocli.CommandLine.Parameters;
         "The backup contains the directory trees, permissions, users, placement and wrapped keys."
             + " File data stays on the storage nodes. The backup is encrypted; restoring it"
             + " requires the cluster's master key.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",
       "  skerry --as admin backup create --keep 7 -f /backups/latest.skerry"
     })
-public final class BackupCreate implements Callable<Integer> {
+public final class BackupCreate extends Subcommand {
   private static final int MAX_DAYS = 3_650;
 
   @Parameters(
@@ -54,18 +51,12 @@ public final class BackupCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public BackupCreate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (days < 1 || days > MAX_DAYS) {
       throw CommandException.usage("--keep must be between 1 and " + MAX_DAYS + " days");
     }
-    Path target = context.localPath(file);
+    Path target = context().localPath(file);
     if (Files.isDirectory(target)) {
       throw CommandException.of(file + ": is a directory; specify a file name");
     }
@@ -77,20 +68,19 @@ public final class BackupCreate implements Callable<Integer> {
       throw CommandException.of(dir + ": no such directory");
     }
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
   }
 
   private void report(BackupStatus backup, Path target) throws IOException {
-    Terminal terminal = context.terminal();
     long bytes = Files.size(target);
     if (json) {
       Map<String, Object> object = BackupList.json(backup);
       object.putAll(Json.object("file", target, "bytes", bytes));
-      terminal.line(Json.text(object));
+      terminal().json(object);
       return;
     }
-    terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.formatBytes(bytes)));
-    terminal.line("data that this backup refers to is retained until " + backup.expires());
+    printLine("backup %d: %s, %s".formatted(backup.id(), target, Quantity.formatBytes(bytes)));
+    printLine("data that this backup refers to is retained until " + backup.expires());
   }
 }

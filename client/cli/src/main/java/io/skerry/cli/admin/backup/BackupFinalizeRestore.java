@@ -1,9 +1,8 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
 /// Ends the quarantine of unreferenced chunks that follows a restore.
@@ -14,22 +13,12 @@ import picocli.CommandLine.Command;
         "After a restore, storage nodes may hold data that was written after the backup or deleted"
             + " before it. This command deletes that data. Other backups of the original cluster"
             + " can then no longer be restored.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin backup finalize-restore"})
-public final class BackupFinalizeRestore implements Callable<Integer> {
-  private final CommandContext context;
-
-  public BackupFinalizeRestore(CommandContext context) {
-    this.context = context;
-  }
+public final class BackupFinalizeRestore extends AdminCommand {
 
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          cluster.backups().finalizeRestore();
-          context.terminal().line("restore finalized; unreferenced chunks are being deleted");
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    cluster.backups().finalizeRestore();
+    printLine("restore finalized; unreferenced chunks are being deleted");
   }
 }

@@ -1,9 +1,8 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -12,25 +11,14 @@ import picocli.CommandLine.Parameters;
     name = "release",
     header = "Stop retaining deleted data for a backup.",
     description = "Afterward, the backup can restore only files whose data still exists.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin backup release 3"})
-public final class BackupRelease implements Callable<Integer> {
+public final class BackupRelease extends AdminCommand {
   @Parameters(paramLabel = "ID", description = "Backup ID, as shown by skerry backup list.")
   private long id;
 
-  private final CommandContext context;
-
-  public BackupRelease(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          cluster.backups().release(id);
-          context.terminal().line("released backup " + id);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    cluster.backups().release(id);
+    printLine("released backup " + id);
   }
 }

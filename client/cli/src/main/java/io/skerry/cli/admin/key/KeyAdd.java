@@ -1,15 +1,13 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.security.SecureRandom;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -25,13 +23,12 @@ import picocli.CommandLine.Parameters;
           + " Transit engine. A missing file is then created, for use with skerry init --master-key"
           + " FILE."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry key add master.key",
       "  skerry key add master.key --transit https://vault.example.org:8200 \\",
       "         --token-file /var/lib/skerry/keys/vault-token"
     })
-public final class KeyAdd implements Callable<Integer> {
+public final class KeyAdd extends Subcommand {
   private static final int KEY_BYTES = 32;
 
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
@@ -74,19 +71,13 @@ public final class KeyAdd implements Callable<Integer> {
           "CA certificates for verifying the Vault server (default: the Java trust store).")
   private String caFile = "";
 
-  private final CommandContext context;
-
-  public KeyAdd(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     KeyStoreText.Entry entry = address.isEmpty() ? generateKey() : transitKey();
-    KeyStoreFile store = new KeyStoreFile(context.localPath(file));
+    KeyStoreFile store = new KeyStoreFile(context().localPath(file));
     if (!address.isEmpty() && !Files.exists(store.path())) {
       store.write(new KeyStoreText(List.of(entry)));
-      context.terminal().line("created " + store.path() + " with master key " + entry.name());
+      printLine("created " + store.path() + " with master key " + entry.name());
       return ExitCode.DONE;
     }
     KeyStoreText text = store.read();
@@ -94,10 +85,9 @@ public final class KeyAdd implements Callable<Integer> {
       throw CommandException.of(store.path() + " already contains master key " + entry.name());
     }
     store.write(text.with(entry));
-    Terminal terminal = context.terminal();
-    terminal.line("added master key " + entry.name());
-    terminal.line("next: copy " + store.path() + " to the same path on every metadata server and");
-    terminal.line("to a safe location outside the cluster, then run: skerry key rotate --master");
+    printLine("added master key " + entry.name());
+    printLine("next: copy " + store.path() + " to the same path on every metadata server and");
+    printLine("to a safe location outside the cluster, then run: skerry key rotate --master");
     return ExitCode.DONE;
   }
 
@@ -117,8 +107,8 @@ public final class KeyAdd implements Callable<Integer> {
           mount,
           key,
           namespace,
-          context.localPath(tokenFile).toString(),
-          caFile.isEmpty() ? "" : context.localPath(caFile).toString());
+          context().localPath(tokenFile).toString(),
+          caFile.isEmpty() ? "" : context().localPath(caFile).toString());
     } catch (IllegalArgumentException e) {
       throw CommandException.usage("--transit: " + e.getMessage());
     }

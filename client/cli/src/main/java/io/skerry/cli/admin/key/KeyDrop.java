@@ -1,15 +1,13 @@
 package io.skerry.cli.admin.key;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MasterKeyStatus;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -21,23 +19,16 @@ import picocli.CommandLine.Parameters;
         "Restoring a backup requires the master key that was active when it was created, so keep"
             + " that key as long as you need the backup. skerry key erase becomes final only when"
             + " every copy of the retired keys is destroyed.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key drop master.key"})
-public final class KeyDrop implements Callable<Integer> {
+public final class KeyDrop extends Subcommand {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";
 
-  private final CommandContext context;
-
-  public KeyDrop(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
-    KeyStoreFile store = new KeyStoreFile(context.localPath(file));
+    KeyStoreFile store = new KeyStoreFile(context().localPath(file));
     KeyStoreText text = store.read();
-    return AdminRunner.run(context, cluster -> drop(cluster, store, text));
+    return AdminRunner.run(context(), cluster -> drop(cluster, store, text));
   }
 
   private void drop(ClusterAdmin cluster, KeyStoreFile store, KeyStoreText text)
@@ -58,21 +49,19 @@ public final class KeyDrop implements Callable<Integer> {
       throw CommandException.of(
           "%s does not contain the active master key %s".formatted(store.path(), master.name()));
     }
-    Terminal terminal = context.terminal();
     if (activeIndex == 0) {
-      terminal.line(
+      printLine(
           "%s contains no retired master keys; %s is active"
               .formatted(store.path(), master.name()));
       return;
     }
     // Keep the keys after the active one: they are staged for the next rotation.
     store.write(new KeyStoreText(text.entries().subList(activeIndex, names.size())));
-    names.subList(0, activeIndex).forEach(name -> terminal.line("dropped master key " + name));
+    names.subList(0, activeIndex).forEach(name -> printLine("dropped master key " + name));
     master
         .since()
         .ifPresent(
             since ->
-                terminal.line(
-                    "backups created before " + since + " still require the dropped keys"));
+                printLine("backups created before " + since + " still require the dropped keys"));
   }
 }

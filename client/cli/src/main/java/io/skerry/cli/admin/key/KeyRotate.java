@@ -2,14 +2,13 @@ package io.skerry.cli.admin.key;
 
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.MasterKeyStatus;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,13 +23,12 @@ import picocli.CommandLine.Parameters;
           + " key.",
       "Before rotating the master key, add the new key to every metadata server (skerry key add)."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin key rotate /demo",
       "  skerry --as admin key list",
       "  skerry --as admin key rotate --master"
     })
-public final class KeyRotate implements Callable<Integer> {
+public final class KeyRotate extends Subcommand {
   @Parameters(
       paramLabel = "NAMESPACE",
       arity = "0..1",
@@ -43,18 +41,12 @@ public final class KeyRotate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public KeyRotate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (master == !namespace.isEmpty()) {
       throw CommandException.usage("specify either a namespace or --master");
     }
-    return master ? AdminRunner.run(context, this::rotateMaster) : rotateNamespace();
+    return master ? AdminRunner.run(context(), this::rotateMaster) : rotateNamespace();
   }
 
   private void rotateMaster(ClusterAdmin cluster) throws IOException {
@@ -66,19 +58,19 @@ public final class KeyRotate implements Callable<Integer> {
               .formatted(rotated.name()));
     }
     if (json) {
-      context.terminal().line(Json.text(KeyList.json(rotated)));
+      terminal().json(KeyList.json(rotated));
       return;
     }
-    context.terminal().line("master key " + rotated.name() + " is now active");
-    context.terminal().line("next, run on every metadata server: skerry --as admin key drop FILE");
+    printLine("master key " + rotated.name() + " is now active");
+    printLine("next, run on every metadata server: skerry --as admin key drop FILE");
   }
 
   private int rotateNamespace() throws IOException {
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> {
           KeyStatus key = cluster.keys().rotate(NamespaceShow.find(cluster, namespace).name());
-          context.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
+          printLine(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
         });
   }
 }

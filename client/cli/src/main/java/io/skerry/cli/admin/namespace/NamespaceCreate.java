@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -22,7 +21,6 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     header = "Create a namespace.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
@@ -30,7 +28,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace create lake --owner alice --dedicated-group",
       "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
     })
-public final class NamespaceCreate implements Callable<Integer> {
+public final class NamespaceCreate extends Subcommand {
   @Option(
       names = "--owner",
       paramLabel = "USER",
@@ -92,12 +90,6 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public NamespaceCreate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (!mode.matches("[0-7]{1,4}")) {
@@ -115,7 +107,7 @@ public final class NamespaceCreate implements Callable<Integer> {
     NamespaceSpec sized = settings.inlineThreshold().map(base::withInline).orElse(base);
     NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> {
           boolean single =
               replicas.isEmpty()
@@ -130,7 +122,7 @@ public final class NamespaceCreate implements Callable<Integer> {
                   + ", owner "
                   + created.owner()
                   + (single ? ", with one replica because the cluster has one storage node" : "");
-          context.terminal().line(json ? Json.text(NamespaceList.json(created)) : message);
+          printLine(json ? Json.text(NamespaceList.json(created)) : message);
         });
   }
 

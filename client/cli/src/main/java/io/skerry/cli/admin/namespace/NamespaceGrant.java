@@ -1,13 +1,12 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -23,13 +22,12 @@ import picocli.CommandLine.Parameters;
       "If several grants match a user, the highest role applies. The grantee \"everybody\" starts",
       "as a writer, so lower its role to restrict access."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry namespace grant photos everybody none",
       "  skerry namespace grant photos group:staff writer",
       "  skerry namespace grant photos user:bob reader"
     })
-public final class NamespaceGrant implements Callable<Integer> {
+public final class NamespaceGrant extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -45,12 +43,6 @@ public final class NamespaceGrant implements Callable<Integer> {
   @Parameters(index = "2", paramLabel = "ROLE", description = "owner, writer, reader or none.")
   private String role = "";
 
-  private final CommandContext context;
-
-  public NamespaceGrant(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     NamespaceRole requested =
@@ -60,16 +52,15 @@ public final class NamespaceGrant implements Callable<Integer> {
                     CommandException.usage(
                         "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> {
           String namespaceName = NamespaceShow.find(cluster, name).name();
           NamespaceStatus changed = cluster.grantRole(namespaceName, grantee, requested);
           String line = "/" + namespaceName + ": " + formatRoles(changed);
-          context.terminal().line(json ? Json.text(NamespaceList.json(changed)) : line);
+          printLine(json ? Json.text(NamespaceList.json(changed)) : line);
           NamespaceRole defaultRole = changed.roles().getOrDefault("everybody", NamespaceRole.NONE);
           if (!requested.includes(defaultRole)) {
-            context
-                .terminal()
+            terminal()
                 .error(
                     grantee
                         + " still has the role "

@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
@@ -11,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -19,27 +17,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     header = "List the namespaces.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry namespace list", "  skerry namespace list --json"})
-public final class NamespaceList implements Callable<Integer> {
+public final class NamespaceList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public NamespaceList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     List<NamespaceStatus> namespaces = cluster.namespaces();
     if (json) {
-      context.terminal().line(Json.text(namespaces.stream().map(NamespaceList::json).toList()));
+      terminal().json(namespaces.stream().map(NamespaceList::json).toList());
       return;
     }
     Table table =
@@ -61,7 +48,7 @@ public final class NamespaceList implements Callable<Integer> {
           namespace.minReplicas(),
           namespace.metadataGroup());
     }
-    table.print(context.terminal());
+    table.print(terminal());
   }
 
   static String octal(NamespaceStatus namespace) {

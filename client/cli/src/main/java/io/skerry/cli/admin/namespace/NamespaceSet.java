@@ -1,9 +1,8 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceUpdate;
@@ -14,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -28,13 +26,12 @@ import picocli.CommandLine.Parameters;
     name = "set",
     header = "Change settings of a namespace.",
     modelTransformer = NamespaceSet.KeyTable.class,
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin namespace set demo trash=7d quota-bytes=500G",
       "  skerry --as admin namespace set demo erasure-coding=rs-4-2 erasure-coding-after=1d",
       "  skerry --as admin namespace set photos,scans sites=berlin=2,paris=1"
     })
-public final class NamespaceSet implements Callable<Integer> {
+public final class NamespaceSet extends Subcommand {
   private static final int KEY_TABLE_WIDTH = 98;
 
   @Option(names = "--json", description = "Print one JSON object per namespace.")
@@ -54,12 +51,6 @@ public final class NamespaceSet implements Callable<Integer> {
       paramLabel = "KEY=VALUE",
       description = "The settings to change. Either all are applied or none.")
   private List<String> assignments = new ArrayList<>();
-
-  private final CommandContext context;
-
-  public NamespaceSet(CommandContext context) {
-    this.context = context;
-  }
 
   /// Adds the table of keys to the help text.
   static final class KeyTable implements IModelTransformer {
@@ -91,7 +82,7 @@ public final class NamespaceSet implements Callable<Integer> {
       }
       setting.parse(update, parts[1]);
     }
-    return AdminRunner.run(context, cluster -> apply(cluster, update.build(), settings));
+    return AdminRunner.run(context(), cluster -> apply(cluster, update.build(), settings));
   }
 
   private void apply(ClusterAdmin cluster, NamespaceUpdate update, Set<NamespaceSetting> settings)
@@ -121,7 +112,7 @@ public final class NamespaceSet implements Callable<Integer> {
   private void print(
       NamespaceStatus before, NamespaceStatus after, Set<NamespaceSetting> requested) {
     if (json) {
-      context.terminal().line(Json.text(NamespaceList.json(after)));
+      terminal().json(NamespaceList.json(after));
       return;
     }
     String values =
@@ -129,12 +120,12 @@ public final class NamespaceSet implements Callable<Integer> {
             .filter(it -> requested.contains(it) || !it.format(before).equals(it.format(after)))
             .map(it -> it.key() + '=' + it.format(after))
             .collect(Collectors.joining(" "));
-    context.terminal().line("/" + after.name() + ": " + values);
+    printLine("/" + after.name() + ": " + values);
     if (!before.sites().equals(after.sites())) {
-      context.terminal().line("data moves in the background; see: skerry health");
-      context.terminal().line("take a new backup: existing backups refer to the old sites");
+      printLine("data moves in the background; see: skerry health");
+      printLine("take a new backup: existing backups refer to the old sites");
     } else if (before.replicas() != after.replicas()) {
-      context.terminal().line("existing data is copied in the background; see: skerry health");
+      printLine("existing data is copied in the background; see: skerry health");
     }
   }
 }

@@ -1,16 +1,12 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,31 +15,19 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     header = "Show the settings and fault tolerance of a namespace.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry namespace show demo", "  skerry namespace show --json demo"})
-public final class NamespaceShow implements Callable<Integer> {
+public final class NamespaceShow extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  private final CommandContext context;
-
-  public NamespaceShow(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = find(cluster, name);
-    Terminal terminal = context.terminal();
     if (json) {
-      terminal.line(Json.text(NamespaceList.json(found)));
+      terminal().json(NamespaceList.json(found));
       return;
     }
     List<String> voters =
@@ -52,12 +36,12 @@ public final class NamespaceShow implements Callable<Integer> {
             .flatMap(it -> it.members().stream())
             .sorted()
             .toList();
-    terminal.line("name:           " + found.name());
-    terminal.line("owner:          " + found.owner() + ':' + found.group());
-    terminal.line("mode:           " + NamespaceList.octal(found));
-    terminal.line("roles:          " + NamespaceGrant.formatRoles(found));
-    terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
-    terminal.line(
+    printLine("name:           " + found.name());
+    printLine("owner:          " + found.owner() + ':' + found.group());
+    printLine("mode:           " + NamespaceList.octal(found));
+    printLine("roles:          " + NamespaceGrant.formatRoles(found));
+    printLine("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
+    printLine(
         "metadata group: "
             + found.metadataGroup()
             + ", current voters "
@@ -65,21 +49,21 @@ public final class NamespaceShow implements Callable<Integer> {
     if (found.erasureCodedBytes() != 0) {
       String remaining =
           ", up to " + Quantity.formatBytes(found.transcodeBytes()) + " left to transcode";
-      terminal.line(
+      printLine(
           "erasure-coded:  "
               + Quantity.formatBytes(found.erasureCodedBytes())
               + (found.transcodeBytes() == 0 ? "" : remaining));
     }
     int toleratedFailures = found.minReplicas() - 1;
-    terminal.line(
+    printLine(
         toleratedFailures < 1
             ? "survives:       no guarantee: writes are acknowledged with one replica"
             : "survives:       the loss of "
                 + toleratedFailures
                 + (toleratedFailures == 1 ? " node" : " nodes"));
-    terminal.line("settings:");
+    printLine("settings:");
     for (NamespaceSetting setting : NamespaceSetting.values()) {
-      terminal.line("  " + setting.line(found));
+      printLine("  " + setting.line(found));
     }
   }
 

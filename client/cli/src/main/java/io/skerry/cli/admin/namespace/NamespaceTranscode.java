@@ -1,14 +1,12 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.ErasureScheme;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -23,12 +21,11 @@ import picocli.CommandLine.Parameters;
       "Transcoding needs extra space: clones stop sharing data, and backups retain the old shards"
           + " until they expire. It pauses while too few storage nodes have 10 percent free space."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin namespace transcode demo",
       "  skerry --as admin namespace transcode demo --stop"
     })
-public final class NamespaceTranscode implements Callable<Integer> {
+public final class NamespaceTranscode extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -40,26 +37,14 @@ public final class NamespaceTranscode implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  private final CommandContext context;
-
-  public NamespaceTranscode(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::transcode);
-  }
-
-  private void transcode(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = NamespaceShow.find(cluster, name);
     long bytes = stop ? cluster.stopTranscode(found.name()) : cluster.startTranscode(found.name());
     Object response =
         Json.object(
             "name", found.name(), "transcoding", !stop && bytes != 0, "remainingBytes", bytes);
-    context
-        .terminal()
-        .line(json ? Json.text(response) : "/" + found.name() + ": " + summary(found, bytes));
+    printLine(json ? Json.text(response) : "/" + found.name() + ": " + summary(found, bytes));
   }
 
   private String summary(NamespaceStatus namespace, long bytes) {

@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
@@ -12,7 +11,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -20,9 +18,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     header = "List the servers of the cluster.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry node list", "  skerry node list --json"})
-public final class NodeList implements Callable<Integer> {
+public final class NodeList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
@@ -32,18 +29,8 @@ public final class NodeList implements Callable<Integer> {
           .thenComparingInt(node -> node.name().length())
           .thenComparing(ClusterDescription.Node::name);
 
-  private final CommandContext context;
-
-  public NodeList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     Table table =
         new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "STATE", "SIZE", "FREE", "USE%");
     List<Object> array = new ArrayList<>();
@@ -62,9 +49,9 @@ public final class NodeList implements Callable<Integer> {
       array.add(json(node));
     }
     if (json) {
-      context.terminal().line(Json.text(array));
+      terminal().json(array);
     } else {
-      table.print(context.terminal());
+      table.print(terminal());
     }
   }
 

@@ -1,13 +1,11 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -21,13 +19,12 @@ import picocli.CommandLine.Parameters;
             + " the node has the last replica of any chunk. A metadata server can be removed only"
             + " if the others keep a quorum; it leaves all metadata groups and then stops. Server"
             + " names cannot be reused.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin node remove s4",
       "  skerry --as admin node remove s4 --lost",
       "  skerry --as admin node remove m1"
     })
-public final class NodeRemove implements Callable<Integer> {
+public final class NodeRemove extends AdminCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
@@ -38,12 +35,6 @@ public final class NodeRemove implements Callable<Integer> {
       names = "--lost",
       description = "Remove a node that is permanently down without draining it.")
   private boolean lost;
-
-  private final CommandContext context;
-
-  public NodeRemove(CommandContext context) {
-    this.context = context;
-  }
 
   private boolean isMetadataMember(ClusterAdmin cluster) throws IOException {
     return cluster.describe().nodes().stream()
@@ -70,16 +61,12 @@ public final class NodeRemove implements Callable<Integer> {
   }
 
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          boolean metadata = isMetadataMember(cluster);
-          cluster.removeNode(name, lost);
-          if (metadata) {
-            awaitRemoval(cluster);
-          }
-          context.terminal().line("removed " + name + "; stop its process if it is still running");
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    boolean metadata = isMetadataMember(cluster);
+    cluster.removeNode(name, lost);
+    if (metadata) {
+      awaitRemoval(cluster);
+    }
+    printLine("removed " + name + "; stop its process if it is still running");
   }
 }

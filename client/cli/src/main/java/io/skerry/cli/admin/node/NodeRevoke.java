@@ -1,9 +1,8 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,39 +15,26 @@ import picocli.CommandLine.Parameters;
             + " keeps its data, and can rejoin with a new token. For a metadata server, only unused"
             + " join tokens are revoked; remove the server instead. A server that has never sent a"
             + " heartbeat loses its join tokens, and is removed if it has used one.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node revoke s4", "  skerry --as admin token create storage s4"})
-public final class NodeRevoke implements Callable<Integer> {
+public final class NodeRevoke extends AdminCommand {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node or worker.")
   private String name = "";
 
-  private final CommandContext context;
-
-  public NodeRevoke(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          String message =
-              switch (cluster.revokeNode(name)) {
-                case CERTIFICATES -> "revoked " + name + "; it can rejoin with a new token";
-                case REMOVED ->
-                    "revoked "
-                        + name
-                        + "; it never sent a heartbeat, and its name cannot be reused";
-                case TOKENS_ONLY ->
-                    "revoked the unused join tokens of "
-                        + name
-                        + "; no certificate was revoked (for a metadata server, run: skerry node"
-                        + " remove "
-                        + name
-                        + ")";
-              };
-          context.terminal().line(message);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    String message =
+        switch (cluster.revokeNode(name)) {
+          case CERTIFICATES -> "revoked " + name + "; it can rejoin with a new token";
+          case REMOVED ->
+              "revoked " + name + "; it never sent a heartbeat, and its name cannot be reused";
+          case TOKENS_ONLY ->
+              "revoked the unused join tokens of "
+                  + name
+                  + "; no certificate was revoked (for a metadata server, run: skerry node"
+                  + " remove "
+                  + name
+                  + ")";
+        };
+    printLine(message);
   }
 }

@@ -1,14 +1,11 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,27 +14,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     header = "Show the location, state and capacity of a server.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry node show s1", "  skerry node show s1 --json"})
-public final class NodeShow implements Callable<Integer> {
+public final class NodeShow extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "Name of the server.")
   private String name = "";
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public NodeShow(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
 
     ClusterDescription.Node node =
         cluster.describe().nodes().stream()
@@ -46,7 +32,7 @@ public final class NodeShow implements Callable<Integer> {
             .orElseThrow(
                 () -> CommandException.of(name + ": no such server; see: skerry node list"));
     if (json) {
-      context.terminal().line(Json.text(NodeList.json(node)));
+      terminal().json(NodeList.json(node));
       return;
     }
     new Table("node:", node.name())
@@ -57,6 +43,6 @@ public final class NodeShow implements Callable<Integer> {
         .row("state:", node.displayState())
         .row("size:", NodeList.formatSize(node.capacityBytes()))
         .row("free:", NodeList.formatSize(node.freeBytes()))
-        .print(context.terminal());
+        .print(terminal());
   }
 }

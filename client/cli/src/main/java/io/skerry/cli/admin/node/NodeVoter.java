@@ -1,6 +1,5 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.shell.CommandContext;
 import picocli.CommandLine.Command;
 
 /// Promotes a learner to a voter.
@@ -10,10 +9,9 @@ import picocli.CommandLine.Command;
     description =
         "Writes wait for a majority of the voters. The promotion causes a leader change in each"
             + " metadata group.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node voter m4"})
 public final class NodeVoter extends NodeVote {
-  public NodeVoter(CommandContext context) {
-    super(context, true);
+  public NodeVoter() {
+    super(true);
   }
 }

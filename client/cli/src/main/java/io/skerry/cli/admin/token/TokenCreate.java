@@ -1,9 +1,9 @@
 package io.skerry.cli.admin.token;
 
 import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
@@ -12,7 +12,6 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Parameters;
           + " revoked, and needs no certificate or configuration file. Pass it in the SKERRY_TOKEN"
           + " environment variable."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create storage s9 --site b --rack r2",
@@ -36,7 +34,7 @@ import picocli.CommandLine.Parameters;
       "  SKERRY_TOKEN=$(skerry token create access --ttl 480) backup.sh",
       "  skerry token create access --read-only --namespace photos --note gallery"
     })
-public final class TokenCreate implements Callable<Integer> {
+public final class TokenCreate extends Subcommand {
   private static final int JOIN_TTL_MINUTES = 60;
   private static final int MAX_JOIN_TTL_MINUTES = 7 * 24 * 60;
   private static final String ACCESS = "access";
@@ -83,12 +81,6 @@ public final class TokenCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public TokenCreate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
   public Integer call() throws IOException {
     if (role.equals(ACCESS)) {
@@ -109,13 +101,13 @@ public final class TokenCreate implements Callable<Integer> {
     }
     Duration ttl = ttl(JOIN_TTL_MINUTES, MAX_JOIN_TTL_MINUTES);
     // For a server token, --site is the site of the new server, not of this client.
-    String site = requested.isServer() ? context.globals().site().orElse("a") : "";
+    String site = requested.isServer() ? context().globals().site().orElse("a") : "";
     String serverRack = requested.isServer() ? rack.orElse("r1") : "";
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> {
           String token = cluster.createJoinToken(role, name, site, serverRack, ttl);
-          context.terminal().line(json ? Json.text(Json.object("token", token)) : token);
+          printLine(json ? Json.text(Json.object("token", token)) : token);
         });
   }
 
@@ -129,13 +121,13 @@ public final class TokenCreate implements Callable<Integer> {
 
   private int createAccessToken(Duration ttl) throws IOException {
     return AdminRunner.run(
-        context,
+        context(),
         cluster -> {
           TokenScope scope = new TokenScope(readOnly, namespace);
           NewAccessToken created = cluster.createAccessToken(name, note, ttl, scope);
           Map<String, Object> fields = new LinkedHashMap<>(TokenList.json(created.status()));
           fields.put("token", created.text());
-          context.terminal().line(json ? Json.text(fields) : created.text());
+          printLine(json ? Json.text(fields) : created.text());
         });
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.AccessTokenStatus;
@@ -9,7 +8,6 @@ import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -18,9 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "list",
     header = "List the access tokens of a user.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry token list", "  skerry --as admin token list carol --json"})
-public final class TokenList implements Callable<Integer> {
+public final class TokenList extends AdminCommand {
   @Parameters(
       arity = "0..1",
       paramLabel = "USER",
@@ -31,21 +28,11 @@ public final class TokenList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public TokenList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     List<AccessTokenStatus> tokens = cluster.accessTokens(user);
     if (json) {
-      context.terminal().line(Json.text(tokens.stream().map(TokenList::json).toList()));
+      terminal().json(tokens.stream().map(TokenList::json).toList());
       return;
     }
     Table table = new Table("TOKEN", "USER", "CREATED", "EXPIRES", "SCOPE", "NOTE");
@@ -53,7 +40,7 @@ public final class TokenList implements Callable<Integer> {
       table.row(
           token.id(), token.user(), token.created(), token.expires(), token.scope(), token.note());
     }
-    table.print(context.terminal());
+    table.print(terminal());
   }
 
   static Map<String, Object> json(AccessTokenStatus token) {

@@ -1,14 +1,11 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.AccessTokenStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,12 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     header = "Show the scope and expiry of an access token.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry token show 5d0f3c9a71b2e846",
       "  skerry --as admin token show 5d0f3c9a71b2e846 --user carol --json"
     })
-public final class TokenShow implements Callable<Integer> {
+public final class TokenShow extends AdminCommand {
   @Parameters(paramLabel = "TOKEN", description = "Token ID, as shown by skerry token list.")
   private String id = "";
 
@@ -36,18 +32,8 @@ public final class TokenShow implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public TokenShow(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
 
     // Do not echo the argument: the user may have passed the secret by mistake.
     AccessTokenStatus token =
@@ -59,7 +45,7 @@ public final class TokenShow implements Callable<Integer> {
                     CommandException.of(
                         "this user has no access token with that ID; see: skerry token list"));
     if (json) {
-      context.terminal().line(Json.text(TokenList.json(token)));
+      terminal().json(TokenList.json(token));
       return;
     }
     new Table("token:", token.id())
@@ -68,6 +54,6 @@ public final class TokenShow implements Callable<Integer> {
         .row("expires:", token.expires())
         .row("scope:", token.scope())
         .row("note:", token.note())
-        .print(context.terminal());
+        .print(terminal());
   }
 }

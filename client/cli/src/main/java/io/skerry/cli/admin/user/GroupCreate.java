@@ -1,11 +1,10 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -14,12 +13,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     header = "Create a user group.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin group create staff",
       "  skerry --as admin group create video --gid 44"
     })
-public final class GroupCreate implements Callable<Integer> {
+public final class GroupCreate extends AdminCommand {
   @Option(names = "--gid", paramLabel = "N", description = "Group ID (default: the next free one).")
   private int gid;
 
@@ -29,20 +27,10 @@ public final class GroupCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public GroupCreate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          UserGroup group = cluster.createGroup(name, gid);
-          String message = "created group " + group.name() + ", gid " + group.gid();
-          context.terminal().line(json ? Json.text(GroupList.json(group)) : message);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    UserGroup group = cluster.createGroup(name, gid);
+    String message = "created group " + group.name() + ", gid " + group.gid();
+    printLine(json ? Json.text(GroupList.json(group)) : message);
   }
 }

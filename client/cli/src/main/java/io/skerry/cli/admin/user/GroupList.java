@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
@@ -10,7 +9,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -18,24 +16,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     header = "List user groups.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry group list", "  skerry group list --json"})
-public final class GroupList implements Callable<Integer> {
+public final class GroupList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public GroupList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     Table table = new Table("GROUP", "GID");
     List<Object> array = new ArrayList<>();
     for (UserGroup group : cluster.groups()) {
@@ -43,9 +30,9 @@ public final class GroupList implements Callable<Integer> {
       array.add(json(group));
     }
     if (json) {
-      context.terminal().line(Json.text(array));
+      terminal().json(array);
     } else {
-      table.print(context.terminal());
+      table.print(terminal());
     }
   }
 

@@ -1,9 +1,7 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
@@ -11,7 +9,6 @@ import io.skerry.client.admin.UserGroup;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -20,27 +17,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     header = "Show the gid and members of a user group.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry group show staff", "  skerry group show staff --json"})
-public final class GroupShow implements Callable<Integer> {
+public final class GroupShow extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
   private String name = "";
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public GroupShow(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
 
     UserGroup group =
         cluster.groups().stream()
@@ -57,12 +43,12 @@ public final class GroupShow implements Callable<Integer> {
     if (json) {
       Map<String, Object> object = GroupList.json(group);
       object.put("members", members);
-      context.terminal().line(Json.text(object));
+      terminal().json(object);
       return;
     }
     new Table("name:", group.name())
         .row("gid:", group.gid())
         .row("members:", members.isEmpty() ? "none" : String.join(", ", members))
-        .print(context.terminal());
+        .print(terminal());
   }
 }

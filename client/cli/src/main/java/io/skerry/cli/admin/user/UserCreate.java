@@ -1,12 +1,11 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
 import java.util.List;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -15,12 +14,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     header = "Create a user, who can then join with a token.",
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin user create carol",
       "  skerry --as admin user create dave --uid 5001 --groups staff,video"
     })
-public final class UserCreate implements Callable<Integer> {
+public final class UserCreate extends AdminCommand {
   @Option(names = "--uid", paramLabel = "N", description = "User ID (default: the next free one).")
   private int uid;
 
@@ -37,20 +35,10 @@ public final class UserCreate implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  private final CommandContext context;
-
-  public UserCreate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          UserAccount user = cluster.createUser(name, uid, groups);
-          String message = "created user " + user.name() + ", uid " + user.uid();
-          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    UserAccount user = cluster.createUser(name, uid, groups);
+    String message = "created user " + user.name() + ", uid " + user.uid();
+    printLine(json ? Json.text(UserList.json(user)) : message);
   }
 }

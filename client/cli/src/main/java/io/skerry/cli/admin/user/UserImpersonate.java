@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
@@ -27,13 +25,12 @@ import picocli.CommandLine.Parameters;
       "Impersonation applies to file operations, which run with the impersonated user's permissions"
           + " and never with administrator privileges. Administrators can always impersonate."
     },
-    footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin user impersonate gateway alice,bob",
       "  skerry --as admin user impersonate gateway 1000-59999,65534",
       "  skerry --as admin user impersonate gateway none"
     })
-public final class UserImpersonate implements Callable<Integer> {
+public final class UserImpersonate extends AdminCommand {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
   private static final IdRange ALL = new IdRange(1, Integer.MAX_VALUE);
 
@@ -51,22 +48,12 @@ public final class UserImpersonate implements Callable<Integer> {
               + " all.")
   private String users = "";
 
-  private final CommandContext context;
-
-  public UserImpersonate(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(
-        context,
-        cluster -> {
-          UserAccount user = cluster.setImpersonation(name, ranges(cluster));
-          String message =
-              user.name() + " may impersonate: " + UserList.formatImpersonation(user, "none");
-          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
-        });
+  protected void run(ClusterAdmin cluster) throws IOException {
+    UserAccount user = cluster.setImpersonation(name, ranges(cluster));
+    String message =
+        user.name() + " may impersonate: " + UserList.formatImpersonation(user, "none");
+    printLine(json ? Json.text(UserList.json(user)) : message);
   }
 
   private List<IdRange> ranges(ClusterAdmin cluster) throws IOException {

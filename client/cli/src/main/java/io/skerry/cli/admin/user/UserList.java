@@ -1,7 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
@@ -11,7 +10,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -20,27 +18,16 @@ import picocli.CommandLine.Option;
 @Command(
     name = "list",
     header = "List the users.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry user list", "  skerry user list --json"})
-public final class UserList implements Callable<Integer> {
+public final class UserList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public UserList(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
     List<UserAccount> users = cluster.users();
     if (json) {
-      context.terminal().line(Json.text(users.stream().map(UserList::json).toList()));
+      terminal().json(users.stream().map(UserList::json).toList());
       return;
     }
     Table table =
@@ -55,7 +42,7 @@ public final class UserList implements Callable<Integer> {
           formatRevokedAt(user),
           formatImpersonation(user, ""));
     }
-    table.print(context.terminal());
+    table.print(terminal());
   }
 
   static Map<String, Object> json(UserAccount user) {

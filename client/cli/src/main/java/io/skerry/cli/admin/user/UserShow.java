@@ -1,14 +1,11 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.config.AdminRunner;
-import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.UserAccount;
 import java.io.IOException;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -17,27 +14,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "show",
     header = "Show the uid and groups of a user.",
-    footerHeading = "%nExamples:%n",
     footer = {"  skerry user show alice", "  skerry user show alice --json"})
-public final class UserShow implements Callable<Integer> {
+public final class UserShow extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext context;
-
-  public UserShow(CommandContext context) {
-    this.context = context;
-  }
-
   @Override
-  public Integer call() throws IOException {
-    return AdminRunner.run(context, this::print);
-  }
-
-  private void print(ClusterAdmin cluster) throws IOException {
+  protected void run(ClusterAdmin cluster) throws IOException {
 
     UserAccount user =
         cluster.users().stream()
@@ -45,7 +31,7 @@ public final class UserShow implements Callable<Integer> {
             .findFirst()
             .orElseThrow(() -> CommandException.of(name + ": no such user; see: skerry user list"));
     if (json) {
-      context.terminal().line(Json.text(UserList.json(user)));
+      terminal().json(UserList.json(user));
       return;
     }
     new Table("name:", user.name())
@@ -56,6 +42,6 @@ public final class UserShow implements Callable<Integer> {
             "revoked:",
             user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
         .row("may impersonate:", UserList.formatImpersonation(user, "none"))
-        .print(context.terminal());
+        .print(terminal());
   }
 }

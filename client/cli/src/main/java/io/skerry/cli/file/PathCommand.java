@@ -4,9 +4,9 @@ import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
@@ -18,9 +18,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Applies an action to each path argument. As in coreutils, a failure on one path or tree entry
-/// prints an error and sets the exit code, and processing continues.
-final class ForEachPath {
+/// A command that applies an action to each path argument. As in coreutils, a failure on one path
+/// or tree entry prints an error and sets the exit code, and processing continues.
+abstract class PathCommand extends Subcommand {
   /// Errors that affect only one entry, so that a traversal can continue.
   private static final Set<ErrorCode> PER_ENTRY_ERRORS =
       EnumSet.of(
@@ -41,34 +41,20 @@ final class ForEachPath {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
 
-  private final CommandContext context;
   private volatile int exitCode = ExitCode.DONE;
 
-  ForEachPath(CommandContext context) {
-    this.context = context;
-  }
-
   /// Runs the action on each path and returns the exit code.
-  static int run(CommandContext context, List<String> paths, Action action) {
-    return new ForEachPath(context).run(paths, action);
+  int forEachPath(List<String> paths, Action action) {
+    return forEachPath(paths, List.of(), action);
   }
 
   /// Runs the action on each path and returns the exit code.
   ///
   /// @param others the command's other path arguments, which must be in the same cluster
-  static int run(CommandContext context, List<String> paths, List<String> others, Action action) {
-    return new ForEachPath(context).run(paths, others, action);
-  }
-
-  /// Variant for actions that traverse trees and report errors through [#runEntry].
-  int run(List<String> paths, Action action) {
-    return run(paths, List.of(), action);
-  }
-
-  private int run(List<String> paths, List<String> others, Action action) {
+  int forEachPath(List<String> paths, List<String> others, Action action) {
     List<RemotePath> all =
         Stream.concat(paths.stream(), others.stream()).map(RemotePath::parse).toList();
-    try (Skerry skerry = new Connections(context).open(all)) {
+    try (Skerry skerry = new Connections(context()).open(all)) {
       for (RemotePath path : all.subList(0, paths.size())) {
         if (!runPath(skerry.files(), path, action)) {
           break;
@@ -116,7 +102,7 @@ final class ForEachPath {
   private boolean runPath(FileSystem files, RemotePath path, Action action) {
     try {
       action.accept(files, path);
-      return !context.terminal().hasOutputError();
+      return !terminal().hasOutputError();
     } catch (UncheckedIOException e) {
       return report(FailureReason.cause(e));
     } catch (IOException | CommandException e) {
@@ -126,7 +112,7 @@ final class ForEachPath {
 
   private synchronized boolean report(Exception failure) {
     exitCode = ExitCode.FAILED;
-    context.terminal().error(FailureReason.describe(failure));
+    terminal().error(FailureReason.describe(failure));
     return !(failure instanceof SkerryException remote)
         || remote.errorCode() != ErrorCode.UNAVAILABLE;
   }
