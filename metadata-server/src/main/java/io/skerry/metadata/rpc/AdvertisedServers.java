@@ -3,6 +3,8 @@ package io.skerry.metadata.rpc;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Peer;
 import io.skerry.proto.rpc.ServerList;
+import io.skerry.transport.security.JoinToken;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -49,5 +51,11 @@ public record AdvertisedServers(
         .servers()
         .forEach(peer -> list.addAddresses(peer.address()).addSites(peer.location().site()));
     return list.build();
+  }
+
+  /// Returns a token that lets its bearer find and verify these servers and present the secret.
+  public JoinToken joinToken(byte[] secret) {
+    String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
+    return new JoinToken(cluster, caFingerprint, joinAddresses(), encoded);
   }
 }

@@ -10,7 +10,7 @@ import io.skerry.metadata.raft.RefusedException;
 import io.skerry.metadata.raft.View;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.rpc.MutationReply;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +45,11 @@ public final class GroupCalls {
     /// Returns the first ID of the outcome.
     public long id() {
       return outcome.ids().get(0);
+    }
+
+    /// Returns a response that carries only the index.
+    public MutationReply toReply() {
+      return MutationReply.newBuilder().setIndex(index).build();
     }
   }
 
@@ -178,14 +183,19 @@ public final class GroupCalls {
   }
 
   private static <R> R await(CompletableFuture<R> response, GroupReplica replica) {
+    return await(response, replica, timeoutMillis());
+  }
+
+  /// Waits for a group's response, ignoring the call's deadline.
+  public static <R> R await(
+      CompletableFuture<R> response, GroupReplica replica, long timeoutMillis) {
     try {
-      return response.get(timeoutMillis(), TimeUnit.MILLISECONDS);
+      return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new RpcException(
-          ErrorCode.RETRY, "metadata group " + replica.group() + " did not respond in time");
+      throw RpcException.retry("metadata group " + replica.group() + " did not respond in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
+      throw RpcException.stopping();
     } catch (ExecutionException e) {
       throw unwrap(e);
     }

@@ -57,7 +57,7 @@ public final class RequestMapper {
       return target;
     }
     if (names.isEmpty()) {
-      throw invalid("an expected inode requires a non-empty path");
+      throw RpcException.invalid("an expected inode requires a non-empty path");
     }
     return target.expecting(expected(file.getExpectedInode()), expected(file.getExpectedParent()));
   }
@@ -68,7 +68,7 @@ public final class RequestMapper {
 
   public static InodeId inode(long id) {
     if (id <= 0) {
-      throw invalid("invalid inode ID " + Long.toUnsignedString(id));
+      throw RpcException.invalid("invalid inode ID " + Long.toUnsignedString(id));
     }
     return new InodeId(id);
   }
@@ -91,14 +91,14 @@ public final class RequestMapper {
   /// Returns the staleness bound that the caller requested, or empty for a linearizable read.
   public static Optional<Duration> staleness(boolean allowed, int millis) {
     if (allowed && (millis < 0 || millis > MAX_STALENESS_MILLIS)) {
-      throw invalid("staleness must be between 0 and " + MAX_STALENESS_MILLIS + " ms");
+      throw RpcException.invalid("staleness must be between 0 and " + MAX_STALENESS_MILLIS + " ms");
     }
     return allowed ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
   }
 
   public static RequestKey request(RequestId id) {
     if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAcknowledgedBelow() < 0) {
-      throw invalid("a mutation requires a session and a request number");
+      throw RpcException.invalid("a mutation requires a session and a request number");
     }
     return new RequestKey(
         id.getSession(), id.getNumber(), id.getAcknowledgedBelow(), id.getFencingToken());
@@ -109,10 +109,10 @@ public final class RequestMapper {
         switch (lock.getKind()) {
           case LOCK_RANGE -> Lock.Kind.RANGE;
           case LOCK_FILE -> Lock.Kind.FILE;
-          default -> throw invalid("missing lock kind");
+          default -> throw RpcException.invalid("missing lock kind");
         };
     if (session <= 0 || lock.getStart() < 0 || lock.getEnd() < lock.getStart()) {
-      throw invalid("a lock requires a session and a valid byte range");
+      throw RpcException.invalid("a lock requires a session and a valid byte range");
     }
     Lock.Range range =
         kind == Lock.Kind.FILE ? Lock.Range.ALL : new Lock.Range(lock.getStart(), lock.getEnd());
@@ -133,7 +133,7 @@ public final class RequestMapper {
 
   public static int mode(int mode) {
     if (mode < 0 || mode > MAX_MODE) {
-      throw invalid(
+      throw RpcException.invalid(
           "mode " + Integer.toOctalString(mode) + " contains bits other than permission bits");
     }
     return mode;
@@ -149,13 +149,13 @@ public final class RequestMapper {
       case SOCKET -> FileType.SOCKET;
       case CHARACTER_DEVICE -> FileType.CHARACTER_DEVICE;
       case BLOCK_DEVICE -> FileType.BLOCK_DEVICE;
-      default -> throw invalid(type + " is not a FIFO, socket or device");
+      default -> throw RpcException.invalid(type + " is not a FIFO, socket or device");
     };
   }
 
   public static int chunkCount(int count) {
     if (count < 0 || count > MAX_CHUNKS) {
-      throw invalid("a request can allocate at most " + MAX_CHUNKS + " chunks");
+      throw RpcException.invalid("a request can allocate at most " + MAX_CHUNKS + " chunks");
     }
     return count;
   }
@@ -163,7 +163,7 @@ public final class RequestMapper {
   public static String linkTarget(String target) {
     int length = target.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || target.indexOf('\0') >= 0) {
-      throw invalid("symbolic link target is empty or contains a NUL character");
+      throw RpcException.invalid("symbolic link target is empty or contains a NUL character");
     }
     if (length > MAX_LINK_TARGET_BYTES) {
       throw new RpcException(
@@ -193,7 +193,7 @@ public final class RequestMapper {
     try {
       return new IdRange(range.getFirst(), range.getLast());
     } catch (IllegalArgumentException e) {
-      throw invalid(String.valueOf(e.getMessage()));
+      throw RpcException.invalid(String.valueOf(e.getMessage()));
     }
   }
 
@@ -204,7 +204,8 @@ public final class RequestMapper {
         .build();
   }
 
-  public static RpcException invalid(String message) {
-    return new RpcException(ErrorCode.INVALID_ARGUMENT, message);
+  /// Converts an unsigned number of seconds, where 0 selects the default.
+  public static Duration seconds(int seconds, Duration defaultValue) {
+    return seconds == 0 ? defaultValue : Duration.ofSeconds(Integer.toUnsignedLong(seconds));
   }
 }

@@ -35,6 +35,30 @@ public final class RpcException extends RuntimeException {
     return new RpcException(code, message, "", /* beforeDeduplication= */ true);
   }
 
+  public static RpcException invalid(String message) {
+    return new RpcException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
+  public static RpcException retry(String message) {
+    return new RpcException(ErrorCode.RETRY, message);
+  }
+
+  public static RpcException notFound(String message) {
+    return new RpcException(ErrorCode.NOT_FOUND, message);
+  }
+
+  public static RpcException stale(String message) {
+    return new RpcException(ErrorCode.STALE, message);
+  }
+
+  public static RpcException bootstrapping() {
+    return retry("the cluster is still bootstrapping");
+  }
+
+  public static RpcException stopping() {
+    return retry("this metadata server is stopping");
+  }
+
   StatusRuntimeException toStatusException() {
     String message = String.valueOf(getMessage());
     return beforeDeduplication

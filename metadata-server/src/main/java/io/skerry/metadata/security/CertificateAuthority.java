@@ -219,7 +219,7 @@ public final class CertificateAuthority {
   /// Returns whether a requester may have this host in its certificate. Names that identify a role
   /// or node are reserved, because they would let a storage node impersonate a metadata server.
   public static boolean isAllowedHost(String text) {
-    return isIpAddress(text)
+    return IPAddress.isValid(text)
         || (DNS.matcher(text).matches()
             && !NUMBERS.matcher(text).matches()
             && !RESERVED.matcher(text).matches());
@@ -228,10 +228,6 @@ public final class CertificateAuthority {
   /// Returns whether the text is valid as a cluster or server name, which is used as a DNS label.
   public static boolean isValidLabel(String text) {
     return LABEL.matcher(text).matches();
-  }
-
-  private static boolean isIpAddress(String text) {
-    return IPAddress.isValid(text);
   }
 
   private static ExtendedKeyUsage usage(boolean server) {
@@ -260,7 +256,8 @@ public final class CertificateAuthority {
               "\"" + host + "\" is not a valid host name or IP address");
         }
         names.add(
-            new GeneralName(isIpAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host));
+            new GeneralName(
+                IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host));
       }
     }
     return new GeneralNames(names.toArray(GeneralName[]::new));

@@ -48,7 +48,7 @@ final class ClusterInit {
             spec,
             new ServerDirectories.Cluster(
                 cluster, incarnation, spec.dataGroups(), Optional.of(BOOTSTRAP)));
-    ServerDirectories.refuseExisting(spec, List.of());
+    ServerDirectories.refuseExisting(spec);
     try {
       MasterKey master = masterKey(spec.masterKey());
       CertificateAuthority ca = CertificateAuthority.create(cluster, clock.instant());

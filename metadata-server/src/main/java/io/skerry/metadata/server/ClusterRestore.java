@@ -41,7 +41,7 @@ final class ClusterRestore {
   /// @throws StartRefusedException if the specification is invalid, or the backup is corrupt or
   ///   needs another master key; partial output is removed
   ClusterInit.Result run(Path file) throws StartRefusedException {
-    ServerDirectories.refuseExisting(spec, List.of());
+    ServerDirectories.refuseExisting(spec);
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
     boolean done = false;
     try {

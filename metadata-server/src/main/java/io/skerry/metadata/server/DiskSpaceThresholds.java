@@ -56,7 +56,7 @@ final class DiskSpaceThresholds {
   /// Returns an error if free space is too low for the server to run.
   Optional<StartRefusedException> checkExhausted() {
     try {
-      return usableBytes() >= stopBytes ? Optional.empty() : Optional.of(diskFullError());
+      return disk.getUsableSpace() >= stopBytes ? Optional.empty() : Optional.of(diskFullError());
     } catch (IOException e) {
       return Optional.empty(); // an inaccessible disk fails elsewhere
     }
@@ -87,15 +87,10 @@ final class DiskSpaceThresholds {
     return new StartRefusedException(
         "the disk of %s is full: %d MiB of %d MiB free, at least %d MiB required;"
                 .formatted(
-                    dataDir, usableBytes() >> 20, diskBytes() >> 20, Math.max(1, stopBytes >> 20))
+                    dataDir,
+                    disk.getUsableSpace() >> 20,
+                    disk.getTotalSpace() >> 20,
+                    Math.max(1, stopBytes >> 20))
             + " no data was lost; free up space and restart the server");
-  }
-
-  private long usableBytes() throws IOException {
-    return disk.getUsableSpace();
-  }
-
-  private long diskBytes() throws IOException {
-    return disk.getTotalSpace();
   }
 }

@@ -46,6 +46,7 @@ import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ImpersonationInterceptor;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PeerInterceptor;
@@ -175,7 +176,7 @@ public final class MetadataServer implements AutoCloseable {
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
-    JoinHandlers join = new JoinHandlers(resolver, calls, mutations, keys, servers);
+    JoinHandlers join = new JoinHandlers(shared, servers);
     List<ServerInterceptor> joinInterceptors =
         List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
@@ -217,40 +218,24 @@ public final class MetadataServer implements AutoCloseable {
         new RemoteAddressInterceptor());
   }
 
-  /// Dependencies shared by all service handlers.
-  private record HandlerDependencies(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      CapabilityIssuer capabilityIssuer) {}
-
   private List<ServerServiceDefinition> handlers(
       HandlerDependencies shared,
       ClusterHandlers.ClusterStatus clusterView,
       MembershipHandlers.LeaderContext leader) {
-    RequestResolver resolver = shared.resolver();
-    GroupCalls calls = shared.calls();
-    Mutations mutations = shared.mutations();
-    KeyRing keys = shared.keys();
-    CapabilityIssuer capabilities = shared.capabilityIssuer();
+
     return List.of(
-        new NamespaceHandlers(resolver, calls, mutations, keys, capabilities).bindService(),
-        new AttributeHandlers(resolver, calls, mutations, capabilities).bindService(),
-        new LockHandlers(resolver, calls, mutations, capabilities).bindService(),
-        new FeedHandlers(resolver, calls).bindService(),
-        new TrashHandlers(resolver, calls, mutations, capabilities).bindService(),
-        new TaskHandlers(resolver, calls, mutations, keys, capabilities).bindService(),
-        new SessionHandlers(
-                resolver, calls, mutations, clusterView.servers().peers(), keys, capabilities)
-            .bindService(),
-        new ClusterHandlers(resolver, calls, mutations, keys, clusterView).bindService(),
-        new AccessTokenHandlers(resolver, calls, mutations, keys, clusterView.servers())
-            .bindService(),
-        register(new BackupHandlers(resolver, calls, mutations, keys)).bindService(),
-        new KeyHandlers(resolver, calls, mutations, keys, clusterView).bindService(),
-        new MembershipHandlers(resolver, calls, mutations, keys, capabilities, leader)
-            .bindService());
+        new NamespaceHandlers(shared).bindService(),
+        new AttributeHandlers(shared).bindService(),
+        new LockHandlers(shared).bindService(),
+        new FeedHandlers(shared.resolver(), shared.calls()).bindService(),
+        new TrashHandlers(shared).bindService(),
+        new TaskHandlers(shared).bindService(),
+        new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
+        new ClusterHandlers(shared, clusterView).bindService(),
+        new AccessTokenHandlers(shared, clusterView.servers()).bindService(),
+        register(new BackupHandlers(shared)).bindService(),
+        new KeyHandlers(shared, clusterView).bindService(),
+        new MembershipHandlers(shared, leader).bindService());
   }
 
   /// Fails early if another process is using the ports or the data directory.

@@ -108,8 +108,8 @@ final class ServerDirectories {
         : spec.masterKey();
   }
 
-  static void refuseExisting(InitSpec spec, List<Path> others) throws StartRefusedException {
-    List<Path> paths = new ArrayList<>(others);
+  static void refuseExisting(InitSpec spec) throws StartRefusedException {
+    List<Path> paths = new ArrayList<>();
     paths.add(spec.admin().directory().resolve("key.pem"));
     for (InitSpec.Server server : spec.metadata()) {
       paths.add(server.directory().resolve("conf"));

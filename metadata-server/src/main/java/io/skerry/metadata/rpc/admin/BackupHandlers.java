@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.backup.BackupRetention;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.backup.BeginBackup;
@@ -15,9 +16,10 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -33,13 +35,11 @@ import io.skerry.proto.rpc.CompleteBackupRequest;
 import io.skerry.proto.rpc.FinalizeRestoreReply;
 import io.skerry.proto.rpc.FinalizeRestoreRequest;
 import io.skerry.proto.rpc.ListBackupsReply;
-import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
 import io.skerry.proto.rpc.ReadBackupRequest;
 import io.skerry.proto.rpc.ReleaseBackupReply;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.HashSet;
@@ -49,8 +49,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /// gRPC handlers for metadata backups and fsck. All calls require the admin role.
-public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
-    implements AutoCloseable {
+public final class BackupHandlers implements BindableService, AutoCloseable {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
@@ -58,74 +57,63 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
   private final ServerCursors<ReadBackupReply> backupCursors = new ServerCursors<>();
   private final ServerCursors<CheckReply> fsckCursors = new ServerCursors<>();
 
-  public BackupHandlers(
-      RequestResolver resolver, GroupCalls calls, Mutations mutations, KeyRing keys) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.keys = keys;
+  public BackupHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
   }
 
   @Override
-  public void begin(BeginBackupRequest request, StreamObserver<BackupReply> observer) {
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(BackupServiceGrpc.getServiceDescriptor())
+        .unary(BackupServiceGrpc.getBeginMethod(), "BeginBackup", this::begin)
+        .unary(BackupServiceGrpc.getCompleteMethod(), "CompleteBackup", this::complete)
+        .unary(BackupServiceGrpc.getReleaseMethod(), "ReleaseBackup", this::release)
+        .unary(BackupServiceGrpc.getFinalizeRestoreMethod(), this::finalizeRestore)
+        .unary(BackupServiceGrpc.getListMethod(), "ListBackups", _ -> list())
+        .unary(BackupServiceGrpc.getReadMethod(), "ReadBackup", this::read)
+        .unary(BackupServiceGrpc.getCheckMethod(), this::check)
+        .unary(BackupServiceGrpc.getCheckDataMethod(), this::checkData)
+        .build();
+  }
+
+  private BackupReply begin(BeginBackupRequest request) {
     long expiresAtMillis = mutations.nowMillis() + BackupRetention.INCOMPLETE.toMillis();
-    Responses.send(
-        observer,
-        "BeginBackup",
-        () ->
-            backup(
-                submitAudited(
-                    "BeginBackup",
-                    request.getId(),
-                    caller -> new BeginBackup(mutations.nowMillis(), caller, expiresAtMillis))));
+    return backup(
+        submitAudited(
+            "BeginBackup",
+            request.getId(),
+            caller -> new BeginBackup(mutations.nowMillis(), caller, expiresAtMillis)));
   }
 
-  @Override
-  public void complete(CompleteBackupRequest request, StreamObserver<BackupReply> observer) {
-    Duration requested = Duration.ofSeconds(Integer.toUnsignedLong(request.getRetentionSeconds()));
-    Duration retention = requested.isZero() ? BackupRetention.COMPLETE : requested;
-    Responses.send(
-        observer,
-        "CompleteBackup",
-        () -> {
-          if (retention.compareTo(BackupRetention.MAX) > 0) {
-            throw RequestMapper.invalid(
-                "a backup can be retained for at most " + BackupRetention.MAX.toDays() + " days");
-          }
-          long expiresAtMillis = mutations.nowMillis() + retention.toMillis();
-          return backup(
-              submitAudited(
-                  "CompleteBackup " + request.getBackup(),
-                  request.getId(),
-                  caller -> new CompleteBackup(caller, request.getBackup(), expiresAtMillis)));
-        });
+  private BackupReply complete(CompleteBackupRequest request) {
+    Duration retention =
+        RequestMapper.seconds(request.getRetentionSeconds(), BackupRetention.COMPLETE);
+    if (retention.compareTo(BackupRetention.MAX) > 0) {
+      throw RpcException.invalid(
+          "a backup can be retained for at most " + BackupRetention.MAX.toDays() + " days");
+    }
+    long expiresAtMillis = mutations.nowMillis() + retention.toMillis();
+    return backup(
+        submitAudited(
+            "CompleteBackup " + request.getBackup(),
+            request.getId(),
+            caller -> new CompleteBackup(caller, request.getBackup(), expiresAtMillis)));
   }
 
-  @Override
-  public void release(ReleaseBackupRequest request, StreamObserver<ReleaseBackupReply> observer) {
-    Responses.send(
-        observer,
-        "ReleaseBackup",
-        () -> {
-          var _ =
-              submitAudited(
-                  "ReleaseBackup " + request.getBackup(),
-                  request.getId(),
-                  caller -> new ReleaseBackup(caller, request.getBackup()));
-          return ReleaseBackupReply.getDefaultInstance();
-        });
+  private ReleaseBackupReply release(ReleaseBackupRequest request) {
+    var _ =
+        submitAudited(
+            "ReleaseBackup " + request.getBackup(),
+            request.getId(),
+            caller -> new ReleaseBackup(caller, request.getBackup()));
+    return ReleaseBackupReply.getDefaultInstance();
   }
 
-  @Override
-  public void finalizeRestore(
-      FinalizeRestoreRequest request, StreamObserver<FinalizeRestoreReply> observer) {
-    Responses.send(
-        observer,
-        "FinalizeRestore",
-        () -> {
-          var _ = submitAudited("FinalizeRestore", request.getId(), FinalizeRestore::new);
-          return FinalizeRestoreReply.getDefaultInstance();
-        });
+  private FinalizeRestoreReply finalizeRestore(FinalizeRestoreRequest request) {
+    var _ = submitAudited("FinalizeRestore", request.getId(), FinalizeRestore::new);
+    return FinalizeRestoreReply.getDefaultInstance();
   }
 
   /// Submits and audits an administrative command. Returns the first ID of its outcome, or 0 if
@@ -142,27 +130,18 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
     Backup row =
         calls
             .readApplied(resolver.root(), view -> view.get(Backup.key(id)))
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.STALE, "the backup was released concurrently"));
+            .orElseThrow(() -> RpcException.stale("the backup was released concurrently"));
     return BackupReply.newBuilder().setBackup(toProto(row)).build();
   }
 
-  @Override
-  public void list(ListBackupsRequest request, StreamObserver<ListBackupsReply> observer) {
-    Responses.send(
-        observer,
-        "ListBackups",
-        () -> {
-          GroupReplica root = resolver.root();
-          var _ = resolver.requireAdmin();
-          ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
-          calls
-              .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
-              .forEach(row -> reply.addBackups(toProto(row)));
-          return reply
-              .setRetainedBytes(BackupReport.retainedBytes(resolver.groups().data()))
-              .build();
-        });
+  private ListBackupsReply list() {
+    GroupReplica root = resolver.root();
+    var _ = resolver.requireAdmin();
+    ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
+    calls
+        .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
+        .forEach(row -> reply.addBackups(toProto(row)));
+    return reply.setRetainedBytes(BackupReport.retainedBytes(resolver.groups().data())).build();
   }
 
   static BackupInfo toProto(Backup row) {
@@ -175,21 +154,12 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         .build();
   }
 
-  @Override
-  public void read(ReadBackupRequest request, StreamObserver<ReadBackupReply> observer) {
-    Responses.send(observer, "ReadBackup", () -> read(request));
-  }
-
   private ReadBackupReply read(ReadBackupRequest request) {
     BlockingPolicy.requireBlockingThread();
     GroupReplica root = resolver.root();
     var _ = resolver.requireAdmin();
     ClusterIdentity cluster =
-        resolver
-            .snapshot()
-            .cluster()
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
+        resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping);
     Backup backup =
         resolver
             .find(
@@ -197,13 +167,10 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
                     rows.backups().stream()
                         .filter(row -> row.id() == request.getBackup())
                         .findFirst())
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.NOT_FOUND, "no such backup: " + request.getBackup()));
+            .orElseThrow(() -> RpcException.notFound("no such backup: " + request.getBackup()));
     if (backup.complete()) {
       // Chunks written after the backup was completed are not retained for it.
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "backup " + backup.id() + " is already complete; create a new backup");
     }
     return calls.runOnScanPool(
@@ -215,20 +182,12 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
                 () -> BackupSource.begin(resolver.groups(), keys, cluster, backup)));
   }
 
-  @Override
-  public void check(CheckRequest request, StreamObserver<CheckReply> observer) {
-    Responses.send(
-        observer,
-        "Check",
-        () -> readFsckPage(request, () -> FsckSource.forMetadata(resolver.groups())));
+  private CheckReply check(CheckRequest request) {
+    return readFsckPage(request, () -> FsckSource.forMetadata(resolver.groups()));
   }
 
-  @Override
-  public void checkData(CheckDataRequest request, StreamObserver<CheckReply> observer) {
-    Responses.send(
-        observer,
-        "CheckData",
-        () -> readFsckPage(request.getPart(), () -> openDataCheck(request.getExcludedNodesList())));
+  private CheckReply checkData(CheckDataRequest request) {
+    return readFsckPage(request.getPart(), () -> openDataCheck(request.getExcludedNodesList()));
   }
 
   private CheckReply readFsckPage(
@@ -251,7 +210,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
               .map(Node::id)
               .toList();
       if (matching.isEmpty()) {
-        throw RequestMapper.invalid(
+        throw RpcException.invalid(
             RequestMapper.sanitize(name)
                 + " is neither a storage node nor a site/SITE with storage nodes; see: skerry node"
                 + " list");

@@ -18,7 +18,6 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.proto.rpc.ReadBackupReply;
-import io.skerry.proto.types.ErrorCode;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +37,7 @@ record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupR
       int lastGroup =
           MetadataGroup.highestNumber(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
       if (lastGroup != sources.size() - 1) {
-        throw new RpcException(
-            ErrorCode.RETRY, "metadata group " + lastGroup + " was created concurrently");
+        throw RpcException.retry("metadata group " + lastGroup + " was created concurrently");
       }
       byte[] key = KeyWrap.newKey(RANDOM);
       BackupHeader header =
@@ -67,8 +65,7 @@ record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupR
     for (Namespace namespace : root.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (RewrapFileKeys.hasMissingVersions(
           root, sources.get(namespace.group() - 1).rows(), namespace)) {
-        throw new RpcException(
-            ErrorCode.RETRY, "the key of /" + namespace.name() + " is being rotated");
+        throw RpcException.retry("the key of /" + namespace.name() + " is being rotated");
       }
     }
   }
@@ -88,8 +85,7 @@ record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupR
         View view = ServerCursors.openView(replica);
         sources.add(new BackupScan.Source(identity, view));
         if (replica.group() != groups.root().group() && !isPinned(view, backup)) {
-          throw new RpcException(
-              ErrorCode.RETRY,
+          throw RpcException.retry(
               "metadata group " + replica.group() + " has not imported the backup yet");
         }
       }

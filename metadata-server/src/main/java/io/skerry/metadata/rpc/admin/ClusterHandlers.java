@@ -1,7 +1,8 @@
 package io.skerry.metadata.rpc.admin;
 
 import com.google.protobuf.TextFormat;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.FinalizeUpgrade;
 import io.skerry.metadata.command.identity.CreateUser;
@@ -21,14 +22,14 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.JoinTokenIssuer;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateGroupRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -36,23 +37,12 @@ import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
 import io.skerry.proto.rpc.DescribeClusterReply;
-import io.skerry.proto.rpc.DescribeClusterRequest;
-import io.skerry.proto.rpc.DescribeUpgradeRequest;
 import io.skerry.proto.rpc.FinalizeUpgradeRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.GroupReply;
 import io.skerry.proto.rpc.HealthReply;
-import io.skerry.proto.rpc.HealthRequest;
-import io.skerry.proto.rpc.ListGroupsReply;
-import io.skerry.proto.rpc.ListGroupsRequest;
 import io.skerry.proto.rpc.ListJobsReply;
-import io.skerry.proto.rpc.ListJobsRequest;
-import io.skerry.proto.rpc.ListNamespacesReply;
-import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.ListServersReply;
-import io.skerry.proto.rpc.ListServersRequest;
-import io.skerry.proto.rpc.ListUsersReply;
-import io.skerry.proto.rpc.ListUsersRequest;
 import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
@@ -68,16 +58,13 @@ import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
-import io.skerry.proto.rpc.WhoAmIRequest;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /// gRPC handlers for cluster administration, served by the root group's leader.
-public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImplBase {
+public final class ClusterHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
@@ -94,86 +81,87 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
       HealthCheck health,
       ImportedNamespaces importedNamespaces) {}
 
-  public ClusterHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      ClusterStatus status) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
+  public ClusterHandlers(HandlerDependencies shared, ClusterStatus status) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
     this.status = status;
-    this.tokens = new JoinTokenIssuer(resolver, mutations, keys, status.servers());
+    this.tokens = new JoinTokenIssuer(shared, status.servers());
     this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
     this.jobs = new JobCalls(resolver, mutations);
-    this.namespaces =
-        new NamespaceAdministration(resolver, calls, mutations, keys, status.importedNamespaces());
+    this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
   }
 
   @Override
-  public void describeCluster(
-      DescribeClusterRequest request, StreamObserver<DescribeClusterReply> observer) {
-    serveQuery(
-        observer,
-        "DescribeCluster",
-        rows ->
-            ClusterReplies.cluster(
-                rows, resolver.groups().all(), status.servers(), status.heartbeats()));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(ClusterServiceGrpc.getServiceDescriptor())
+        .unary(ClusterServiceGrpc.getDescribeClusterMethod(), query(this::describeCluster))
+        .unary(ClusterServiceGrpc.getHealthMethod(), query(_ -> health()))
+        .unary(ClusterServiceGrpc.getListNamespacesMethod(), query(_ -> namespaces.list()))
+        .unary(ClusterServiceGrpc.getListUsersMethod(), query(ClusterReplies::users))
+        .unary(ClusterServiceGrpc.getListGroupsMethod(), query(ClusterReplies::groups))
+        .unary(ClusterServiceGrpc.getWhoAmIMethod(), query(this::whoAmI))
+        .unary(ClusterServiceGrpc.getListServersMethod(), _ -> listServers())
+        .unary(ClusterServiceGrpc.getCreateNamespaceMethod(), this::createNamespace)
+        .unary(ClusterServiceGrpc.getUpdateNamespaceMethod(), this::updateNamespace)
+        .unary(ClusterServiceGrpc.getGrantRoleMethod(), this::grantRole)
+        .unary(ClusterServiceGrpc.getTranscodeMethod(), this::transcode)
+        .unary(ClusterServiceGrpc.getCreateUserMethod(), this::createUser)
+        .unary(ClusterServiceGrpc.getRevokeUserMethod(), this::revokeUser)
+        .unary(ClusterServiceGrpc.getSetImpersonationMethod(), this::setImpersonation)
+        .unary(ClusterServiceGrpc.getSetUserGroupsMethod(), this::setUserGroups)
+        .unary(ClusterServiceGrpc.getCreateGroupMethod(), this::createGroup)
+        .unary(ClusterServiceGrpc.getCreateTokenMethod(), this::createToken)
+        .unary(ClusterServiceGrpc.getDrainNodeMethod(), audited("DrainNode", nodes::drain))
+        .unary(ClusterServiceGrpc.getResumeNodeMethod(), audited("ResumeNode", nodes::resume))
+        .unary(
+            ClusterServiceGrpc.getMaintainNodeMethod(),
+            audited("MaintainNode", nodes::startMaintenance))
+        .unary(ClusterServiceGrpc.getSetNodeVoteMethod(), this::setNodeVote)
+        .unary(ClusterServiceGrpc.getRevokeNodeMethod(), audited("RevokeNode", nodes::revoke))
+        .unary(ClusterServiceGrpc.getRemoveNodeMethod(), audited("RemoveNode", nodes::remove))
+        .unary(ClusterServiceGrpc.getListJobsMethod(), query(_ -> jobs.list()))
+        .unary(ClusterServiceGrpc.getPauseJobMethod(), this::pauseJob)
+        .unary(ClusterServiceGrpc.getDescribeUpgradeMethod(), query(_ -> upgradeStatus()))
+        .unary(ClusterServiceGrpc.getFinalizeUpgradeMethod(), this::finalizeUpgrade)
+        .build();
   }
 
-  @Override
-  public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-    serveQuery(observer, "Health", rows -> ClusterReplies.health(status.health().report()));
+  private DescribeClusterReply describeCluster(RootGroupSnapshot rows) {
+    return ClusterReplies.cluster(
+        rows, resolver.groups().all(), status.servers(), status.heartbeats());
   }
 
-  @Override
-  public void listNamespaces(
-      ListNamespacesRequest request, StreamObserver<ListNamespacesReply> observer) {
-    serveQuery(observer, "ListNamespaces", rows -> namespaces.list());
+  private HealthReply health() {
+    return ClusterReplies.health(status.health().report());
   }
 
-  @Override
-  public void listUsers(ListUsersRequest request, StreamObserver<ListUsersReply> observer) {
-    serveQuery(observer, "ListUsers", ClusterReplies::users);
-  }
-
-  @Override
-  public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsReply> observer) {
-    serveQuery(observer, "ListGroups", ClusterReplies::groups);
-  }
-
-  @Override
-  public void whoAmI(WhoAmIRequest request, StreamObserver<UserReply> observer) {
-    serveQuery(
-        observer,
-        "WhoAmI",
-        rows -> {
-          PeerIdentity identity = RequestResolver.identity();
-          UserInfo user =
-              rows.user(identity.name())
-                  .map(row -> ClusterReplies.user(row, identity.role().label(), rows))
-                  .orElseGet(() -> ClusterReplies.worker(identity.name()));
-          return UserReply.newBuilder().setUser(user).build();
-        });
+  private UserReply whoAmI(RootGroupSnapshot rows) {
+    PeerIdentity identity = RequestResolver.identity();
+    UserInfo user =
+        rows.user(identity.name())
+            .map(row -> ClusterReplies.user(row, identity.role().label(), rows))
+            .orElseGet(() -> ClusterReplies.worker(identity.name()));
+    return UserReply.newBuilder().setUser(user).build();
   }
 
   /// Served by any server from local state, because clients use this call to discover the other
   /// servers.
-  @Override
-  public void listServers(ListServersRequest request, StreamObserver<ListServersReply> observer) {
-    Responses.send(
-        observer,
-        "ListServers",
-        () ->
-            ListServersReply.newBuilder()
-                .setServers(AdvertisedServers.serverList(status.servers().peers()))
-                .build());
+  private ListServersReply listServers() {
+    return ListServersReply.newBuilder()
+        .setServers(AdvertisedServers.serverList(status.servers().peers()))
+        .build();
   }
 
-  private <R> void serveQuery(
-      StreamObserver<R> observer, String call, Function<RootGroupSnapshot, R> response) {
-    Responses.send(observer, call, () -> response.apply(currentSnapshot()));
+  /// Returns a handler that responds from the current snapshot, regardless of the request.
+  private <Q, R> Function<Q, R> query(Function<RootGroupSnapshot, R> response) {
+    return _ -> response.apply(currentSnapshot());
+  }
+
+  private static Function<NodeRequest, NodeReply> audited(
+      String call, Function<NodeRequest, NodeReply> handler) {
+    return request ->
+        Audit.recordChange(call + ' ' + request.getName(), () -> handler.apply(request));
   }
 
   /// Authenticates the caller and returns a linearizable snapshot of the root group.
@@ -184,67 +172,57 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
     return resolver.snapshot();
   }
 
-  @Override
-  public void createNamespace(
-      CreateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
+  private NamespaceReply createNamespace(CreateNamespaceRequest request) {
     String name = request.getNamespace().getName();
-    serveAudited(
-        observer, "CreateNamespace", name, () -> namespaces.create(request, nodes.voterLiveness()));
+    return Audit.recordChange(
+        "CreateNamespace " + name, () -> namespaces.create(request, nodes.voterLiveness()));
   }
 
-  @Override
-  public void updateNamespace(
-      UpdateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
+  private NamespaceReply updateNamespace(UpdateNamespaceRequest request) {
     String patch = TextFormat.printer().emittingSingleLine(true).printToString(request.getPatch());
     String arguments = String.join(",", request.getNamespacesList()) + ' ' + patch.strip();
-    serveAudited(
-        observer,
-        "UpdateNamespace",
-        arguments,
-        () -> namespaces.update(request, nodes.voterLiveness()));
+    return Audit.recordChange(
+        "UpdateNamespace " + arguments, () -> namespaces.update(request, nodes.voterLiveness()));
   }
 
-  @Override
-  public void grantRole(GrantRoleRequest request, StreamObserver<NamespaceReply> observer) {
+  private NamespaceReply grantRole(GrantRoleRequest request) {
     RoleGrant grant = request.getGrant();
     String role = NamespaceRole.ofNumber(grant.getRole()).map(Object::toString).orElse("?");
     String arguments = request.getNamespace() + ' ' + grant.getGrantee() + ' ' + role;
-    serveAudited(observer, "GrantRole", arguments, () -> namespaces.grant(request));
+    return Audit.recordChange("GrantRole " + arguments, () -> namespaces.grant(request));
   }
 
-  @Override
-  public void transcode(TranscodeRequest request, StreamObserver<TranscodeReply> observer) {
+  private TranscodeReply transcode(TranscodeRequest request) {
     String arguments = request.getNamespace() + (request.getStop() ? " stop" : "");
-    serveAudited(observer, "Transcode", arguments, () -> namespaces.transcode(request));
+    return Audit.recordChange("Transcode " + arguments, () -> namespaces.transcode(request));
   }
 
-  @Override
-  public void createUser(CreateUserRequest request, StreamObserver<UserReply> observer) {
-    changeUser(
-        observer,
-        new UserCall("CreateUser", request.getName(), request.getGroupsList()),
+  private UserReply createUser(CreateUserRequest request) {
+    return changeUser(
+        "CreateUser",
+        request.getName(),
+        request.getGroupsList(),
         request.getId(),
         caller ->
             new CreateUser(caller, request.getName(), request.getUid(), request.getGroupsList()));
   }
 
-  @Override
-  public void revokeUser(RevokeUserRequest request, StreamObserver<UserReply> observer) {
-    changeUser(
-        observer,
-        new UserCall("RevokeUser", request.getName(), List.of()),
+  private UserReply revokeUser(RevokeUserRequest request) {
+    return changeUser(
+        "RevokeUser",
+        request.getName(),
+        List.of(),
         request.getId(),
         caller -> new RevokeUser(mutations.nowMillis(), caller, request.getName()));
   }
 
-  @Override
-  public void setImpersonation(
-      SetImpersonationRequest request, StreamObserver<UserReply> observer) {
+  private UserReply setImpersonation(SetImpersonationRequest request) {
     List<String> ranges =
         request.getRangesList().stream().map(it -> it.getFirst() + "-" + it.getLast()).toList();
-    changeUser(
-        observer,
-        new UserCall("SetImpersonation", request.getName(), ranges),
+    return changeUser(
+        "SetImpersonation",
+        request.getName(),
+        ranges,
         request.getId(),
         caller ->
             new SetImpersonation(
@@ -253,28 +231,24 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
                 request.getRangesList().stream().map(RequestMapper::range).toList()));
   }
 
-  @Override
-  public void setUserGroups(SetUserGroupsRequest request, StreamObserver<UserReply> observer) {
-    changeUser(
-        observer,
-        new UserCall("SetUserGroups", request.getName(), request.getGroupsList()),
+  private UserReply setUserGroups(SetUserGroupsRequest request) {
+    return changeUser(
+        "SetUserGroups",
+        request.getName(),
+        request.getGroupsList(),
         request.getId(),
         caller -> new SetUserGroups(caller, request.getName(), request.getGroupsList()));
   }
 
   /// @param values the groups or ID ranges assigned to the user, for the audit log
-  private record UserCall(String name, String user, List<String> values) {}
-
-  private void changeUser(
-      StreamObserver<UserReply> observer,
-      UserCall call,
+  private UserReply changeUser(
+      String call,
+      String name,
+      List<String> values,
       RequestId id,
       Function<Caller, Command> command) {
-    String name = call.user();
-    serveAudited(
-        observer,
-        call.name(),
-        call.values().isEmpty() ? name : name + ' ' + call.values(),
+    return Audit.recordChange(
+        call + ' ' + (values.isEmpty() ? name : name + ' ' + values),
         () -> {
           GroupReplica root = resolver.root();
           Caller caller = resolver.requireAdmin();
@@ -286,12 +260,9 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         });
   }
 
-  @Override
-  public void createGroup(CreateGroupRequest request, StreamObserver<GroupReply> observer) {
-    serveAudited(
-        observer,
-        "CreateGroup",
-        request.getName(),
+  private GroupReply createGroup(CreateGroupRequest request) {
+    return Audit.recordChange(
+        "CreateGroup " + request.getName(),
         () -> {
           GroupReplica root = resolver.root();
           Caller caller = resolver.requireAdmin();
@@ -304,78 +275,29 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         });
   }
 
-  @Override
-  public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenReply> observer) {
+  private CreateTokenReply createToken(CreateTokenRequest request) {
     String arguments = request.getRole() + '/' + request.getName();
-    serveAudited(observer, "CreateToken", arguments, () -> tokens.create(request));
+    return Audit.recordChange("CreateToken " + arguments, () -> tokens.create(request));
   }
 
-  @Override
-  public void drainNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    serveAudited(observer, "DrainNode", request.getName(), () -> nodes.drain(request));
-  }
-
-  @Override
-  public void resumeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    serveAudited(observer, "ResumeNode", request.getName(), () -> nodes.resume(request));
-  }
-
-  @Override
-  public void maintainNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    serveAudited(
-        observer, "MaintainNode", request.getName(), () -> nodes.startMaintenance(request));
-  }
-
-  @Override
-  public void setNodeVote(NodeRequest request, StreamObserver<NodeReply> observer) {
+  private NodeReply setNodeVote(NodeRequest request) {
     String arguments = request.getName() + ' ' + request.getVoter();
-    serveAudited(observer, "SetNodeVote", arguments, () -> nodes.setVote(request));
+    return Audit.recordChange("SetNodeVote " + arguments, () -> nodes.setVote(request));
   }
 
-  @Override
-  public void revokeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    serveAudited(observer, "RevokeNode", request.getName(), () -> nodes.revoke(request));
-  }
-
-  @Override
-  public void removeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    serveAudited(observer, "RemoveNode", request.getName(), () -> nodes.remove(request));
-  }
-
-  @Override
-  public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
-    serveQuery(observer, "ListJobs", rows -> jobs.list());
-  }
-
-  @Override
-  public void pauseJob(PauseJobRequest request, StreamObserver<ListJobsReply> observer) {
+  private ListJobsReply pauseJob(PauseJobRequest request) {
     String arguments = request.getJob() + ' ' + request.getDurationMillis();
-    serveAudited(observer, "PauseJob", arguments, () -> jobs.pause(request));
+    return Audit.recordChange("PauseJob " + arguments, () -> jobs.pause(request));
   }
 
-  @Override
-  public void describeUpgrade(
-      DescribeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    serveQuery(observer, "DescribeUpgrade", rows -> upgradeStatus());
-  }
-
-  @Override
-  public void finalizeUpgrade(
-      FinalizeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    serveAudited(observer, "FinalizeUpgrade", "cluster", () -> raiseFormatLevel(request));
+  private UpgradeReply finalizeUpgrade(FinalizeUpgradeRequest request) {
+    return Audit.recordChange("FinalizeUpgrade cluster", () -> raiseFormatLevel(request));
   }
 
   private <R extends Row> R readRow(GroupReplica root, RowKey<R> key) {
     return calls
         .readApplied(root, view -> view.get(key))
-        .orElseThrow(
-            () -> new RpcException(ErrorCode.STALE, "the user or group was removed concurrently"));
-  }
-
-  /// Runs an administrative change, records it in the audit log and sends the response.
-  private static <R> void serveAudited(
-      StreamObserver<R> observer, String call, String arguments, Supplier<R> body) {
-    Responses.send(observer, call, () -> Audit.recordChange(call + ' ' + arguments, body));
+        .orElseThrow(() -> RpcException.stale("the user or group was removed concurrently"));
   }
 
   private UpgradeReply upgradeStatus() {

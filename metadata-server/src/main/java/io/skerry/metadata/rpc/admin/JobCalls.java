@@ -11,7 +11,6 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.JobInfo;
 import io.skerry.proto.rpc.ListJobsReply;
 import io.skerry.proto.rpc.PauseJobRequest;
-import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
 /// Lists, pauses and resumes background jobs.
@@ -45,8 +44,7 @@ final class JobCalls {
         Job.ofLabel(request.getJob())
             .orElseThrow(
                 () ->
-                    new RpcException(
-                        ErrorCode.NOT_FOUND,
+                    RpcException.notFound(
                         "unknown job \"" + request.getJob() + "\"; see: skerry job list"));
     Duration pause = Duration.ofMillis(request.getDurationMillis());
     mutations.submit(

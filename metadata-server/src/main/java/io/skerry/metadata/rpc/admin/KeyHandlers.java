@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.keys.EraseNamespaceKeys;
 import io.skerry.metadata.command.keys.RotateNamespaceKey;
@@ -9,108 +10,77 @@ import io.skerry.metadata.maintenance.rekey.RewrapProgress;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
 import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
 import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListKeysReply;
-import io.skerry.proto.rpc.ListKeysRequest;
-import io.skerry.proto.rpc.MasterKeyReply;
 import io.skerry.proto.rpc.NamespaceKeyInfo;
 import io.skerry.proto.rpc.NamespaceKeyReply;
 import io.skerry.proto.rpc.RequestId;
-import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
 import java.util.function.Function;
 
 /// gRPC handlers for namespace keys and the master key. All calls require the admin role.
-public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
+public final class KeyHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final NamespaceAdministration namespaces;
   private final MasterKeyRotation master;
 
-  public KeyHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      ClusterHandlers.ClusterStatus status) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.namespaces =
-        new NamespaceAdministration(resolver, calls, mutations, keys, status.importedNamespaces());
-    this.master =
-        new MasterKeyRotation(resolver, calls, mutations, keys, status.heartbeats()::voters);
+  public KeyHandlers(HandlerDependencies shared, ClusterHandlers.ClusterStatus status) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
+    this.master = new MasterKeyRotation(shared, status.heartbeats()::voters);
   }
 
   @Override
-  public void listKeys(ListKeysRequest request, StreamObserver<ListKeysReply> observer) {
-    Responses.send(
-        observer,
-        "ListKeys",
-        () -> {
-          var _ = resolver.requireAdmin();
-          var _ = calls.read(resolver.root(), view -> view.index());
-          RootGroupSnapshot rows = resolver.snapshot();
-          ListKeysReply.Builder reply = ListKeysReply.newBuilder();
-          rows.namespaces().forEach(row -> reply.addNamespaces(toProto(row, rows)));
-          return reply.setMaster(master.info(rows)).build();
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(KeyServiceGrpc.getServiceDescriptor())
+        .unary(KeyServiceGrpc.getListKeysMethod(), _ -> listKeys())
+        .unary(KeyServiceGrpc.getRotateMasterKeyMethod(), master::rotate)
+        .unary(KeyServiceGrpc.getRotateNamespaceKeyMethod(), this::rotateNamespaceKey)
+        .unary(KeyServiceGrpc.getEraseNamespaceKeysMethod(), this::eraseNamespaceKeys)
+        .build();
   }
 
-  @Override
-  public void rotateMasterKey(
-      RotateMasterKeyRequest request, StreamObserver<MasterKeyReply> observer) {
-    Responses.send(observer, "RotateMasterKey", () -> master.rotate(request));
+  private ListKeysReply listKeys() {
+    var _ = resolver.requireAdmin();
+    var _ = calls.read(resolver.root(), view -> view.index());
+    RootGroupSnapshot rows = resolver.snapshot();
+    ListKeysReply.Builder reply = ListKeysReply.newBuilder();
+    rows.namespaces().forEach(row -> reply.addNamespaces(toProto(row, rows)));
+    return reply.setMaster(master.info(rows)).build();
   }
 
-  @Override
-  public void rotateNamespaceKey(
-      RotateNamespaceKeyRequest request, StreamObserver<NamespaceKeyReply> observer) {
-    Responses.send(
-        observer,
-        "RotateNamespaceKey",
-        () -> {
-          Namespace changed =
-              submitAudited(
-                  "RotateNamespaceKey " + request.getNamespace(),
-                  request.getId(),
-                  caller ->
-                      new RotateNamespaceKey(caller, request.getNamespace(), namespaces.newKey()));
-          return NamespaceKeyReply.newBuilder()
-              .setKey(toProto(changed, resolver.snapshot()))
-              .build();
-        });
+  private NamespaceKeyReply rotateNamespaceKey(RotateNamespaceKeyRequest request) {
+    Namespace changed =
+        submitAudited(
+            "RotateNamespaceKey " + request.getNamespace(),
+            request.getId(),
+            caller -> new RotateNamespaceKey(caller, request.getNamespace(), namespaces.newKey()));
+    return NamespaceKeyReply.newBuilder().setKey(toProto(changed, resolver.snapshot())).build();
   }
 
-  @Override
-  public void eraseNamespaceKeys(
-      EraseNamespaceKeysRequest request, StreamObserver<EraseNamespaceKeysReply> observer) {
-    Responses.send(
-        observer,
-        "EraseNamespaceKeys",
-        () -> {
-          var _ =
-              submitAudited(
-                  "EraseNamespaceKeys " + request.getNamespace(),
-                  request.getId(),
-                  caller ->
-                      new EraseNamespaceKeys(
-                          caller, request.getNamespace(), request.getConfirmation()));
-          EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
-          RootGroupSnapshot rows = resolver.snapshot();
-          rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row)));
-          rows.peersIncludingRemoved().stream()
-              .filter(Peer::isMember)
-              .forEach(peer -> reply.addServers(peer.name()));
-          return reply.build();
-        });
+  private EraseNamespaceKeysReply eraseNamespaceKeys(EraseNamespaceKeysRequest request) {
+    var _ =
+        submitAudited(
+            "EraseNamespaceKeys " + request.getNamespace(),
+            request.getId(),
+            caller ->
+                new EraseNamespaceKeys(caller, request.getNamespace(), request.getConfirmation()));
+    EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
+    RootGroupSnapshot rows = resolver.snapshot();
+    rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row)));
+    rows.peersIncludingRemoved().stream()
+        .filter(Peer::isMember)
+        .forEach(peer -> reply.addServers(peer.name()));
+    return reply.build();
   }
 
   private Namespace submitAudited(String action, RequestId id, Function<Caller, Command> command) {

@@ -12,6 +12,7 @@ import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -23,7 +24,6 @@ import io.skerry.proto.rpc.MasterKeyInfo;
 import io.skerry.proto.rpc.MasterKeyReply;
 import io.skerry.proto.rpc.MasterKeyServer;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
-import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,16 +52,11 @@ final class MasterKeyRotation {
 
   private record CacheKey(String key, ByteBuffer before) {}
 
-  MasterKeyRotation(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      Supplier<List<HeartbeatTracker.Voter>> servers) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.keys = keys;
+  MasterKeyRotation(HandlerDependencies shared, Supplier<List<HeartbeatTracker.Voter>> servers) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
     this.servers = servers;
   }
 
@@ -108,21 +103,18 @@ final class MasterKeyRotation {
   private void requireOnAllServers(String key) {
     for (HeartbeatTracker.Voter server : servers.get()) {
       if (!server.up() || server.report().isEmpty()) {
-        throw new RpcException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw RpcException.invalid(
             ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run:"
                     + " skerry node remove %1$s --lost")
                 .formatted(server.name()));
       }
       String problem = availableKeys(server).problem();
       if (!problem.isEmpty()) {
-        throw new RpcException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw RpcException.invalid(
             "metadata server %s cannot use its master keys: %s".formatted(server.name(), problem));
       }
       if (!availableKeys(server).keyNames().contains(key)) {
-        throw new RpcException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw RpcException.invalid(
             "metadata server %s does not have the new master key %s; copy the master key file to it"
                 .formatted(server.name(), key));
       }

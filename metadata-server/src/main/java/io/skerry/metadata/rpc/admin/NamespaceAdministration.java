@@ -17,6 +17,7 @@ import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
@@ -34,7 +35,6 @@ import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
@@ -57,16 +57,11 @@ final class NamespaceAdministration {
   private final KeyRing keys;
   private final ImportedNamespaces importedNamespaces;
 
-  NamespaceAdministration(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      ImportedNamespaces importedNamespaces) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.keys = keys;
+  NamespaceAdministration(HandlerDependencies shared, ImportedNamespaces importedNamespaces) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
     this.importedNamespaces = importedNamespaces;
   }
 
@@ -165,7 +160,7 @@ final class NamespaceAdministration {
 
   private static ErasureScheme erasureCoding(String scheme) {
     return ErasureScheme.parse(scheme)
-        .orElseThrow(() -> RequestMapper.invalid("invalid erasure coding scheme"));
+        .orElseThrow(() -> RpcException.invalid("invalid erasure coding scheme"));
   }
 
   /// Grants a role. This is the only change that does not require an administrator.
@@ -177,7 +172,7 @@ final class NamespaceAdministration {
             : resolver.requireAdmin();
     NamespaceRole role =
         NamespaceRole.ofNumber(request.getGrant().getRole())
-            .orElseThrow(() -> RequestMapper.invalid("unknown namespace role"));
+            .orElseThrow(() -> RpcException.invalid("unknown namespace role"));
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(awaitImport(root, mutations.submit(root, caller, request.getId(), command).id()));
@@ -202,8 +197,7 @@ final class NamespaceAdministration {
     return Compression.ofNumber(number)
         .orElseThrow(
             () ->
-                new RpcException(
-                    ErrorCode.INVALID_ARGUMENT,
+                RpcException.invalid(
                     "unknown compression type " + Integer.toUnsignedString(number)));
   }
 
@@ -231,8 +225,7 @@ final class NamespaceAdministration {
     Namespace namespace =
         calls
             .readApplied(root, view -> view.get(Namespace.key((int) namespaceId)))
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.STALE, "the namespace was removed concurrently"));
+            .orElseThrow(() -> RpcException.stale("the namespace was removed concurrently"));
     GroupReplica replica = resolver.groups().all().get(namespace.group());
     if (!importedNamespaces.awaitImported(replica, namespace, IMPORT_TIMEOUT)) {
       LOG.atWarn()

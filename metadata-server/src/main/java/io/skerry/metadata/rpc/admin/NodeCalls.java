@@ -71,10 +71,10 @@ final class NodeCalls {
     Node node = storageNode(request.getName());
     Duration duration = Duration.ofMillis(request.getMaintenanceMillis());
     awaitOtherReplicas(node);
-    submit(
+    mutations.submit(
         root,
         caller,
-        request,
+        request.getId(),
         new StartNodeMaintenance(node.id(), duration, mutations.nowMillis()));
     return reply(node, groupsOf(node).size());
   }
@@ -118,7 +118,7 @@ final class NodeCalls {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     Node node = storageNode(request.getName());
-    submit(root, caller, request, new SetNodeAdminState(node.id(), adminState));
+    mutations.submit(root, caller, request.getId(), new SetNodeAdminState(node.id(), adminState));
     return reply(node.withAdminState(adminState), groupsOf(node).size());
   }
 
@@ -130,7 +130,7 @@ final class NodeCalls {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     if (resolver.snapshot().peer(request.getName()).filter(Peer::isMember).isPresent()) {
-      submit(root, caller, request, new RevokePeerTokens(request.getName()));
+      mutations.submit(root, caller, request.getId(), new RevokePeerTokens(request.getName()));
       return revocationReply(request, "");
     }
     if (resolver.snapshot().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
@@ -139,7 +139,8 @@ final class NodeCalls {
       return revocationReply(request, removed ? "removed" : "");
     }
     Node node = anyNode(request.getName());
-    submit(root, caller, request, new RevokeNode(node.id(), mutations.nowMillis()));
+    mutations.submit(
+        root, caller, request.getId(), new RevokeNode(node.id(), mutations.nowMillis()));
     return reply(node, groupsOf(node).size());
   }
 
@@ -172,7 +173,8 @@ final class NodeCalls {
     if (request.getLost() && !node.up() && !needed.isEmpty()) {
       requireNoDataLoss(node, needed);
     }
-    submit(root, caller, request, new RemoveNode(node.id(), request.getLost(), unneeded));
+    mutations.submit(
+        root, caller, request.getId(), new RemoveNode(node.id(), request.getLost(), unneeded));
     return reply(node.withAdminState(Node.AdminState.REMOVED), 0);
   }
 
@@ -208,8 +210,7 @@ final class NodeCalls {
                     .findFirst())
         .orElseThrow(
             () ->
-                new RpcException(
-                    ErrorCode.NOT_FOUND,
+                RpcException.notFound(
                     "unknown %s \"%s\"; see: skerry node list".formatted(kind, name)));
   }
 
@@ -217,10 +218,6 @@ final class NodeCalls {
     return resolver.snapshot().placementGroups().stream()
         .filter(group -> group.member(node.id()).isPresent())
         .toList();
-  }
-
-  private void submit(GroupReplica root, Caller caller, NodeRequest request, Command command) {
-    mutations.submit(root, caller, request.getId(), command);
   }
 
   private NodeReply reply(Node node, int placementGroups) {

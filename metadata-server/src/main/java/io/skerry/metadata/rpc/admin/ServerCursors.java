@@ -11,9 +11,7 @@ import java.util.Deque;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 /// Server-side cursors over large results that clients fetch page by page. Cursors exist only in
@@ -172,16 +170,6 @@ final class ServerCursors<P> implements AutoCloseable {
 
   /// Blocks until a linearizable view of the group is available. The caller must close it.
   static View openView(GroupReplica replica) {
-    try {
-      return replica.linearizableView().get(VIEW_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      throw new RpcException(
-          ErrorCode.RETRY, "metadata group " + replica.group() + " did not respond in time");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
-    } catch (ExecutionException e) {
-      throw GroupCalls.unwrap(e);
-    }
+    return GroupCalls.await(replica.linearizableView(), replica, VIEW_TIMEOUT_MILLIS);
   }
 }

@@ -64,22 +64,23 @@ public final class Audit implements ServerInterceptor {
         .log("audit");
   }
 
+  /// Writes one audit record with the remote address of the current call.
+  public static void record(String principal, String action, String result) {
+    record(principal, action, RemoteAddressInterceptor.address(), result);
+  }
+
   /// Runs an administrative change and records its result under the current caller.
   public static <R> R recordChange(String action, Supplier<R> body) {
     PeerIdentity identity = RequestResolver.identity();
     try {
       R reply = body.get();
-      record(identity.principal(), action, RemoteAddressInterceptor.address(), "done");
+      record(identity.principal(), action, "done");
       return reply;
     } catch (RpcException e) {
       boolean outcomeUnknown = e.code() == ErrorCode.RETRY;
       if ((outcomeUnknown || !e.code().retryable()) && identity.role() == Role.ADMIN) {
         String result = e.code() + ": " + e.getMessage();
-        record(
-            identity.principal(),
-            action,
-            RemoteAddressInterceptor.address(),
-            outcomeUnknown ? result + OUTCOME_UNKNOWN : result);
+        record(identity.principal(), action, outcomeUnknown ? result + OUTCOME_UNKNOWN : result);
       }
       throw e;
     }

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.auth;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
-import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -34,6 +34,6 @@ public final class PosixNames {
     }
     return resolver
         .find(lookup)
-        .orElseThrow(() -> RequestMapper.invalid("unknown " + kind + " \"" + name + '"'));
+        .orElseThrow(() -> RpcException.invalid("unknown " + kind + " \"" + name + '"'));
   }
 }

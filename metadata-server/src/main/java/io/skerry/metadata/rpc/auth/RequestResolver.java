@@ -90,8 +90,7 @@ public final class RequestResolver {
       }
       if (find(rows -> rows.nodeIncludingRemoved(Role.WORKER, identity.name())).isEmpty()) {
         // An unregistered worker would receive keys without appearing in the node list.
-        throw new RpcException(
-            ErrorCode.RETRY, "worker " + identity.name() + " has not registered yet");
+        throw RpcException.retry("worker " + identity.name() + " has not registered yet");
       }
       requireNotRevoked();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
@@ -150,8 +149,7 @@ public final class RequestResolver {
     TokenScopeCheck.requireNamespace(name);
     Namespace namespace =
         find(rows -> rows.namespace(name))
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + name + "\""));
+            .orElseThrow(() -> RpcException.notFound("unknown namespace \"" + name + "\""));
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     requireFreshSnapshot();
@@ -167,7 +165,7 @@ public final class RequestResolver {
     }
     BlockingPolicy.requireBlockingThread();
     if (!importedNamespaces.awaitImported(replica, namespace, IMPORT_TIMEOUT)) {
-      throw new RpcException(ErrorCode.RETRY, "namespace \"" + name + "\" is not ready yet");
+      throw RpcException.retry("namespace \"" + name + "\" is not ready yet");
     }
     return location;
   }
@@ -180,10 +178,9 @@ public final class RequestResolver {
     }
     if (group < 0
         || find(rows -> Optional.of(rows.lastGroup()).filter(last -> last >= group)).isEmpty()) {
-      throw new RpcException(ErrorCode.INVALID_ARGUMENT, "unknown metadata group " + group);
+      throw RpcException.invalid("unknown metadata group " + group);
     }
-    throw new RpcException(
-        ErrorCode.RETRY, "metadata group " + group + " is still starting on this server");
+    throw RpcException.retry("metadata group " + group + " is still starting on this server");
   }
 
   /// Returns the local replica of a group that this server leads. During a leader change, waits so
@@ -240,14 +237,14 @@ public final class RequestResolver {
     try {
       RootGroupSnapshot rows = rootCache.readLinearizable();
       if (rows.cluster().isEmpty()) {
-        throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
+        throw RpcException.bootstrapping();
       }
       return rows;
     } catch (TimeoutException e) {
-      throw new RpcException(ErrorCode.RETRY, "the root group did not respond in time");
+      throw RpcException.retry("the root group did not respond in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
+      throw RpcException.stopping();
     } catch (ExecutionException e) {
       throw GroupCalls.unwrap(e);
     }

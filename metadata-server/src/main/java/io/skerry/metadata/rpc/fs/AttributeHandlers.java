@@ -1,7 +1,9 @@
 package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
 import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetExtendedAttribute;
@@ -10,10 +12,11 @@ import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.query.ReadAcl;
 import io.skerry.metadata.query.ReadExtendedAttributes;
-import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -38,95 +41,87 @@ import java.util.List;
 import java.util.Optional;
 
 /// gRPC handlers for extended attributes and ACLs.
-public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
+public final class AttributeHandlers implements BindableService {
   private final RequestResolver resolver;
   private final DelegatedReads reads;
   private final Mutations mutations;
   private final FileCalls files;
 
-  /// @param capabilities verifies the handles of open files
-  public AttributeHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.reads = new DelegatedReads(calls);
-    this.mutations = mutations;
-    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
+  public AttributeHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.reads = new DelegatedReads(shared.calls());
+    this.mutations = shared.mutations();
+    this.files = new FileCalls(shared);
   }
 
   @Override
-  public void listExtendedAttributes(
-      ListExtendedAttributesRequest request, StreamObserver<ListExtendedAttributesReply> observer) {
-    Responses.send(
-        observer,
-        "ListExtendedAttributes",
-        () -> {
-          Optional<Duration> staleness =
-              RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-          FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
-          ReadExtendedAttributes query =
-              new ReadExtendedAttributes(resolved.caller(), resolved.target(), Optional.empty());
-          return reads.read(
-              DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
-              (view, index) -> {
-                ListExtendedAttributesReply.Builder reply =
-                    ListExtendedAttributesReply.newBuilder().setIndex(index);
-                for (ExtendedAttribute row : query.execute(view)) {
-                  reply.addNames(row.name());
-                }
-                return reply.build();
-              },
-              (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(AttributeServiceGrpc.getServiceDescriptor())
+        .unary(AttributeServiceGrpc.getListExtendedAttributesMethod(), this::listExtendedAttributes)
+        .unary(AttributeServiceGrpc.getGetExtendedAttributeMethod(), this::getExtendedAttribute)
+        .async(AttributeServiceGrpc.getSetExtendedAttributeMethod(), this::setExtendedAttribute)
+        .async(
+            AttributeServiceGrpc.getRemoveExtendedAttributeMethod(), this::removeExtendedAttribute)
+        .unary(AttributeServiceGrpc.getGetAclMethod(), this::acl)
+        .async(AttributeServiceGrpc.getSetAclMethod(), this::setAcl)
+        .build();
   }
 
-  @Override
-  public void getExtendedAttribute(
-      GetExtendedAttributeRequest request, StreamObserver<GetExtendedAttributeReply> observer) {
-    Responses.send(
-        observer,
-        "GetExtendedAttribute",
-        () -> {
-          Optional<Duration> staleness =
-              RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-          FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
-          ReadExtendedAttributes query =
-              new ReadExtendedAttributes(
-                  resolved.caller(), resolved.target(), Optional.of(request.getName()));
-          return reads.read(
-              DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
-              (view, index) ->
-                  GetExtendedAttributeReply.newBuilder()
-                      .setValue(ByteString.copyFrom(query.execute(view).getFirst().value()))
-                      .setIndex(index)
-                      .build(),
-              (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
-        });
+  private ListExtendedAttributesReply listExtendedAttributes(
+      ListExtendedAttributesRequest request) {
+    Optional<Duration> staleness =
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
+    ReadExtendedAttributes query =
+        new ReadExtendedAttributes(resolved.caller(), resolved.target(), Optional.empty());
+    return reads.read(
+        DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
+        (view, index) -> {
+          ListExtendedAttributesReply.Builder reply =
+              ListExtendedAttributesReply.newBuilder().setIndex(index);
+          for (ExtendedAttribute row : query.execute(view)) {
+            reply.addNames(row.name());
+          }
+          return reply.build();
+        },
+        (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
   }
 
-  @Override
-  public void setExtendedAttribute(
-      SetExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "SetExtendedAttribute",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new SetExtendedAttribute(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                request.getName(),
-                request.getValue().toByteArray(),
-                precondition(request)));
+  private GetExtendedAttributeReply getExtendedAttribute(GetExtendedAttributeRequest request) {
+    Optional<Duration> staleness =
+        RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
+    ReadExtendedAttributes query =
+        new ReadExtendedAttributes(
+            resolved.caller(), resolved.target(), Optional.of(request.getName()));
+    return reads.read(
+        DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
+        (view, index) ->
+            GetExtendedAttributeReply.newBuilder()
+                .setValue(ByteString.copyFrom(query.execute(view).getFirst().value()))
+                .setIndex(index)
+                .build(),
+        (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
+  }
+
+  private void setExtendedAttribute(
+      SetExtendedAttributeRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new SetExtendedAttribute(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            request.getName(),
+            request.getValue().toByteArray(),
+            precondition(request));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   private static SetExtendedAttribute.Precondition precondition(
       SetExtendedAttributeRequest request) {
     if (request.getCreate() && request.getReplace()) {
-      throw RequestMapper.invalid("the create and replace flags are mutually exclusive");
+      throw RpcException.invalid("the create and replace flags are mutually exclusive");
     }
     return request.getCreate()
         ? SetExtendedAttribute.Precondition.ABSENT
@@ -135,21 +130,13 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
             : SetExtendedAttribute.Precondition.ALWAYS;
   }
 
-  @Override
-  public void removeExtendedAttribute(
-      RemoveExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "RemoveExtendedAttribute",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new RemoveExtendedAttribute(
-                mutations.nowNanos(), resolved.caller(), resolved.target(), request.getName()));
-  }
-
-  @Override
-  public void getAcl(GetAclRequest request, StreamObserver<GetAclReply> observer) {
-    Responses.send(observer, "GetAcl", () -> acl(request));
+  private void removeExtendedAttribute(
+      RemoveExtendedAttributeRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new RemoveExtendedAttribute(
+            mutations.nowNanos(), resolved.caller(), resolved.target(), request.getName());
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   private GetAclReply acl(GetAclRequest request) {
@@ -187,24 +174,21 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
     return message.build();
   }
 
-  @Override
-  public void setAcl(SetAclRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "SetAcl",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new SetAcl(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                request.getDefaultAcl(),
-                entries(request.getEntriesList())));
+  private void setAcl(SetAclRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new SetAcl(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            request.getDefaultAcl(),
+            entries(request.getEntriesList()));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   private List<Acl.Entry> entries(List<AclEntry> messages) {
     if (messages.size() > AclRules.MAX_ENTRIES) {
-      throw RequestMapper.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
+      throw RpcException.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
     }
     PosixNames names = new PosixNames(resolver);
     List<Acl.Entry> entries = new ArrayList<>(messages.size());
@@ -225,7 +209,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
     try {
       return Acl.Tag.ofNumber(number);
     } catch (IllegalArgumentException e) {
-      throw RequestMapper.invalid("unknown ACL entry tag " + number);
+      throw RpcException.invalid("unknown ACL entry tag " + number);
     }
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CloneRange;
 import io.skerry.metadata.command.fs.CloneTree;
@@ -15,6 +16,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -41,7 +43,6 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.ErrorCode;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -63,13 +64,12 @@ public final class ContentCalls {
   private final Replies replies;
   private final SecureRandom random = new SecureRandom();
 
-  public ContentCalls(
-      RequestResolver resolver, Mutations mutations, KeyRing keys, CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.mutations = mutations;
-    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
-    this.keys = keys;
-    this.capabilities = capabilities;
+  public ContentCalls(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.files = new FileCalls(shared);
+    this.keys = shared.keys();
+    this.capabilities = shared.capabilities();
     this.replies = new Replies(keys, capabilities);
   }
 
@@ -82,7 +82,7 @@ public final class ContentCalls {
             resolved.target(),
             RequestMapper.mode(request.getMode(), request.getUmask()),
             initialState(request, resolved.location()));
-    submitForHandle(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
+    submitForHandle(resolved, request.getId(), command, call);
   }
 
   private CreateFile.InitialData initialState(
@@ -93,7 +93,7 @@ public final class ContentCalls {
           keys.newFileKey(location.namespace()), allocationRequest(id, request.getChunks()));
     }
     if (request.getChunks() != 0) {
-      throw RequestMapper.invalid("cannot allocate chunks when creating a file with initial data");
+      throw RpcException.invalid("cannot allocate chunks when creating a file with initial data");
     }
     InitialFileData content = request.getInitialData();
     return new CreateFile.Content(
@@ -112,16 +112,18 @@ public final class ContentCalls {
             resolved.target(),
             keys.newFileKey(resolved.location().namespace()),
             allocationRequest(request.getId(), request.getChunks()));
-    submitForHandle(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
+    submitForHandle(resolved, request.getId(), command, call);
   }
 
   private void submitForHandle(
       FileCalls.ResolvedFile resolved,
-      FileCalls.ClientCommand mutation,
+      RequestId id,
+      Command command,
       Responses.PendingCall<WriteHandleReply> call) {
     files.submit(
         resolved,
-        mutation,
+        id,
+        command,
         call,
         (applied, view) ->
             replies.writeHandle(
@@ -129,7 +131,7 @@ public final class ContentCalls {
                 resolved.location(),
                 resolved.caller(),
                 applied,
-                new Replies.Writer(mutation.id().getSession(), resolver.snapshot())));
+                new Replies.Writer(id.getSession(), resolver.snapshot())));
   }
 
   void allocateChunks(
@@ -153,16 +155,7 @@ public final class ContentCalls {
               new Replies.Writer(request.getId().getSession(), resolver.snapshot());
           Replies.ChunkGrants allocated =
               replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
-          return AllocateChunksReply.newBuilder()
-              .addAllGrants(allocated.grants())
-              .addAllNodes(allocated.nodes())
-              .addAllKeys(replies.keys(view, namespace, applied.outcome().ids()))
-              .setMinReplicas(namespace.policy().minReplicas())
-              .setInlineBytes(location.inlineCapacity().maxFileBytes(view, namespace.policy()))
-              .setCompression(namespace.policy().compression().number())
-              .setBlockBytes(namespace.policy().blockBytes())
-              .setChunkBytes(namespace.policy().chunkBytes())
-              .build();
+          return replies.allocation(view, location, allocated, applied.outcome().ids()).build();
         });
   }
 
@@ -205,7 +198,7 @@ public final class ContentCalls {
     if (view.get(Inode.key(command.namespace(), command.inode()))
         .filter(walk::hasReachableLink)
         .isEmpty()) {
-      throw new RpcException(ErrorCode.STALE, "the file was deleted while it was being written");
+      throw RpcException.stale("the file was deleted while it was being written");
     }
   }
 
@@ -220,7 +213,7 @@ public final class ContentCalls {
 
   private static CommitFile.WriteMode commitMode(CommitFileRequest request) {
     if (request.getReplace() && request.getAppend()) {
-      throw RequestMapper.invalid("a commit cannot both replace and append");
+      throw RpcException.invalid("a commit cannot both replace and append");
     }
     return request.getAppend()
         ? CommitFile.WriteMode.APPEND
@@ -237,7 +230,7 @@ public final class ContentCalls {
             files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.mode(request.getMode(), request.getUmask()),
             keys.newFileKey(resolved.location().namespace()));
-    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   void cloneTree(CloneTreeRequest request, Responses.PendingCall<CloneTreeReply> call) {
@@ -258,7 +251,8 @@ public final class ContentCalls {
             newKeys::next);
     files.submit(
         resolved,
-        new FileCalls.ClientCommand(request.getId(), command),
+        request.getId(),
+        command,
         call,
         (applied, view) -> {
           List<Long> results = applied.outcome().ids();
@@ -284,13 +278,13 @@ public final class ContentCalls {
             files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.size(request.getTargetOffset()),
             request.getId().getSession());
-    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   void concatenate(ConcatenateRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     if (request.getSourcesCount() > Concatenate.MAX_SOURCES) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "cannot concatenate more than " + Concatenate.MAX_SOURCES + " files at once");
     }
     List<FileTarget> sources = new ArrayList<>(request.getSourcesCount());
@@ -299,24 +293,13 @@ public final class ContentCalls {
     }
     Concatenate command =
         new Concatenate(mutations.nowNanos(), resolved.caller(), resolved.target(), sources);
-    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
-  }
-
-  private void submitForStat(
-      FileCalls.ResolvedFile resolved,
-      FileCalls.ClientCommand mutation,
-      Responses.PendingCall<StatReply> call) {
-    files.submit(
-        resolved,
-        mutation,
-        call,
-        (applied, view) -> files.stat(resolved.location(), applied, view));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   public List<NewChunk> newChunks(
       List<io.skerry.proto.rpc.NewChunk> messages, RequestResolver.Location location) {
     if (messages.size() > MAX_COMMIT_CHUNKS) {
-      throw RequestMapper.invalid("a commit can have at most " + MAX_COMMIT_CHUNKS + " chunks");
+      throw RpcException.invalid("a commit can have at most " + MAX_COMMIT_CHUNKS + " chunks");
     }
     List<NewChunk> chunks = new ArrayList<>(messages.size());
     for (io.skerry.proto.rpc.NewChunk chunk : messages) {
@@ -345,7 +328,7 @@ public final class ContentCalls {
   private static NewChunk.Inline inline(
       io.skerry.proto.rpc.NewChunk chunk, RequestResolver.Location location) {
     if (chunk.getReceiptsCount() > 0) {
-      throw RequestMapper.invalid("a chunk cannot have both inline data and receipts");
+      throw RpcException.invalid("a chunk cannot have both inline data and receipts");
     }
     return new NewChunk.Inline(
         chunk.getCiphertext().toByteArray(), chunk.getChecksum(), location.inlineCapacity());

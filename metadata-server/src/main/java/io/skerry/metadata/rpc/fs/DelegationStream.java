@@ -14,7 +14,6 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.RequestResolver;
@@ -83,18 +82,18 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
           requireActiveLease()
               .table()
               .acknowledgeRecall(requireActiveLease().lease(), message.getRecallAck());
-      case KIND_NOT_SET -> throw RequestMapper.invalid("empty delegation request");
+      case KIND_NOT_SET -> throw RpcException.invalid("empty delegation request");
     }
   }
 
   private ActiveLease requireActiveLease() {
     return activeLease.orElseThrow(
-        () -> RequestMapper.invalid("the delegation lease has not been started"));
+        () -> RpcException.invalid("the delegation lease has not been started"));
   }
 
   private void begin(DelegationStart message) {
     if (activeLease.isPresent()) {
-      throw RequestMapper.invalid("the delegation lease has already been started");
+      throw RpcException.invalid("the delegation lease has already been started");
     }
     RequestResolver.Location location = resolver.locate(message.getNamespace());
     Caller caller = resolver.caller();
@@ -199,7 +198,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     if (canImpersonate
         && !(current.hasSameUsers(before)
             && roles(current, namespace).equals(roles(before, namespace)))) {
-      throw new RpcException(ErrorCode.RETRY, "user permissions have changed");
+      throw RpcException.retry("user permissions have changed");
     }
     authorizedSnapshot = Optional.of(current);
   }
@@ -219,7 +218,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
 
   @Override
   public void onLeaseEnded() {
-    fail(new RpcException(ErrorCode.RETRY, "the delegation lease has expired"));
+    fail(RpcException.retry("the delegation lease has expired"));
   }
 
   /// The lease stays in force after a disconnect, because the client may use its cache until it

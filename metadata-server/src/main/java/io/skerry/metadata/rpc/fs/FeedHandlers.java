@@ -1,7 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.grpc.BindableService;
 import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
@@ -10,8 +11,8 @@ import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -31,7 +32,7 @@ import java.util.concurrent.TimeUnit;
 
 /// gRPC handlers for change feeds. Each long poll blocks its own virtual thread, and permissions
 /// are checked again before every read.
-public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
+public final class FeedHandlers implements BindableService {
   /// Shorter than the client's per-attempt timeout, so that the client can tell an idle feed from a
   /// hung leader.
   private static final int MAX_WAIT_MILLIS = 2_000;
@@ -52,11 +53,13 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
   private record Start(InodeId root, long after) {}
 
   @Override
-  public void watch(WatchRequest request, StreamObserver<WatchReply> observer) {
-    Responses.send(observer, "Watch", () -> follow(request));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(FeedServiceGrpc.getServiceDescriptor())
+        .unary(FeedServiceGrpc.getWatchMethod(), this::watch)
+        .build();
   }
 
-  private WatchReply follow(WatchRequest request) {
+  private WatchReply watch(WatchRequest request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver.Location location = resolver.locate(request.getFile().getNamespace());
     FeedWaiters waiters = location.replica().feedWaiters();
@@ -103,10 +106,10 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
       Thread.sleep(BATCH_DELAY_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
+      throw RpcException.stopping();
     }
     if (Context.current().isCancelled()) {
-      throw new RpcException(ErrorCode.RETRY, "the call was cancelled");
+      throw RpcException.retry("the call was cancelled");
     }
   }
 
@@ -147,17 +150,13 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
           ErrorCode.CURSOR_EXPIRED, "the cursor predates a restore or belongs to another cluster");
     }
     if (cursor.getNamespace() != namespace || cursor.getSequence() < 0) {
-      throw RequestMapper.invalid("the cursor is not valid for this namespace");
+      throw RpcException.invalid("the cursor is not valid for this namespace");
     }
     return cursor.getSequence();
   }
 
   private long incarnation() {
-    return resolver
-        .snapshot()
-        .cluster()
-        .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"))
-        .incarnation();
+    return resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping).incarnation();
   }
 
   private WatchReply reply(RequestResolver.Location location, InodeId root, FollowFeed.Page page) {

@@ -1,15 +1,18 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.FileRef;
@@ -19,24 +22,21 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 
 /// The steps shared by file operations: resolve the caller and target, submit the command, and
 /// build the response from the applied state.
 final class FileCalls {
   private final RequestResolver resolver;
   private final Mutations mutations;
-  private final TargetResolver targets;
+  private final ReadHandles handles;
 
-  FileCalls(RequestResolver resolver, Mutations mutations, ReadHandles handles) {
-    this.resolver = resolver;
-    this.mutations = mutations;
-    this.targets = new TargetResolver(resolver, handles);
+  FileCalls(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.handles = shared.capabilities().readHandles();
   }
-
-  /// The request ID and target file of a mutation, as received.
-  record FileRequest(RequestId id, FileRef file) {}
 
   /// The resolved caller, namespace and target of a request.
   record ResolvedFile(Caller caller, RequestResolver.Location location, FileTarget target) {}
@@ -49,7 +49,7 @@ final class FileCalls {
   ResolvedFile resolve(FileRef file, Optional<Duration> staleness) {
     RequestResolver.Location location = resolver.locate(file.getNamespace(), staleness);
     Caller caller = resolver.caller();
-    return new ResolvedFile(caller, location, targets.resolve(file, location, caller));
+    return new ResolvedFile(caller, location, target(file, location, caller));
   }
 
   /// Resolves the second file of a mutation, which must be in the same namespace as the first.
@@ -62,60 +62,33 @@ final class FileCalls {
               + " and "
               + other.getNamespace());
     }
-    return targets.resolve(other, resolved.location(), resolved.caller());
+    return target(other, resolved.location(), resolved.caller());
   }
 
-  /// Runs a mutation and responds with the inode's current attributes.
-  void mutateAndStat(
-      StreamObserver<StatReply> observer,
-      String method,
-      FileRequest request,
-      Function<ResolvedFile, Command> command) {
-    Responses.begin(
-        observer,
-        method,
-        call -> {
-          ResolvedFile resolved = resolve(request.file());
-          submit(
-              resolved,
-              new ClientCommand(request.id(), command.apply(resolved)),
-              call,
-              (applied, view) -> stat(resolved.location(), applied, view));
-        });
+  /// Submits a command and responds with the inode's current attributes.
+  void submitForStat(
+      ResolvedFile resolved, RequestId id, Command command, Responses.PendingCall<StatReply> call) {
+    submit(
+        resolved, id, command, call, (applied, view) -> stat(resolved.location(), applied, view));
   }
 
-  /// Runs a mutation and responds with its Raft index only.
-  void mutate(
-      StreamObserver<MutationReply> observer,
-      String method,
-      FileRequest request,
-      Function<ResolvedFile, Command> command) {
-    Responses.begin(
-        observer,
-        method,
-        call -> {
-          ResolvedFile resolved = resolve(request.file());
-          submit(
-              resolved,
-              new ClientCommand(request.id(), command.apply(resolved)),
-              call,
-              (applied, view) -> MutationReply.newBuilder().setIndex(applied.index()).build());
-        });
+  /// Submits a command and responds with its Raft index only.
+  void submitForIndex(
+      ResolvedFile resolved,
+      RequestId id,
+      Command command,
+      Responses.PendingCall<MutationReply> call) {
+    submit(resolved, id, command, call, (applied, _) -> applied.toReply());
   }
-
-  /// A command and the request ID that deduplicates it.
-  record ClientCommand(RequestId id, Command command) {}
 
   <R> void submit(
       ResolvedFile resolved,
-      ClientCommand mutation,
+      RequestId id,
+      Command command,
       Responses.PendingCall<R> call,
       GroupCalls.ReplyBuilder<R> reply) {
     mutations.submit(
-        new Mutations.Mutation(
-            resolved.location(), resolved.caller(), mutation.id(), mutation.command()),
-        call,
-        reply);
+        new Mutations.Mutation(resolved.location(), resolved.caller(), id, command), call, reply);
   }
 
   /// Returns the current attributes of the inode named by the outcome's first ID. If the inode was
@@ -126,5 +99,40 @@ final class FileCalls {
         .get(Inode.key(location.namespace().id(), id))
         .map(inode -> Replies.stat(inode, resolver.snapshot(), applied.index()))
         .orElseGet(() -> Replies.deletedInode(id, applied.index()));
+  }
+
+  /// Converts a file reference, which is either a path or an open handle.
+  private FileTarget target(FileRef file, RequestResolver.Location location, Caller caller) {
+    FileTarget target = RequestMapper.target(file, location.namespace());
+    if (file.getHandle().isEmpty()) {
+      return target;
+    }
+    if (!target.names().isEmpty()) {
+      throw RpcException.invalid(
+          "a request with a handle must identify the file by inode, not by path");
+    }
+    ReadHandles.VerifiedHandle opened =
+        handles.verify(file.getHandle(), caller.principal(), resolver.snapshot().macSecrets());
+    if (opened.namespace() != target.namespace() || !opened.inode().equals(target.base())) {
+      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for another file");
+    }
+    return new FileTarget(
+        target.namespace(),
+        target.base(),
+        List.of(),
+        target.follow(),
+        accessOf(opened, location.replica().openFiles()));
+  }
+
+  /// Returns the access that a handle confers. An expired handle confers none unless the file has
+  /// an open-file lease.
+  private static OpenProof accessOf(ReadHandles.VerifiedHandle opened, OpenFileTable openFiles) {
+    if (!opened.unexpired() && !openFiles.isLeased(opened.namespace(), opened.inode())) {
+      return OpenProof.NONE;
+    }
+    if (opened.writable()) {
+      return opened.unexpired() ? OpenProof.RECENT_FOR_WRITE : OpenProof.LEASED_FOR_WRITE;
+    }
+    return opened.unexpired() ? OpenProof.RECENT : OpenProof.LEASED;
   }
 }

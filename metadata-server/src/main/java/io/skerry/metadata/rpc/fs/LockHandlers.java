@@ -1,7 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
+import io.grpc.BindableService;
 import io.grpc.Context;
-import io.grpc.stub.StreamObserver;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.coordination.LockWaiters;
@@ -12,7 +13,8 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.lock.LockRequest;
@@ -33,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// gRPC handlers for advisory locks. Waiting for a lock does not occupy a thread.
-public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
+public final class LockHandlers implements BindableService {
   private static final Logger LOG = LoggerFactory.getLogger(LockHandlers.class);
 
   /// Shorter than the client's per-attempt timeout, so that the client can tell a contended lock
@@ -45,84 +47,70 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   private final Mutations mutations;
   private final FileCalls files;
 
-  public LockHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
+  public LockHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.files = new FileCalls(shared);
   }
 
   @Override
-  public void acquireLock(AcquireLockRequest request, StreamObserver<AcquireLockReply> observer) {
-    Responses.begin(
-        observer,
-        "AcquireLock",
-        call -> {
-          FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-          LockRequest lockRequest =
-              RequestMapper.lock(request.getLock(), request.getId().getSession());
-          files.submit(
-              resolved,
-              new FileCalls.ClientCommand(
-                  request.getId(),
-                  new AcquireLock(resolved.caller(), resolved.target(), lockRequest)),
-              call,
-              (applied, view) ->
-                  AcquireLockReply.newBuilder()
-                      .setInode(applied.id())
-                      .setFence(applied.outcome().ids().get(1))
-                      .setFencingToken(applied.outcome().ids().get(2))
-                      .build());
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(LockServiceGrpc.getServiceDescriptor())
+        .async(LockServiceGrpc.getAcquireLockMethod(), this::acquireLock)
+        .async(LockServiceGrpc.getReleaseLocksMethod(), this::releaseLocks)
+        .unary(LockServiceGrpc.getFindLockMethod(), this::findLock)
+        .async(LockServiceGrpc.getAwaitLockMethod(), this::await)
+        .build();
   }
 
-  @Override
-  public void releaseLocks(
-      ReleaseLocksRequest request, StreamObserver<ReleaseLocksReply> observer) {
-    Responses.begin(
-        observer,
-        "ReleaseLocks",
-        call -> {
-          RequestResolver.Location location = resolver.locate(request.getNamespace());
-          Caller caller = resolver.caller();
-          LockRequest lockRequest =
-              RequestMapper.lock(request.getLock(), request.getId().getSession());
-          ReleaseLocks command =
-              new ReleaseLocks(
-                  caller,
-                  location.namespace().id(),
-                  RequestMapper.inode(request.getInode()),
-                  lockRequest.owner(),
-                  lockRequest.range());
-          mutations.submit(
-              new Mutations.Mutation(location, caller, request.getId(), command),
-              call,
-              (applied, view) ->
-                  ReleaseLocksReply.newBuilder()
-                      .setRemaining((int) applied.id())
-                      .setFencingToken(applied.outcome().ids().get(1))
-                      .build());
-        });
+  private void acquireLock(
+      AcquireLockRequest request, Responses.PendingCall<AcquireLockReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getId().getSession());
+    files.submit(
+        resolved,
+        request.getId(),
+        new AcquireLock(resolved.caller(), resolved.target(), lockRequest),
+        call,
+        (applied, view) ->
+            AcquireLockReply.newBuilder()
+                .setInode(applied.id())
+                .setFence(applied.outcome().ids().get(1))
+                .setFencingToken(applied.outcome().ids().get(2))
+                .build());
   }
 
-  @Override
-  public void findLock(FindLockRequest request, StreamObserver<FindLockReply> observer) {
-    Responses.send(
-        observer,
-        "FindLock",
-        () -> {
-          FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-          LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getSession());
-          FindLock query = new FindLock(resolved.caller(), resolved.target(), lockRequest);
-          return calls
-              .read(resolved.location().replica(), query::execute)
-              .map(LockHandlers::toProto)
-              .orElse(FindLockReply.getDefaultInstance());
-        });
+  private void releaseLocks(
+      ReleaseLocksRequest request, Responses.PendingCall<ReleaseLocksReply> call) {
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
+    LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getId().getSession());
+    ReleaseLocks command =
+        new ReleaseLocks(
+            caller,
+            location.namespace().id(),
+            RequestMapper.inode(request.getInode()),
+            lockRequest.owner(),
+            lockRequest.range());
+    mutations.submit(
+        new Mutations.Mutation(location, caller, request.getId(), command),
+        call,
+        (applied, view) ->
+            ReleaseLocksReply.newBuilder()
+                .setRemaining((int) applied.id())
+                .setFencingToken(applied.outcome().ids().get(1))
+                .build());
+  }
+
+  private FindLockReply findLock(FindLockRequest request) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getSession());
+    FindLock query = new FindLock(resolved.caller(), resolved.target(), lockRequest);
+    return calls
+        .read(resolved.location().replica(), query::execute)
+        .map(LockHandlers::toProto)
+        .orElse(FindLockReply.getDefaultInstance());
   }
 
   private static FindLockReply toProto(FindLock.Conflict found) {
@@ -132,11 +120,6 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
         .setSession(found.lock().owner().session())
         .setPrincipal(found.principal())
         .build();
-  }
-
-  @Override
-  public void awaitLock(AwaitLockRequest request, StreamObserver<AwaitLockReply> observer) {
-    Responses.begin(observer, "AwaitLock", call -> await(request, call));
   }
 
   private void await(AwaitLockRequest request, Responses.PendingCall<AwaitLockReply> call) {

@@ -85,7 +85,7 @@ final class MetadataReads {
       }
     }
     if (reply.getAbsent() && !reply.hasDelegation()) {
-      throw new RpcException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text());
+      throw RpcException.notFound(ErrorCode.NOT_FOUND.text());
     }
     return reply;
   }
@@ -182,7 +182,7 @@ final class MetadataReads {
         new ListDirectory(resolved.caller(), resolved.target(), after, limit, namesOnly);
     if (request.getIncludeLocations()) {
       if (namesOnly || staleness.isPresent()) {
-        throw RequestMapper.invalid("a listing with locations cannot be stale or names-only");
+        throw RpcException.invalid("a listing with locations cannot be stale or names-only");
       }
       BlockingPolicy.requireBlockingThread();
       return calls.read(

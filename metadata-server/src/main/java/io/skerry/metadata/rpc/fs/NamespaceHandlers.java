@@ -1,6 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.MakeNode;
@@ -19,36 +21,21 @@ import io.skerry.metadata.query.FindQuota;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.security.KeyRing;
-import io.skerry.proto.rpc.AllocateChunksReply;
-import io.skerry.proto.rpc.AllocateChunksRequest;
-import io.skerry.proto.rpc.CloneFileRequest;
-import io.skerry.proto.rpc.CloneRangeRequest;
-import io.skerry.proto.rpc.CloneTreeReply;
-import io.skerry.proto.rpc.CloneTreeRequest;
-import io.skerry.proto.rpc.CommitFileRequest;
-import io.skerry.proto.rpc.ConcatenateRequest;
 import io.skerry.proto.rpc.CreateDirectoryRequest;
-import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.CreateHardLinkRequest;
 import io.skerry.proto.rpc.CreateSpecialFileRequest;
 import io.skerry.proto.rpc.CreateSymbolicLinkRequest;
 import io.skerry.proto.rpc.DeleteTreeRequest;
-import io.skerry.proto.rpc.FindQuotaReply;
-import io.skerry.proto.rpc.FindQuotaRequest;
-import io.skerry.proto.rpc.ListReply;
-import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
-import io.skerry.proto.rpc.OpenFileReply;
-import io.skerry.proto.rpc.OpenFileRequest;
-import io.skerry.proto.rpc.OpenForWriteRequest;
 import io.skerry.proto.rpc.PunchHoleRequest;
 import io.skerry.proto.rpc.RemoveDirectoryRequest;
 import io.skerry.proto.rpc.RenameRequest;
@@ -57,18 +44,14 @@ import io.skerry.proto.rpc.SetDirectoryQuotaRequest;
 import io.skerry.proto.rpc.StatFileSystemReply;
 import io.skerry.proto.rpc.StatFileSystemRequest;
 import io.skerry.proto.rpc.StatReply;
-import io.skerry.proto.rpc.StatRequest;
-import io.skerry.proto.rpc.SummarizeTreeReply;
-import io.skerry.proto.rpc.SummarizeTreeRequest;
 import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
-import io.skerry.proto.rpc.WriteHandleReply;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// gRPC handlers for file and directory operations.
-public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServiceImplBase {
+public final class NamespaceHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
@@ -78,83 +61,73 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
   private final MetadataReads lookups;
   private final TreeRemovals removals;
 
-  public NamespaceHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
-    this.content = new ContentCalls(resolver, mutations, keys, capabilities);
-    this.readCalls =
-        new ReadCalls(resolver, calls, new Replies(keys, capabilities), capabilities.readHandles());
+  public NamespaceHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.files = new FileCalls(shared);
+    this.content = new ContentCalls(shared);
+    this.readCalls = new ReadCalls(shared);
     this.lookups = new MetadataReads(resolver, files, calls);
     this.removals = new TreeRemovals(calls, mutations);
   }
 
   @Override
-  public void stat(StatRequest request, StreamObserver<StatReply> observer) {
-    Responses.send(observer, "Stat", () -> lookups.stat(request));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(NamespaceServiceGrpc.getServiceDescriptor())
+        .unary(NamespaceServiceGrpc.getStatMethod(), lookups::stat)
+        .unary(NamespaceServiceGrpc.getListMethod(), lookups::list)
+        .unary(NamespaceServiceGrpc.getSummarizeTreeMethod(), lookups::sum)
+        .unary(NamespaceServiceGrpc.getFindQuotaMethod(), lookups::quota)
+        .async(NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), this::setDirectoryQuota)
+        .unary(NamespaceServiceGrpc.getOpenFileMethod(), readCalls::openFile)
+        .unary(NamespaceServiceGrpc.getStatFileSystemMethod(), this::statFileSystem)
+        .async(NamespaceServiceGrpc.getCreateDirectoryMethod(), this::createDirectory)
+        .async(NamespaceServiceGrpc.getCreateSymbolicLinkMethod(), this::createSymbolicLink)
+        .async(NamespaceServiceGrpc.getTruncateMethod(), this::truncate)
+        .async(NamespaceServiceGrpc.getSetAttributesMethod(), this::setAttributes)
+        .async(NamespaceServiceGrpc.getUnlinkMethod(), this::unlink)
+        .async(NamespaceServiceGrpc.getRemoveDirectoryMethod(), this::removeDirectory)
+        .async(NamespaceServiceGrpc.getDeleteTreeMethod(), this::deleteTree)
+        .async(NamespaceServiceGrpc.getRenameMethod(), this::rename)
+        .async(NamespaceServiceGrpc.getCreateHardLinkMethod(), this::createHardLink)
+        .async(NamespaceServiceGrpc.getCreateSpecialFileMethod(), this::createSpecialFile)
+        .async(NamespaceServiceGrpc.getPunchHoleMethod(), this::punchHole)
+        .async(NamespaceServiceGrpc.getCreateFileMethod(), content::createFile)
+        .async(NamespaceServiceGrpc.getOpenForWriteMethod(), content::openForWrite)
+        .async(NamespaceServiceGrpc.getAllocateChunksMethod(), content::allocateChunks)
+        .async(NamespaceServiceGrpc.getCommitFileMethod(), content::commitFile)
+        .async(NamespaceServiceGrpc.getCloneFileMethod(), content::cloneFile)
+        .async(NamespaceServiceGrpc.getCloneTreeMethod(), content::cloneTree)
+        .async(NamespaceServiceGrpc.getCloneRangeMethod(), content::cloneRange)
+        .async(NamespaceServiceGrpc.getConcatenateMethod(), content::concatenate)
+        .build();
   }
 
-  @Override
-  public void list(ListRequest request, StreamObserver<ListReply> observer) {
-    Responses.send(observer, "List", () -> lookups.list(request));
+  private void setDirectoryQuota(
+      SetDirectoryQuotaRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
+    Command command =
+        new SetDirectoryQuota(
+            resolved.caller(),
+            resolved.target(),
+            new Namespace.Quota(request.getMaxBytes(), request.getMaxInodes()));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void summarizeTree(
-      SummarizeTreeRequest request, StreamObserver<SummarizeTreeReply> observer) {
-    Responses.send(observer, "SummarizeTree", () -> lookups.sum(request));
-  }
-
-  @Override
-  public void findQuota(FindQuotaRequest request, StreamObserver<FindQuotaReply> observer) {
-    Responses.send(observer, "FindQuota", () -> lookups.quota(request));
-  }
-
-  @Override
-  public void setDirectoryQuota(
-      SetDirectoryQuotaRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "SetDirectoryQuota",
-        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
-        resolved ->
-            new SetDirectoryQuota(
-                resolved.caller(),
-                resolved.target(),
-                new Namespace.Quota(request.getMaxBytes(), request.getMaxInodes())));
-  }
-
-  @Override
-  public void openFile(OpenFileRequest request, StreamObserver<OpenFileReply> observer) {
-    Responses.send(observer, "OpenFile", () -> readCalls.openFile(request));
-  }
-
-  @Override
-  public void statFileSystem(
-      StatFileSystemRequest request, StreamObserver<StatFileSystemReply> observer) {
-    Responses.send(
-        observer,
-        "StatFileSystem",
-        () -> {
-          RequestResolver.Location location = resolver.locate(request.getNamespace());
-          resolver.caller();
-          FileSystemSpace.Space space = space(request, location);
-          return StatFileSystemReply.newBuilder()
-              .setCapacityBytes(space.capacityBytes())
-              .setFreeBytes(space.freeBytes())
-              .setReplicas(space.replicas())
-              .setInodes(space.inodes())
-              .setUsedBytes(space.usedBytes())
-              .setQuotaBytes(space.quota().bytes())
-              .setQuotaInodes(space.quota().inodes())
-              .build();
-        });
+  private StatFileSystemReply statFileSystem(StatFileSystemRequest request) {
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    resolver.caller();
+    FileSystemSpace.Space space = space(request, location);
+    return StatFileSystemReply.newBuilder()
+        .setCapacityBytes(space.capacityBytes())
+        .setFreeBytes(space.freeBytes())
+        .setReplicas(space.replicas())
+        .setInodes(space.inodes())
+        .setUsedBytes(space.usedBytes())
+        .setQuotaBytes(space.quota().bytes())
+        .setQuotaInodes(space.quota().inodes())
+        .build();
   }
 
   private FileSystemSpace.Space space(
@@ -171,62 +144,48 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
     return calls.read(resolved.location().replica(), query::execute);
   }
 
-  @Override
-  public void createDirectory(CreateDirectoryRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "CreateDirectory",
-        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
-        resolved ->
-            new MakeDirectory(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                RequestMapper.mode(request.getMode(), request.getUmask())));
+  private void createDirectory(
+      CreateDirectoryRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
+    Command command =
+        new MakeDirectory(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            RequestMapper.mode(request.getMode(), request.getUmask()));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void createSymbolicLink(
-      CreateSymbolicLinkRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "CreateSymbolicLink",
-        new FileCalls.FileRequest(request.getId(), request.getLink()),
-        resolved ->
-            new MakeSymbolicLink(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                RequestMapper.linkTarget(request.getTarget())));
+  private void createSymbolicLink(
+      CreateSymbolicLinkRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getLink());
+    Command command =
+        new MakeSymbolicLink(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            RequestMapper.linkTarget(request.getTarget()));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void truncate(TruncateRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "Truncate",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new Truncate(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                RequestMapper.size(request.getSize()),
-                request.getId().getSession()));
+  private void truncate(TruncateRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new Truncate(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            RequestMapper.size(request.getSize()),
+            request.getId().getSession());
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void setAttributes(SetAttributesRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "SetAttributes",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new SetAttributes(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                attributeChange(request)));
+  private void setAttributes(SetAttributesRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new SetAttributes(
+            mutations.nowNanos(), resolved.caller(), resolved.target(), attributeChange(request));
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
   private AttributeChange attributeChange(SetAttributesRequest request) {
@@ -251,148 +210,84 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
                 RequestMapper.inode(request.getIfInode()), request.getIfVersion()));
   }
 
-  @Override
-  public void unlink(UnlinkRequest request, StreamObserver<MutationReply> observer) {
-    files.mutate(
-        observer,
-        "Unlink",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new Unlink(
-                mutations.nowNanos(), resolved.caller(), resolved.target(), precondition(request)));
+  private void unlink(UnlinkRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new Unlink(
+            mutations.nowNanos(), resolved.caller(), resolved.target(), precondition(request));
+    files.submitForIndex(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void removeDirectory(
-      RemoveDirectoryRequest request, StreamObserver<MutationReply> observer) {
-    files.mutate(
-        observer,
-        "RemoveDirectory",
-        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
-        resolved ->
-            new RemoveDirectory(mutations.nowNanos(), resolved.caller(), resolved.target()));
+  private void removeDirectory(
+      RemoveDirectoryRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
+    Command command =
+        new RemoveDirectory(mutations.nowNanos(), resolved.caller(), resolved.target());
+    files.submitForIndex(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void deleteTree(DeleteTreeRequest request, StreamObserver<MutationReply> observer) {
-    files.mutate(
-        observer,
-        "DeleteTree",
-        new FileCalls.FileRequest(request.getId(), request.getTree()),
-        resolved -> removals.prepareCommand(resolved, request.getSkipTrash()));
+  private void deleteTree(DeleteTreeRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
+    Command command = removals.prepareCommand(resolved, request.getSkipTrash());
+    files.submitForIndex(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void rename(RenameRequest request, StreamObserver<MutationReply> observer) {
-    files.mutate(
-        observer,
-        "Rename",
-        new FileCalls.FileRequest(request.getId(), request.getSource()),
-        resolved -> {
-          FileTarget target =
-              files.resolveSecond(request.getTarget(), request.getSource(), resolved);
-          return new Rename(
-              mutations.nowNanos(),
-              resolved.caller(),
-              resolved.target(),
-              target,
-              renameMode(request));
-        });
+  private void rename(RenameRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
+    FileTarget target = files.resolveSecond(request.getTarget(), request.getSource(), resolved);
+    Command command =
+        new Rename(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            target,
+            renameMode(request));
+    files.submitForIndex(resolved, request.getId(), command, call);
   }
 
   private static Rename.RenameMode renameMode(RenameRequest request) {
     if (request.getNoReplace() && request.getExchange()) {
-      throw RequestMapper.invalid("the exchange and no-replace flags are mutually exclusive");
+      throw RpcException.invalid("the exchange and no-replace flags are mutually exclusive");
     }
     return request.getExchange()
         ? Rename.RenameMode.EXCHANGE
         : request.getNoReplace() ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE;
   }
 
-  @Override
-  public void createHardLink(CreateHardLinkRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "CreateHardLink",
-        new FileCalls.FileRequest(request.getId(), request.getExisting()),
-        resolved -> {
-          FileTarget link = files.resolveSecond(request.getLink(), request.getExisting(), resolved);
-          return new MakeLink(mutations.nowNanos(), resolved.caller(), resolved.target(), link);
-        });
+  private void createHardLink(
+      CreateHardLinkRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getExisting());
+    FileTarget link = files.resolveSecond(request.getLink(), request.getExisting(), resolved);
+    Command command =
+        new MakeLink(mutations.nowNanos(), resolved.caller(), resolved.target(), link);
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void createSpecialFile(
-      CreateSpecialFileRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "CreateSpecialFile",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new MakeNode(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                RequestMapper.specialFileType(request.getType()),
-                RequestMapper.mode(request.getMode(), request.getUmask()),
-                request.getDevice()));
+  private void createSpecialFile(
+      CreateSpecialFileRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new MakeNode(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            RequestMapper.specialFileType(request.getType()),
+            RequestMapper.mode(request.getMode(), request.getUmask()),
+            request.getDevice());
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void punchHole(PunchHoleRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "PunchHole",
-        new FileCalls.FileRequest(request.getId(), request.getFile()),
-        resolved ->
-            new PunchHole(
-                mutations.nowNanos(),
-                resolved.caller(),
-                resolved.target(),
-                RequestMapper.size(request.getOffset()),
-                RequestMapper.size(request.getLength()),
-                request.getId().getSession(),
-                request.getExtend()));
-  }
-
-  @Override
-  public void createFile(CreateFileRequest request, StreamObserver<WriteHandleReply> observer) {
-    Responses.begin(observer, "CreateFile", call -> content.createFile(request, call));
-  }
-
-  @Override
-  public void openForWrite(OpenForWriteRequest request, StreamObserver<WriteHandleReply> observer) {
-    Responses.begin(observer, "OpenForWrite", call -> content.openForWrite(request, call));
-  }
-
-  @Override
-  public void allocateChunks(
-      AllocateChunksRequest request, StreamObserver<AllocateChunksReply> observer) {
-    Responses.begin(observer, "AllocateChunks", call -> content.allocateChunks(request, call));
-  }
-
-  @Override
-  public void commitFile(CommitFileRequest request, StreamObserver<StatReply> observer) {
-    Responses.begin(observer, "CommitFile", call -> content.commitFile(request, call));
-  }
-
-  @Override
-  public void cloneFile(CloneFileRequest request, StreamObserver<StatReply> observer) {
-    Responses.begin(observer, "CloneFile", call -> content.cloneFile(request, call));
-  }
-
-  @Override
-  public void cloneTree(CloneTreeRequest request, StreamObserver<CloneTreeReply> observer) {
-    Responses.begin(observer, "CloneTree", call -> content.cloneTree(request, call));
-  }
-
-  @Override
-  public void cloneRange(CloneRangeRequest request, StreamObserver<StatReply> observer) {
-    Responses.begin(observer, "CloneRange", call -> content.cloneRange(request, call));
-  }
-
-  @Override
-  public void concatenate(ConcatenateRequest request, StreamObserver<StatReply> observer) {
-    Responses.begin(observer, "Concatenate", call -> content.concatenate(request, call));
+  private void punchHole(PunchHoleRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new PunchHole(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            RequestMapper.size(request.getOffset()),
+            RequestMapper.size(request.getLength()),
+            request.getId().getSession(),
+            request.getExtend());
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 }

@@ -9,13 +9,12 @@ import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.FileLeaseInfo;
@@ -40,17 +39,16 @@ final class OpenFileLeaseCalls {
   private final Replies replies;
   private final ReadHandles handles;
 
-  OpenFileLeaseCalls(
-      RequestResolver resolver, GroupCalls calls, KeyRing keys, CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.replies = new Replies(keys, capabilities);
-    this.handles = capabilities.readHandles();
+  OpenFileLeaseCalls(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.replies = new Replies(shared.keys(), shared.capabilities());
+    this.handles = shared.capabilities().readHandles();
   }
 
   LeaseFilesReply renewFiles(LeaseFilesRequest request) {
     if (request.getHandlesCount() > MAX_HANDLES || request.getClosedCount() > MAX_HANDLES) {
-      throw RequestMapper.invalid("a request can name at most " + MAX_HANDLES + " files");
+      throw RpcException.invalid("a request can name at most " + MAX_HANDLES + " files");
     }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Caller caller = resolver.caller();
@@ -134,7 +132,7 @@ final class OpenFileLeaseCalls {
 
   LeaseChunksReply renewChunks(LeaseChunksRequest request) {
     if (request.getChunksCount() > MAX_CHUNKS) {
-      throw RequestMapper.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
+      throw RpcException.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Caller caller = resolver.caller();

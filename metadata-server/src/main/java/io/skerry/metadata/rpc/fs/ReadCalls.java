@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.OpenForRead;
-import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -29,22 +29,22 @@ final class ReadCalls {
   private final DelegatedReads reads;
   private final Replies replies;
   private final ReadHandles handles;
-  private final TargetResolver targets;
+  private final FileCalls files;
 
-  ReadCalls(RequestResolver resolver, GroupCalls calls, Replies replies, ReadHandles handles) {
-    this.resolver = resolver;
-    this.reads = new DelegatedReads(calls);
-    this.replies = replies;
-    this.handles = handles;
-    this.targets = new TargetResolver(resolver, handles);
+  ReadCalls(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.reads = new DelegatedReads(shared.calls());
+    this.replies = new Replies(shared.keys(), shared.capabilities());
+    this.handles = shared.capabilities().readHandles();
+    this.files = new FileCalls(shared);
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
     Optional<Duration> staleness = staleness(request);
-    RequestResolver.Location location =
-        resolver.locate(request.getFile().getNamespace(), staleness);
-    Caller caller = resolver.caller();
-    FileTarget target = targets.resolve(request.getFile(), location, caller);
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
+    RequestResolver.Location location = resolved.location();
+    Caller caller = resolved.caller();
+    FileTarget target = resolved.target();
     boolean hasHandle = !request.getReadHandle().isEmpty();
     int requestedExtents = request.getMaxExtents();
     OpenForRead query =
@@ -60,8 +60,7 @@ final class ReadCalls {
     OpenFileLeaseCalls.LeaseHolder holder =
         new OpenFileLeaseCalls.LeaseHolder(caller, request.getSession());
     return reads.read(
-        new DelegatedReads.ReadContext(
-            location.replica(), caller.sessionOwner(), request.getDelegationLease(), staleness),
+        DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
         (rows, index) -> {
           OpenForRead.Content content = query.execute(rows);
           startLease(rows, location, content, holder);
@@ -96,7 +95,7 @@ final class ReadCalls {
             && request.getReadHandle().isEmpty()
             && request.getFile().getHandle().isEmpty();
     if (staleness.isPresent() && !byPath) {
-      throw RequestMapper.invalid("a stale read cannot use a session or a handle");
+      throw RpcException.invalid("a stale read cannot use a session or a handle");
     }
     return staleness;
   }
@@ -117,7 +116,7 @@ final class ReadCalls {
   /// Returns the version in the request's read handle, which must match the expected version.
   private long handleVersion(OpenFileRequest request, FileTarget target, Caller caller) {
     if (!target.names().isEmpty()) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "a request with a read handle must identify the file by inode, not by path");
     }
     long version =

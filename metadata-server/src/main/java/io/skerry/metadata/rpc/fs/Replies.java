@@ -25,6 +25,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.Entry;
@@ -39,7 +40,6 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -115,7 +115,7 @@ public final class Replies {
   static Inode inode(StateReader state, int namespace, long id) {
     return state
         .get(Inode.key(namespace, new InodeId(id)))
-        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
+        .orElseThrow(() -> RpcException.stale("the file was deleted concurrently"));
   }
 
   static ListReply page(
@@ -246,8 +246,7 @@ public final class Replies {
     Inode inode = inode(view, namespace.id(), ids.get(0));
     io.skerry.metadata.model.FileKey key =
         view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), ids.get(1)))
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
+            .orElseThrow(() -> RpcException.stale("the file was deleted concurrently"));
     ChunkGrants allocated = allocationGrants(view, applied.outcome().chunks(), caller, writer);
     long ttlMillis = ReadHandles.ttlMillis(view, caller, inode);
     return WriteHandleReply.newBuilder()
@@ -301,14 +300,24 @@ public final class Replies {
     return new ChunkGrants(issued, CapabilityIssuer.nodes(groups.values(), rows));
   }
 
-  /// Returns the plaintext file keys with these IDs, skipping deleted ones.
-  public List<FileKey> keys(View view, Namespace namespace, List<Long> ids) {
-    List<FileKey> found = new ArrayList<>(ids.size());
-    for (long id : ids) {
+  /// Describes allocated chunks, the namespace's write policy and the plaintext file keys with
+  /// these IDs, skipping deleted ones.
+  public AllocateChunksReply.Builder allocation(
+      View view, RequestResolver.Location location, ChunkGrants allocated, List<Long> keyIds) {
+    Namespace namespace = location.namespace();
+    AllocateChunksReply.Builder reply = AllocateChunksReply.newBuilder();
+    for (long id : keyIds) {
       view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), id))
-          .ifPresent(key -> found.add(key(key, namespace)));
+          .ifPresent(key -> reply.addKeys(key(key, namespace)));
     }
-    return found;
+    return reply
+        .addAllGrants(allocated.grants())
+        .addAllNodes(allocated.nodes())
+        .setMinReplicas(namespace.policy().minReplicas())
+        .setInlineBytes(location.inlineCapacity().maxFileBytes(view, namespace.policy()))
+        .setCompression(namespace.policy().compression().number())
+        .setBlockBytes(namespace.policy().blockBytes())
+        .setChunkBytes(namespace.policy().chunkBytes());
   }
 
   /// The writing session and the root group snapshot at the time of the response.

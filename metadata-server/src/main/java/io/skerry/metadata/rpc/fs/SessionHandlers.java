@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CloseForWrite;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
@@ -18,19 +19,13 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CloseForWriteRequest;
-import io.skerry.proto.rpc.DelegateReply;
-import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.EndSessionRequest;
-import io.skerry.proto.rpc.LeaseChunksReply;
-import io.skerry.proto.rpc.LeaseChunksRequest;
-import io.skerry.proto.rpc.LeaseFilesReply;
-import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
@@ -49,7 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// gRPC handlers for client sessions and their leases. A renewal writes to the Raft log only when
 /// the set of placement groups whose leaving members must wait for the session changes.
-public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
+public final class SessionHandlers implements BindableService {
   private static final int MAX_CLOSED = 1_000;
   private static final int MAX_RELEASED = 1_000;
   private static final int MAX_UNCOMMITTED = 4_096;
@@ -65,57 +60,58 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private final OpenFileLeaseCalls openFileLeases;
   private final Peers peers;
 
-  /// @param capabilities issues read grants for superseded file versions
-  public SessionHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      Peers peers,
-      KeyRing keys,
-      CapabilityIssuer capabilities) {
-    this.openFileLeases = new OpenFileLeaseCalls(resolver, calls, keys, capabilities);
+  public SessionHandlers(HandlerDependencies shared, Peers peers) {
+    this.openFileLeases = new OpenFileLeaseCalls(shared);
     this.peers = peers;
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
   }
 
   @Override
-  public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> observer) {
-    Responses.send(
-        observer,
-        "OpenSession",
-        () -> {
-          GroupReplica replica = replica(request);
-          Caller caller = resolver.caller();
-          BlockingPolicy.requireBlockingThread();
-          if (!mutations.leases(replica).admit(caller.principal())) {
-            throw new RpcException(
-                ErrorCode.BUSY, "this user has too many sessions; close some clients");
-          }
-          GroupCalls.Applied applied =
-              mutations.submitWithoutSession(
-                  replica,
-                  caller,
-                  new OpenSession(caller, mutations.nowMillis(), request.getDelegations()));
-          var _ = mutations.leases(replica).renew(applied.id());
-          mutations
-              .leases(replica)
-              .extendByRequestTimeout(
-                  applied.id(), Duration.ofMillis(request.getRequestTimeoutMillis()));
-          return OpenSessionReply.newBuilder()
-              .setSession(applied.id())
-              .setGroup(replica.group())
-              .setLeaseMillis(mutations.leases(replica).leaseMillis())
-              .setServers(AdvertisedServers.serverList(peers))
-              .build();
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(SessionServiceGrpc.getServiceDescriptor())
+            .unary(SessionServiceGrpc.getOpenSessionMethod(), this::openSession)
+            .unary(SessionServiceGrpc.getRenewSessionMethod(), this::renew)
+            .unary(SessionServiceGrpc.getLeaseFilesMethod(), openFileLeases::renewFiles)
+            .unary(SessionServiceGrpc.getLeaseChunksMethod(), openFileLeases::renewChunks)
+            .async(SessionServiceGrpc.getCloseForWriteMethod(), this::close)
+            .async(SessionServiceGrpc.getReleaseAllocationsMethod(), this::release)
+            .unary(SessionServiceGrpc.getEndSessionMethod(), this::endSession)
+            .stream(
+                SessionServiceGrpc.getDelegateMethod(),
+                responses -> new DelegationStream(resolver, calls, responses))
+            .build();
+  }
+
+  private OpenSessionReply openSession(OpenSessionRequest request) {
+    GroupReplica replica = replica(request);
+    Caller caller = resolver.caller();
+    BlockingPolicy.requireBlockingThread();
+    if (!mutations.leases(replica).admit(caller.principal())) {
+      throw new RpcException(ErrorCode.BUSY, "this user has too many sessions; close some clients");
+    }
+    GroupCalls.Applied applied =
+        mutations.submitWithoutSession(
+            replica,
+            caller,
+            new OpenSession(caller, mutations.nowMillis(), request.getDelegations()));
+    var _ = mutations.leases(replica).renew(applied.id());
+    mutations
+        .leases(replica)
+        .extendByRequestTimeout(applied.id(), Duration.ofMillis(request.getRequestTimeoutMillis()));
+    return OpenSessionReply.newBuilder()
+        .setSession(applied.id())
+        .setGroup(replica.group())
+        .setLeaseMillis(mutations.leases(replica).leaseMillis())
+        .setServers(AdvertisedServers.serverList(peers))
+        .build();
   }
 
   private GroupReplica replica(OpenSessionRequest request) {
     if (request.getGroup() != 0) {
       if (RequestResolver.identity().role() != Role.WORKER) {
-        throw RequestMapper.invalid(
+        throw RpcException.invalid(
             "only workers can open a session by metadata group; specify a namespace");
       }
       return resolver.leader(request.getGroup());
@@ -123,12 +119,6 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     return request.getNamespace().isEmpty()
         ? resolver.root()
         : resolver.locate(request.getNamespace()).replica();
-  }
-
-  @Override
-  public void renewSession(
-      RenewSessionRequest request, StreamObserver<RenewSessionReply> observer) {
-    Responses.send(observer, "RenewSession", () -> renew(request));
   }
 
   private RenewSessionReply renew(RenewSessionRequest request) {
@@ -182,24 +172,9 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
         .isPresent();
   }
 
-  @Override
-  public void leaseFiles(LeaseFilesRequest request, StreamObserver<LeaseFilesReply> observer) {
-    Responses.send(observer, "LeaseFiles", () -> openFileLeases.renewFiles(request));
-  }
-
-  @Override
-  public void leaseChunks(LeaseChunksRequest request, StreamObserver<LeaseChunksReply> observer) {
-    Responses.send(observer, "LeaseChunks", () -> openFileLeases.renewChunks(request));
-  }
-
-  @Override
-  public void closeForWrite(CloseForWriteRequest request, StreamObserver<MutationReply> observer) {
-    Responses.begin(observer, "CloseForWrite", call -> close(request, call));
-  }
-
   private void close(CloseForWriteRequest request, Responses.PendingCall<MutationReply> call) {
     if (request.getInodesCount() > MAX_CLOSED) {
-      throw RequestMapper.invalid("a request can close at most " + MAX_CLOSED + " files");
+      throw RpcException.invalid("a request can close at most " + MAX_CLOSED + " files");
     }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Caller caller = resolver.caller();
@@ -212,16 +187,10 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     submit(new Mutations.Mutation(location, caller, request.getId(), command), call);
   }
 
-  @Override
-  public void releaseAllocations(
-      ReleaseAllocationsRequest request, StreamObserver<MutationReply> observer) {
-    Responses.begin(observer, "ReleaseAllocations", call -> release(request, call));
-  }
-
   private void release(
       ReleaseAllocationsRequest request, Responses.PendingCall<MutationReply> call) {
     if (Math.max(request.getChunksCount(), request.getKeysCount()) > MAX_RELEASED) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "a request can release at most " + MAX_RELEASED + " chunks and the same number of keys");
     }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
@@ -238,34 +207,18 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   }
 
   private void submit(Mutations.Mutation mutation, Responses.PendingCall<MutationReply> call) {
-    mutations.submit(
-        mutation,
-        call,
-        (applied, view) -> MutationReply.newBuilder().setIndex(applied.index()).build());
+    mutations.submit(mutation, call, (applied, view) -> applied.toReply());
   }
 
-  @Override
-  public StreamObserver<DelegateRequest> delegate(StreamObserver<DelegateReply> observer) {
-    return new DelegationStream(resolver, calls, observer);
-  }
-
-  @Override
-  public void endSession(EndSessionRequest request, StreamObserver<MutationReply> observer) {
-    Responses.send(
-        observer,
-        "EndSession",
-        () -> {
-          GroupReplica replica = resolver.leader(request.getGroup());
-          Caller caller = resolver.caller();
-          GroupCalls.Applied applied;
-          do {
-            applied =
-                mutations.submitWithoutSession(
-                    replica,
-                    caller,
-                    new EndSession(caller, request.getSession(), mutations.nowMillis()));
-          } while (applied.id() != 0 && GroupCalls.timeoutMillis() > 0);
-          return MutationReply.newBuilder().setIndex(applied.index()).build();
-        });
+  private MutationReply endSession(EndSessionRequest request) {
+    GroupReplica replica = resolver.leader(request.getGroup());
+    Caller caller = resolver.caller();
+    GroupCalls.Applied applied;
+    do {
+      applied =
+          mutations.submitWithoutSession(
+              replica, caller, new EndSession(caller, request.getSession(), mutations.nowMillis()));
+    } while (applied.id() != 0 && GroupCalls.timeoutMillis() > 0);
+    return applied.toReply();
   }
 }

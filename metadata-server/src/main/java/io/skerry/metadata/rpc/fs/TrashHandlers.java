@@ -1,6 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.query.ListTrash;
@@ -9,7 +11,8 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -27,27 +30,26 @@ import java.util.List;
 import java.util.Optional;
 
 /// gRPC handlers that list, restore and empty the trash.
-public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
+public final class TrashHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
-  /// @param capabilities verifies the handles of open files
-  public TrashHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
+  public TrashHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.files = new FileCalls(shared);
   }
 
   @Override
-  public void listTrash(ListTrashRequest request, StreamObserver<ListTrashReply> observer) {
-    Responses.send(observer, "ListTrash", () -> list(request));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(TrashServiceGrpc.getServiceDescriptor())
+        .unary(TrashServiceGrpc.getListTrashMethod(), this::list)
+        .async(TrashServiceGrpc.getRestoreTrashMethod(), this::restoreTrash)
+        .async(TrashServiceGrpc.getEmptyTrashMethod(), this::emptyTrash)
+        .build();
   }
 
   private ListTrashReply list(ListTrashRequest request) {
@@ -86,44 +88,34 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
         .build();
   }
 
-  @Override
-  public void restoreTrash(RestoreTrashRequest request, StreamObserver<StatReply> observer) {
-    files.mutateAndStat(
-        observer,
-        "RestoreTrash",
-        new FileCalls.FileRequest(request.getId(), request.getTarget()),
-        resolved -> {
-          if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
-            throw new RpcException(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
-          }
-          Optional<FileTarget> target =
-              Optional.of(resolved.target()).filter(destination -> !destination.names().isEmpty());
-          return new RestoreTrash(
-              mutations.nowNanos(),
-              resolved.caller(),
-              resolved.location().namespace().id(),
-              request.getNumber(),
-              target);
-        });
+  private void restoreTrash(RestoreTrashRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getTarget());
+    if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
+      throw new RpcException(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
+    }
+    Optional<FileTarget> target =
+        Optional.of(resolved.target()).filter(destination -> !destination.names().isEmpty());
+    Command command =
+        new RestoreTrash(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.location().namespace().id(),
+            request.getNumber(),
+            target);
+    files.submitForStat(resolved, request.getId(), command, call);
   }
 
-  @Override
-  public void emptyTrash(EmptyTrashRequest request, StreamObserver<EmptyTrashReply> observer) {
-    Responses.begin(
-        observer,
-        "EmptyTrash",
-        call -> {
-          FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
-          int namespace = resolved.location().namespace().id();
-          List<Long> numbers = request.getNumbersList();
-          EmptyTrash command =
-              new EmptyTrash(mutations.nowNanos(), resolved.caller(), namespace, numbers);
-          files.submit(
-              resolved,
-              new FileCalls.ClientCommand(request.getId(), command),
-              call,
-              (applied, view) ->
-                  EmptyTrashReply.newBuilder().setDeleted((int) applied.id()).build());
-        });
+  private void emptyTrash(EmptyTrashRequest request, Responses.PendingCall<EmptyTrashReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
+    int namespace = resolved.location().namespace().id();
+    List<Long> numbers = request.getNumbersList();
+    EmptyTrash command =
+        new EmptyTrash(mutations.nowNanos(), resolved.caller(), namespace, numbers);
+    files.submit(
+        resolved,
+        request.getId(),
+        command,
+        call,
+        (applied, view) -> EmptyTrashReply.newBuilder().setDeleted((int) applied.id()).build());
   }
 }

@@ -11,7 +11,6 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rules.inode.TreeDeleteCheck;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.Optional;
@@ -70,8 +69,7 @@ final class TreeRemovals {
             mutations.nowNanos(), resolved.caller(), resolved.target(), skipTrash, progress);
       }
       if (GroupCalls.timeoutMillis() < RESERVED_MILLIS) {
-        throw new RpcException(
-            ErrorCode.RETRY,
+        throw RpcException.retry(
             "permissions in the tree are still being checked; retry with a longer timeout");
       }
     }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.identity.CreateAccessToken;
 import io.skerry.metadata.command.identity.RevokeAccessToken;
@@ -10,10 +11,10 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -34,14 +35,13 @@ import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PresentedToken;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// gRPC handlers for access tokens (ADR 0008). A caller authenticated by a token can only list and
 /// revoke that token, so a stolen token cannot be used to create others.
-public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessTokenServiceImplBase {
+public final class AccessTokenHandlers implements BindableService {
   private static final Duration DEFAULT_TTL = Duration.ofDays(1);
   private static final Duration MAX_TTL = Duration.ofDays(30);
   private static final int MAX_LISTED = 10_000;
@@ -53,28 +53,26 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   private final KeyRing keys;
   private final AdvertisedServers servers;
 
-  public AccessTokenHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      AdvertisedServers servers) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.keys = keys;
+  public AccessTokenHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
     this.servers = servers;
   }
 
   @Override
-  public void createAccessToken(
-      CreateAccessTokenRequest request, StreamObserver<CreateAccessTokenReply> observer) {
-    Responses.send(
-        observer, "CreateAccessToken", () -> create(request, resolver.root(), resolver.caller()));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(AccessTokenServiceGrpc.getServiceDescriptor())
+        .unary(AccessTokenServiceGrpc.getCreateAccessTokenMethod(), this::create)
+        .unary(AccessTokenServiceGrpc.getListAccessTokensMethod(), this::listAccessTokens)
+        .unary(AccessTokenServiceGrpc.getRevokeAccessTokenMethod(), this::revoke)
+        .build();
   }
 
-  private CreateAccessTokenReply create(
-      CreateAccessTokenRequest request, GroupReplica root, Caller caller) {
+  private CreateAccessTokenReply create(CreateAccessTokenRequest request) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.caller();
     if (callerTokenId().isPresent()) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
@@ -85,18 +83,15 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
     byte[] secret =
         keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
     String hash = HexFormat.of().formatHex(JoinHandlers.sha256(secret));
-    Duration ttl =
-        request.getTtlSeconds() == 0
-            ? DEFAULT_TTL
-            : Duration.ofSeconds(Integer.toUnsignedLong(request.getTtlSeconds()));
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TTL);
     if (ttl.compareTo(MAX_TTL) > 0) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "the TTL of an access token must not exceed " + MAX_TTL.toDays() + " days");
     }
     TokenScope scope = new TokenScope(request.getReadOnly(), request.getNamespace());
     if (!scope.namespace().isEmpty()
         && resolver.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
-      throw new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + scope.namespace() + '"');
+      throw RpcException.notFound("unknown namespace \"" + scope.namespace() + '"');
     }
     long now = mutations.nowMillis();
     AccessToken token =
@@ -107,53 +102,34 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
     AccessToken stored =
         calls
             .readApplied(root, view -> view.get(token.key()))
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.STALE, "the token was revoked concurrently"));
+            .orElseThrow(() -> RpcException.stale("the token was revoked concurrently"));
     audit("CreateAccessToken", user, stored.id());
-    JoinToken joinToken =
-        new JoinToken(
-            servers.cluster(),
-            servers.caFingerprint(),
-            servers.joinAddresses(),
-            Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
+    JoinToken joinToken = servers.joinToken(secret);
     return CreateAccessTokenReply.newBuilder()
         .setToken(new io.skerry.transport.security.AccessToken(user.name(), joinToken).text())
         .setInfo(info(stored, user))
         .build();
   }
 
-  @Override
-  public void listAccessTokens(
-      ListAccessTokensRequest request, StreamObserver<ListAccessTokensReply> observer) {
-    Responses.send(
-        observer,
-        "ListAccessTokens",
-        () -> {
-          GroupReplica root = resolver.root();
-          resolver.caller();
-          User user = user(request.getUser());
-          long now = mutations.nowMillis();
-          ListAccessTokensReply.Builder reply = ListAccessTokensReply.newBuilder();
-          calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), MAX_LISTED)).stream()
-              .filter(token -> token.isValidAt(now))
-              .filter(token -> callerTokenId().map(token.id()::equals).orElse(true))
-              .forEach(token -> reply.addTokens(info(token, user)));
-          return reply.build();
-        });
+  private ListAccessTokensReply listAccessTokens(ListAccessTokensRequest request) {
+    GroupReplica root = resolver.root();
+    resolver.caller();
+    User user = user(request.getUser());
+    long now = mutations.nowMillis();
+    ListAccessTokensReply.Builder reply = ListAccessTokensReply.newBuilder();
+    calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), MAX_LISTED)).stream()
+        .filter(token -> token.isValidAt(now))
+        .filter(token -> callerTokenId().map(token.id()::equals).orElse(true))
+        .forEach(token -> reply.addTokens(info(token, user)));
+    return reply.build();
   }
 
-  @Override
-  public void revokeAccessToken(
-      RevokeAccessTokenRequest request, StreamObserver<RevokeAccessTokenReply> observer) {
-    Responses.send(
-        observer, "RevokeAccessToken", () -> revoke(request, resolver.root(), resolver.caller()));
-  }
-
-  private RevokeAccessTokenReply revoke(
-      RevokeAccessTokenRequest request, GroupReplica root, Caller caller) {
+  private RevokeAccessTokenReply revoke(RevokeAccessTokenRequest request) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.caller();
     String id = request.getTokenId();
     if (!ID.matcher(id).matches()) {
-      throw RequestMapper.invalid("invalid access token ID: \"" + id + '"');
+      throw RpcException.invalid("invalid access token ID: \"" + id + '"');
     }
     if (callerTokenId().filter(callerToken -> !callerToken.equals(id)).isPresent()) {
       throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token cannot revoke other tokens");
@@ -171,10 +147,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   /// Audits a successful call. The [Audit] interceptor records denied ones.
   private static void audit(String action, User user, String id) {
     Audit.record(
-        RequestResolver.identity().principal(),
-        action + ' ' + user.name() + ' ' + id,
-        RemoteAddressInterceptor.address(),
-        "done");
+        RequestResolver.identity().principal(), action + ' ' + user.name() + ' ' + id, "done");
   }
 
   /// Returns the ID of the access token for which the caller's certificate was issued, if any.
@@ -197,7 +170,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
     }
     return resolver
         .find(rows -> rows.user(name))
-        .orElseThrow(() -> new RpcException(ErrorCode.NOT_FOUND, "unknown user \"" + name + '"'));
+        .orElseThrow(() -> RpcException.notFound("unknown user \"" + name + '"'));
   }
 
   private static AccessTokenInfo info(AccessToken token, User user) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RedeemToken;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Node;
@@ -10,17 +11,15 @@ import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.admission.FailureRateLimiter;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CertificateAuthority;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
@@ -45,7 +44,7 @@ import java.util.Optional;
 
 /// Issues a certificate in exchange for a token and proof of possession of a new key. This is the
 /// only service reachable without a certificate, so failed joins are rate-limited.
-public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
+public final class JoinHandlers implements BindableService {
   private static final String PROOF_PREFIX = "skerry-join-v1";
   private static final int SECRET_BYTES = 32;
   private static final int MAX_KEY_BYTES = 256;
@@ -64,77 +63,56 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private final FailureRateLimiter auditedExchangeFailures =
       new FailureRateLimiter(FAILURES_PER_SECOND);
 
-  public JoinHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      AdvertisedServers servers) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
+  public JoinHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
     this.servers = servers;
-    this.exchange = new TokenExchange(calls, mutations, keys, servers);
+    this.exchange = new TokenExchange(shared, servers);
   }
 
   @Override
-  public void join(JoinRequest request, StreamObserver<JoinReply> observer) {
-    Responses.send(
-        observer,
-        "Join",
-        () -> {
-          if (joinFailures.isExhausted()) {
-            throw new RpcException(
-                ErrorCode.BUSY, "too many failed join attempts; retry in a second");
-          }
-          try {
-            JoinReply reply = admit(request);
-            Audit.record(
-                reply.getRole() + '/' + reply.getName(),
-                "Join",
-                RemoteAddressInterceptor.address(),
-                "done");
-            return reply;
-          } catch (RpcException e) {
-            if (!e.code().retryable()) {
-              joinFailures.recordFailure();
-              Audit.record(
-                  "unknown",
-                  "Join",
-                  RemoteAddressInterceptor.address(),
-                  "refused: " + e.getMessage());
-            }
-            throw e;
-          }
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(JoinServiceGrpc.getServiceDescriptor())
+        .unary(JoinServiceGrpc.getJoinMethod(), this::join)
+        .unary(JoinServiceGrpc.getExchangeMethod(), this::exchange)
+        .build();
+  }
+
+  private JoinReply join(JoinRequest request) {
+    if (joinFailures.isExhausted()) {
+      throw new RpcException(ErrorCode.BUSY, "too many failed join attempts; retry in a second");
+    }
+    try {
+      JoinReply reply = admit(request);
+      Audit.record(reply.getRole() + '/' + reply.getName(), "Join", "done");
+
+      return reply;
+    } catch (RpcException e) {
+      if (!e.code().retryable()) {
+        joinFailures.recordFailure();
+        Audit.record("unknown", "Join", "refused: " + e.getMessage());
+      }
+      throw e;
+    }
   }
 
   /// Exempt from the failure rate limit, so that a job with a thousand tasks and an expired token
   /// cannot lock out other users.
-  @Override
-  public void exchange(JoinRequest request, StreamObserver<JoinReply> observer) {
-    Responses.send(
-        observer,
-        "Exchange",
-        () -> {
-          GroupReplica root = root(request);
-          String principal = Role.USER.label() + '/' + request.getUser();
-          try {
-            JoinReply reply = exchange.issueCertificate(root, request, verifiedKey(request));
-            Audit.record(principal, "Exchange", RemoteAddressInterceptor.address(), "done");
-            return reply;
-          } catch (RpcException e) {
-            if (!e.code().retryable() && !auditedExchangeFailures.isExhausted()) {
-              auditedExchangeFailures.recordFailure();
-              Audit.record(
-                  "unknown",
-                  "Exchange",
-                  RemoteAddressInterceptor.address(),
-                  "refused: " + e.getMessage());
-            }
-            throw e;
-          }
-        });
+  private JoinReply exchange(JoinRequest request) {
+    GroupReplica root = root(request);
+    String principal = Role.USER.label() + '/' + request.getUser();
+    try {
+      JoinReply reply = exchange.issueCertificate(root, request, verifiedKey(request));
+      Audit.record(principal, "Exchange", "done");
+      return reply;
+    } catch (RpcException e) {
+      if (!e.code().retryable() && !auditedExchangeFailures.isExhausted()) {
+        auditedExchangeFailures.recordFailure();
+        Audit.record("unknown", "Exchange", "refused: " + e.getMessage());
+      }
+      throw e;
+    }
   }
 
   private JoinReply admit(JoinRequest request) {
@@ -195,14 +173,14 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private static PublicKey verifiedKey(JoinRequest request) {
     if (request.getPublicKey().size() > MAX_KEY_BYTES
         || request.getSecret().size() != SECRET_BYTES) {
-      throw RequestMapper.invalid("the token secret or the P-256 public key has an invalid length");
+      throw RpcException.invalid("the token secret or the P-256 public key has an invalid length");
     }
     try {
       byte[] encoded = request.getPublicKey().toByteArray();
       PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
       if (!(key instanceof ECPublicKey ec)
           || ec.getParams().getCurve().getField().getFieldSize() != CURVE_BITS) {
-        throw RequestMapper.invalid("the public key is not a P-256 key");
+        throw RpcException.invalid("the public key is not a P-256 key");
       }
       Signature signature = Signature.getInstance("SHA256withECDSA");
       signature.initVerify(key);
@@ -215,7 +193,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
       }
       return key;
     } catch (GeneralSecurityException e) {
-      throw RequestMapper.invalid("cannot parse the public key or the proof of possession");
+      throw RpcException.invalid("cannot parse the public key or the proof of possession");
     }
   }
 
@@ -224,7 +202,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         request.getHostsCount() <= MAX_HOSTS
             && request.getHostsList().stream().allMatch(CertificateAuthority::isAllowedHost);
     if (token.role().isServer() && !valid) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "hosts must be at most " + MAX_HOSTS + " DNS names or IP addresses");
     }
   }
@@ -275,11 +253,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   /// Adds the cluster configuration that a joining metadata server needs.
   private void addClusterInfo(JoinReply.Builder reply) {
     ClusterIdentity cluster =
-        resolver
-            .snapshot()
-            .cluster()
-            .orElseThrow(
-                () -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
+        resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping);
     reply
         .setIncarnation(cluster.incarnation())
         .setDataGroups(cluster.dataGroups())

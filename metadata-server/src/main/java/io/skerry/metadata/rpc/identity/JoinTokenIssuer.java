@@ -7,6 +7,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,11 +15,9 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.JoinToken;
 import java.time.Duration;
-import java.util.Base64;
 
 /// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
@@ -30,11 +29,10 @@ public final class JoinTokenIssuer {
   private final KeyRing keys;
   private final AdvertisedServers servers;
 
-  public JoinTokenIssuer(
-      RequestResolver resolver, Mutations mutations, KeyRing keys, AdvertisedServers servers) {
-    this.resolver = resolver;
-    this.mutations = mutations;
-    this.keys = keys;
+  public JoinTokenIssuer(HandlerDependencies shared, AdvertisedServers servers) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
     this.servers = servers;
   }
 
@@ -45,12 +43,9 @@ public final class JoinTokenIssuer {
     RequestKey key = RequestMapper.request(request.getId());
     byte[] secret =
         keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
-    Duration ttl =
-        request.getTtlSeconds() == 0
-            ? DEFAULT_TTL
-            : Duration.ofSeconds(Integer.toUnsignedLong(request.getTtlSeconds()));
+    Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TTL);
     if (ttl.compareTo(MAX_TTL) > 0) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "the TTL of a join token must not exceed " + MAX_TTL.toDays() + " days");
     }
     long expiresAtMillis = mutations.nowMillis() + ttl.toMillis();
@@ -67,12 +62,7 @@ public final class JoinTokenIssuer {
             request.getName(),
             location,
             expiresAtMillis));
-    JoinToken token =
-        new JoinToken(
-            servers.cluster(),
-            servers.caFingerprint(),
-            servers.joinAddresses(),
-            Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
+    JoinToken token = servers.joinToken(secret);
     return CreateTokenReply.newBuilder()
         .setToken(token.text())
         .setExpiresAtMillis(expiresAtMillis)
@@ -84,17 +74,16 @@ public final class JoinTokenIssuer {
         Role.parse(request.getRole())
             .orElseThrow(
                 () ->
-                    RequestMapper.invalid(
+                    RpcException.invalid(
                         "unknown role \""
                             + request.getRole()
                             + "\"; expected metadata, storage, worker, user or admin"));
     if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
     }
     if (!role.isServer() && resolver.snapshot().user(request.getName()).isEmpty()) {
-      throw new RpcException(
-          ErrorCode.NOT_FOUND, "unknown user \"" + request.getName() + "\"; create it first");
+      throw RpcException.notFound("unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;
   }
@@ -104,7 +93,7 @@ public final class JoinTokenIssuer {
       return defaultValue;
     }
     if (!CertificateAuthority.isValidLabel(text)) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "site and rack names may contain only a-z, 0-9 and '-': \"" + text + '"');
     }
     return text;

@@ -5,7 +5,6 @@ import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.audit.Audit;
-import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.HeartbeatReply;
@@ -60,8 +59,7 @@ public final class ServerCertificates {
             "renewal is not due yet according to the leader's clock");
       }
       X509Certificate renewed = loadCa(root).renew(current, now.minus(BACKDATE));
-      Audit.record(
-          caller.principal(), "RenewCertificate", RemoteAddressInterceptor.address(), "done");
+      Audit.record(caller.principal(), "RenewCertificate", "done");
       return reply.toBuilder()
           .setCertificateChain(Pem.encode("CERTIFICATE", renewed.getEncoded()))
           .build();

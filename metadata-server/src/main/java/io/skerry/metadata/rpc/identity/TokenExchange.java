@@ -7,9 +7,9 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.security.CertificateAuthority;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
@@ -41,10 +41,10 @@ final class TokenExchange {
   private final ServerCertificates certificates;
   private final AdvertisedServers servers;
 
-  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, AdvertisedServers servers) {
-    this.calls = calls;
-    this.mutations = mutations;
-    this.certificates = new ServerCertificates(calls, keys);
+  TokenExchange(HandlerDependencies shared, AdvertisedServers servers) {
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.certificates = new ServerCertificates(calls, shared.keys());
     this.servers = servers;
   }
 

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
@@ -32,7 +33,7 @@ final class CorruptionReports {
       return;
     }
     if (request.getCorruptCount() > ReplaceCorruptReplicas.MAX_REPLICAS) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "a heartbeat can report at most "
               + ReplaceCorruptReplicas.MAX_REPLICAS
               + " corrupt replicas");

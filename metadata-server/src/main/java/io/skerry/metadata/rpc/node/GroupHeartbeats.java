@@ -8,10 +8,10 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.ChunkDigestRequest;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
@@ -41,23 +41,17 @@ final class GroupHeartbeats {
   private final NodeTaskMessages tasks;
   private final ProgressTokens progressTokens;
 
-  GroupHeartbeats(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      CapabilityIssuer capabilities,
-      MembershipHandlers.LeaderContext leader) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.capabilities = capabilities;
+  GroupHeartbeats(HandlerDependencies shared, MembershipHandlers.LeaderContext leader) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.capabilities = shared.capabilities();
     this.leader = leader;
     this.corruptionReports = new CorruptionReports(calls, mutations);
     this.tasks =
         new NodeTaskMessages(
             resolver, mutations, capabilities, leader.cluster(), leader.antiEntropy());
-    this.progressTokens = new ProgressTokens(resolver, calls, keys, leader.onRollback());
+    this.progressTokens = new ProgressTokens(shared, leader.onRollback());
   }
 
   GroupHeartbeatReply handle(GroupHeartbeatRequest request) {
@@ -106,7 +100,7 @@ final class GroupHeartbeats {
   private void confirmTasks(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     int reports = request.getDeletedCount() + request.getFetchedCount();
     if (reports > MAX_REPORTS || request.getFailedCount() > MAX_REPORTS) {
-      throw RequestMapper.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
+      throw RpcException.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
     }
     if (request.getFailedCount() > 0) {
       LOG.atWarn()

@@ -1,7 +1,8 @@
 package io.skerry.metadata.rpc.node;
 
 import com.google.protobuf.ByteString;
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.SetNodeState;
@@ -12,21 +13,20 @@ import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
-import io.skerry.metadata.rpc.GroupCalls;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.ServerCertificates;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.proto.rpc.GroupHeartbeatReply;
-import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
@@ -45,8 +45,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// gRPC handlers for the heartbeats of storage nodes, workers and metadata servers.
-public final class MembershipHandlers
-    extends StorageMembershipServiceGrpc.StorageMembershipServiceImplBase {
+public final class MembershipHandlers implements BindableService {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipHandlers.class);
 
   /// A starting node with more clock skew is rejected, since an operator is present to fix the
@@ -78,73 +77,67 @@ public final class MembershipHandlers
       AntiEntropyGroups antiEntropy,
       Consumer<String> onRollback) {}
 
-  public MembershipHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      CapabilityIssuer capabilities,
-      LeaderContext leader) {
-    this.resolver = resolver;
-    this.mutations = mutations;
-    this.keys = keys;
-    this.capabilities = capabilities;
+  public MembershipHandlers(HandlerDependencies shared, LeaderContext leader) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
+    this.capabilities = shared.capabilities();
     this.leader = leader;
     this.peers = new PeerCalls(resolver, mutations, leader);
-    this.certificates = new ServerCertificates(calls, keys);
-    this.groups = new GroupHeartbeats(resolver, calls, mutations, keys, capabilities, leader);
+    this.certificates = new ServerCertificates(shared.calls(), keys);
+    this.groups = new GroupHeartbeats(shared, leader);
   }
 
   @Override
-  public void heartbeat(HeartbeatRequest request, StreamObserver<HeartbeatReply> observer) {
-    Responses.send(
-        observer,
-        "Heartbeat",
-        () -> {
-          PeerIdentity identity = RequestResolver.identity();
-          checkIdentity(request, identity);
-          GroupReplica root = resolver.root();
-          leader
-              .heartbeats()
-              .duplicates()
-              .recordHeartbeat(
-                  identity.principal(),
-                  request.getInstanceId(),
-                  RemoteAddressInterceptor.address());
-          Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
-          boolean metadata = identity.role() == Role.METADATA;
-          // Never reject an existing metadata server for skew: its clock may be the correct one.
-          boolean enforceSkewLimit =
-              request.getStarting() && (!metadata || peers.isJoining(request.getName()));
-          HeartbeatTracker.Report report =
-              new HeartbeatTracker.Report(
-                  space,
-                  skewMillis(request, enforceSkewLimit),
-                  certificateTimeLeft(request),
-                  new AvailableMasterKeys(
-                      request.getMasterKeysList(),
-                      request.getMasterKeyVersion(),
-                      request.getMasterKeyError()),
-                  oneLine(request.getCorruption()),
-                  oneLine(String.join("; ", request.getFailedDisksList())),
-                  formatLevel(request));
-          if (metadata) {
-            HeartbeatReply reply = peers.reply(request, report);
-            return peers.isJoining(request.getName())
-                ? reply
-                : certificates.withRenewal(root, request, identity, reply);
-          }
-          if (resolver.snapshot().cluster().isEmpty()) {
-            throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
-          }
-          int node = recordNode(root, request, identity.role(), space);
-          leader.heartbeats().recordHeartbeat(node, report);
-          HeartbeatReply.Builder reply = reply(node, identity.role());
-          if (identity.role() == Role.STORAGE) {
-            probe(request).ifPresent(reply::setProbe);
-          }
-          return certificates.withRenewal(root, request, identity, reply.build());
-        });
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(StorageMembershipServiceGrpc.getServiceDescriptor())
+        .unary(StorageMembershipServiceGrpc.getHeartbeatMethod(), this::heartbeat)
+        .unary(StorageMembershipServiceGrpc.getGroupHeartbeatMethod(), groups::handle)
+        .build();
+  }
+
+  private HeartbeatReply heartbeat(HeartbeatRequest request) {
+    PeerIdentity identity = RequestResolver.identity();
+    checkIdentity(request, identity);
+    GroupReplica root = resolver.root();
+    leader
+        .heartbeats()
+        .duplicates()
+        .recordHeartbeat(
+            identity.principal(), request.getInstanceId(), RemoteAddressInterceptor.address());
+    Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
+    boolean metadata = identity.role() == Role.METADATA;
+    // Never reject an existing metadata server for skew: its clock may be the correct one.
+    boolean enforceSkewLimit =
+        request.getStarting() && (!metadata || peers.isJoining(request.getName()));
+    HeartbeatTracker.Report report =
+        new HeartbeatTracker.Report(
+            space,
+            skewMillis(request, enforceSkewLimit),
+            certificateTimeLeft(request),
+            new AvailableMasterKeys(
+                request.getMasterKeysList(),
+                request.getMasterKeyVersion(),
+                request.getMasterKeyError()),
+            oneLine(request.getCorruption()),
+            oneLine(String.join("; ", request.getFailedDisksList())),
+            formatLevel(request));
+    if (metadata) {
+      HeartbeatReply reply = peers.reply(request, report);
+      return peers.isJoining(request.getName())
+          ? reply
+          : certificates.withRenewal(root, request, identity, reply);
+    }
+    if (resolver.snapshot().cluster().isEmpty()) {
+      throw RpcException.bootstrapping();
+    }
+    int node = recordNode(root, request, identity.role(), space);
+    leader.heartbeats().recordHeartbeat(node, report);
+    HeartbeatReply.Builder reply = reply(node, identity.role());
+    if (identity.role() == Role.STORAGE) {
+      probe(request).ifPresent(reply::setProbe);
+    }
+    return certificates.withRenewal(root, request, identity, reply.build());
   }
 
   private void checkIdentity(HeartbeatRequest request, PeerIdentity identity) {
@@ -247,8 +240,7 @@ public final class MembershipHandlers
     if (node.up()
         && !node.address().equals(request.getAddress())
         && leader.heartbeats().hasLease(node.id(), leader.nodeLease())) {
-      throw new RpcException(
-          ErrorCode.RETRY,
+      throw RpcException.retry(
           "node %s is already running at %s; stop one of the two processes"
               .formatted(node.name(), node.address()));
     }
@@ -296,22 +288,12 @@ public final class MembershipHandlers
                 .setCapabilityKey(ByteString.copyFrom(keys.capabilityKey(secret, node)))
                 .setReceiptKey(ByteString.copyFrom(keys.receiptKey(secret, node))));
       }
-      resolver.snapshot().revokedUsers().stream()
-          .filter(user -> isRecentRevocation(user.revokedAtMillis()))
-          .forEach(
-              user ->
-                  reply.addRevocations(
-                      Revocation.newBuilder()
-                          .setName(user.name())
-                          .setAtMillis(user.revokedAtMillis())));
-      resolver.snapshot().nodes().stream()
-          .filter(other -> isRecentRevocation(other.revokedAtMillis()))
-          .forEach(
-              other ->
-                  reply.addRevocations(
-                      Revocation.newBuilder()
-                          .setName(other.principal())
-                          .setAtMillis(other.revokedAtMillis())));
+      for (User user : resolver.snapshot().revokedUsers()) {
+        addIfRecent(reply, user.name(), user.revokedAtMillis());
+      }
+      for (Node other : resolver.snapshot().nodes()) {
+        addIfRecent(reply, other.principal(), other.revokedAtMillis());
+      }
       resolver.snapshot().revokedTokens().stream()
           .filter(token -> isRecentRevocation(token.atMillis()))
           .forEach(token -> reply.addRevokedTokens(token.id()));
@@ -341,16 +323,16 @@ public final class MembershipHandlers
                     .build());
   }
 
+  private void addIfRecent(HeartbeatReply.Builder reply, String name, long revokedAtMillis) {
+    if (isRecentRevocation(revokedAtMillis)) {
+      reply.addRevocations(Revocation.newBuilder().setName(name).setAtMillis(revokedAtMillis));
+    }
+  }
+
   /// Returns whether a capability issued before the revocation may still be valid. None is issued
   /// afterwards.
   private boolean isRecentRevocation(long revokedAtMillis) {
     long age = mutations.nowMillis() - revokedAtMillis;
     return age < 2L * capabilities.ttlMillis() + MAX_SKEW.toMillis();
-  }
-
-  @Override
-  public void groupHeartbeat(
-      GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> observer) {
-    Responses.send(observer, "GroupHeartbeat", () -> groups.handle(request));
   }
 }

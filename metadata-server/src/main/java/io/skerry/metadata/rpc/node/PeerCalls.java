@@ -15,7 +15,6 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -76,7 +75,7 @@ final class PeerCalls {
             Set.copyOf(request.getReachablePeersList()),
             Set.copyOf(request.getUnreachablePeersList()));
     if (!leader.heartbeats().recordPeerHeartbeat(request.getName(), report, reachability)) {
-      throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
+      throw RpcException.bootstrapping();
     }
     return reply
         .addAllIneligibleLeaders(LeaderEligibility.ineligible(leader.heartbeats()))

@@ -4,9 +4,9 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Macs;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -24,11 +24,10 @@ final class ProgressTokens {
   private final AtomicBoolean rollbackDetected = new AtomicBoolean();
 
   /// @param onRollback stops this server permanently with the given reason
-  ProgressTokens(
-      RequestResolver resolver, GroupCalls calls, KeyRing keys, Consumer<String> onRollback) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.keys = keys;
+  ProgressTokens(HandlerDependencies shared, Consumer<String> onRollback) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.keys = shared.keys();
     this.onRollback = onRollback;
   }
 
@@ -53,8 +52,7 @@ final class ProgressTokens {
       }
     }
     if (rollbackDetected.get()) {
-      throw new RpcException(
-          ErrorCode.RETRY, "metadata rollback detected; this server is stopping");
+      throw RpcException.retry("metadata rollback detected; this server is stopping");
     }
     return replica
         .leasedView()

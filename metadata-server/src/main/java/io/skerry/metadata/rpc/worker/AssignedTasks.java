@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc.worker;
 
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -31,7 +30,7 @@ final class AssignedTasks<T> {
   synchronized void requireAssigned(Caller worker, T task) {
     Deque<T> tasks = byWorker.get(worker.principal());
     if (tasks == null || !tasks.contains(task)) {
-      throw new RpcException(ErrorCode.STALE, "this server did not assign the task to this worker");
+      throw RpcException.stale("this server did not assign the task to this worker");
     }
   }
 }

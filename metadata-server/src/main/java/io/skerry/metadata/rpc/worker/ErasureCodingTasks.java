@@ -10,10 +10,12 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
+import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.Replies;
@@ -49,16 +51,11 @@ final class ErasureCodingTasks {
   private final AssignedTasks<ChunkId> assigned = new AssignedTasks<>();
   private final Map<Integer, ErasureCodingScheduler> schedulers = new ConcurrentHashMap<>();
 
-  ErasureCodingTasks(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      CapabilityIssuer capabilities,
-      Replies replies) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.capabilities = capabilities;
+  ErasureCodingTasks(HandlerDependencies shared, Replies replies) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.capabilities = shared.capabilities();
     this.replies = replies;
   }
 
@@ -162,6 +159,7 @@ final class ErasureCodingTasks {
 
   /// Commits the uploaded shards, which replace the chunk's replicas.
   MutationReply commit(CommitShardsRequest request) {
+    BlockingPolicy.requireBlockingThread();
     GroupReplica replica = resolver.leader(request.getGroup());
     Caller caller = resolver.caller();
     ChunkId id = RequestMapper.chunk(request.getChunk());
@@ -173,8 +171,7 @@ final class ErasureCodingTasks {
                 view.get(Chunk.key(id)).flatMap(row -> view.get(Namespace.key(row.namespace()))));
     Optional<Namespace.ErasureRule> rule = namespace.flatMap(row -> row.policy().erasureRule());
     if (rule.isEmpty()) {
-      throw new RpcException(
-          ErrorCode.STALE, "the chunk was deleted, or erasure coding was disabled");
+      throw RpcException.stale("the chunk was deleted, or erasure coding was disabled");
     }
     long retentionSeconds = Math.min(REPLICA_RETENTION.toSeconds(), rule.get().afterSeconds());
     CommitErasureCoding command =
@@ -187,7 +184,6 @@ final class ErasureCodingTasks {
             mutations.nowMillis()
                 + replica.openFiles().ttlMillis()
                 + Duration.ofSeconds(retentionSeconds).toMillis());
-    GroupCalls.Applied applied = mutations.submit(replica, caller, request.getId(), command);
-    return MutationReply.newBuilder().setIndex(applied.index()).build();
+    return mutations.submit(replica, caller, request.getId(), command).toReply();
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.worker;
 
-import io.grpc.stub.StreamObserver;
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.compaction.AdvanceCompactionCandidate;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
 import io.skerry.metadata.command.session.AllocateChunks;
@@ -16,9 +17,9 @@ import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
-import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.ContentCalls;
@@ -27,12 +28,10 @@ import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.ClaimTaskReply;
 import io.skerry.proto.rpc.ClaimTaskRequest;
-import io.skerry.proto.rpc.CommitShardsRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ReplaceExtentsRequest;
@@ -47,7 +46,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// gRPC handlers that assign tasks to workers and commit their results. An assignment contains the
 /// keys and capabilities for that task only, and is never persisted.
-public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
+public final class TaskHandlers implements BindableService {
   private static final int POLL_INTERVAL_MILLIS = 2_000;
 
   /// Maximum number of compaction candidates examined per call.
@@ -68,24 +67,23 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   private final ErasureCodingTasks erasureCoding;
   private final TranscodeTasks transcode;
 
-  public TaskHandlers(
-      RequestResolver resolver,
-      GroupCalls calls,
-      Mutations mutations,
-      KeyRing keys,
-      CapabilityIssuer capabilities) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
-    this.replies = new Replies(keys, capabilities);
-    this.contentCalls = new ContentCalls(resolver, mutations, keys, capabilities);
-    this.erasureCoding = new ErasureCodingTasks(resolver, calls, mutations, capabilities, replies);
-    this.transcode = new TranscodeTasks(resolver, calls, mutations);
+  public TaskHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+    this.replies = new Replies(shared.keys(), shared.capabilities());
+    this.contentCalls = new ContentCalls(shared);
+    this.erasureCoding = new ErasureCodingTasks(shared, replies);
+    this.transcode = new TranscodeTasks(shared);
   }
 
   @Override
-  public void claimTask(ClaimTaskRequest request, StreamObserver<ClaimTaskReply> observer) {
-    Responses.send(observer, "ClaimTask", () -> assign(request));
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(TaskServiceGrpc.getServiceDescriptor())
+        .unary(TaskServiceGrpc.getClaimTaskMethod(), this::assign)
+        .unary(TaskServiceGrpc.getCommitShardsMethod(), erasureCoding::commit)
+        .unary(TaskServiceGrpc.getReplaceExtentsMethod(), this::replace)
+        .build();
   }
 
   private ClaimTaskReply assign(ClaimTaskRequest request) {
@@ -220,20 +218,11 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
         new Replies.Writer(context.request().getId().getSession(), resolver.snapshot());
     Replies.ChunkGrants allocated =
         replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
-    AllocateChunksReply target =
-        AllocateChunksReply.newBuilder()
-            .addAllGrants(allocated.grants())
-            .addAllNodes(allocated.nodes())
-            .addAllKeys(replies.keys(view, namespace, List.of(content.inode().fileKey())))
-            .setMinReplicas(namespace.policy().minReplicas())
-            .setBlockBytes(namespace.policy().blockBytes())
-            .setChunkBytes(CompactionRange.MAX_BYTES)
-            .setCompression(namespace.policy().compression().number())
-            .setInlineBytes(
-                new RequestResolver.Location(namespace, context.replica())
-                    .inlineCapacity()
-                    .maxFileBytes(view, namespace.policy()))
-            .build();
+    var location = new RequestResolver.Location(namespace, context.replica());
+    AllocateChunksReply.Builder target =
+        replies
+            .allocation(view, location, allocated, List.of(content.inode().fileKey()))
+            .setChunkBytes(CompactionRange.MAX_BYTES);
     return ClaimTaskReply.newBuilder()
         .setPending(true)
         .setLeaseMillis((int) CompactionScheduler.LEASE.toMillis())
@@ -245,28 +234,11 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
         .build();
   }
 
-  @Override
-  public void commitShards(CommitShardsRequest request, StreamObserver<MutationReply> observer) {
-    Responses.send(
-        observer,
-        "CommitShards",
-        () -> {
-          BlockingPolicy.requireBlockingThread();
-          return erasureCoding.commit(request);
-        });
-  }
-
-  @Override
-  public void replaceExtents(
-      ReplaceExtentsRequest request, StreamObserver<MutationReply> observer) {
-    Responses.send(observer, "ReplaceExtents", () -> replace(request));
-  }
-
   private MutationReply replace(ReplaceExtentsRequest request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     if (request.getExtentsCount() == 0 || request.getExtentsCount() > CompactionRange.MAX_EXTENTS) {
-      throw RequestMapper.invalid(
+      throw RpcException.invalid(
           "a request must replace between 1 and " + CompactionRange.MAX_EXTENTS + " extents");
     }
     InodeId inode = RequestMapper.inode(request.getInode());
@@ -304,7 +276,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       GroupCalls.Applied applied =
           mutations.submit(location.replica(), caller, request.getId(), command);
       scheduler.release(candidate, /* changed= */ false, mutations.nowMillis());
-      return MutationReply.newBuilder().setIndex(applied.index()).build();
+      return applied.toReply();
     } catch (RpcException e) {
       if (e.code() == ErrorCode.VERSION_CONFLICT) {
         scheduler.release(candidate, /* changed= */ true, mutations.nowMillis());

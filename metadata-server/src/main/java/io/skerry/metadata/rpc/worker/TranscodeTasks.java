@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Job;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.extent.CompactionRange;
@@ -24,10 +25,10 @@ final class TranscodeTasks {
   private final Mutations mutations;
   private final Map<Integer, TranscodeScheduler> schedulers = new ConcurrentHashMap<>();
 
-  TranscodeTasks(RequestResolver resolver, GroupCalls calls, Mutations mutations) {
-    this.resolver = resolver;
-    this.calls = calls;
-    this.mutations = mutations;
+  TranscodeTasks(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
   }
 
   private TranscodeScheduler scheduler(GroupReplica replica) {

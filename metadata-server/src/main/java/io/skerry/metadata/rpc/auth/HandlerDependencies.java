@@ -1,0 +1,12 @@
+package io.skerry.metadata.rpc.auth;
+
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.security.KeyRing;
+
+/// The server components that all RPC handlers share.
+public record HandlerDependencies(
+    RequestResolver resolver,
+    GroupCalls calls,
+    Mutations mutations,
+    KeyRing keys,
+    CapabilityIssuer capabilities) {}
