@@ -2,7 +2,6 @@ package io.skerry.metadata.group;
 
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,9 +29,8 @@ public final class ImportedNamespaces {
   }
 
   private static boolean isImported(GroupReplica replica, Namespace namespace) {
-    try (View view = replica.appliedView()) {
-      return view.get(namespace.key()).filter(namespace::equals).isPresent();
-    }
+    return replica.readApplied(
+        view -> view.get(namespace.key()).filter(namespace::equals).isPresent());
   }
 
   /// Returns whether the import is already cached. Does not read the store.
@@ -45,11 +43,9 @@ public final class ImportedNamespaces {
     if (isCached(namespace)) {
       return true;
     }
-    try (View view = replica.appliedView()) {
-      if (view.get(Namespace.key(namespace)).isPresent()) {
-        imported.add(namespace);
-        return true;
-      }
+    if (replica.readApplied(view -> view.get(Namespace.key(namespace))).isPresent()) {
+      imported.add(namespace);
+      return true;
     }
     return false;
   }

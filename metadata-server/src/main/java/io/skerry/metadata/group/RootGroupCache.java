@@ -2,7 +2,7 @@ package io.skerry.metadata.group;
 
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Optional;
@@ -39,9 +39,7 @@ public final class RootGroupCache {
     if (ready.isPresent()) {
       return ready.get();
     }
-    try (View view = root.appliedView()) {
-      return load(view);
-    }
+    return root.readApplied(this::load);
   }
 
   /// Returns the cached snapshot if it matches the applied index. Does not read the store.

@@ -113,6 +113,13 @@ public final class RootGroupSnapshot {
     return cluster.map(ClusterIdentity::formatLevel).orElse(FormatLevel.INITIAL);
   }
 
+  /// Returns whether unreferenced chunks are retained until the operator finalizes a restore.
+  public boolean isRestorePending() {
+    return cluster
+        .map(it -> it.orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN)
+        .orElse(false);
+  }
+
   public long mapVersion() {
     return mapVersion;
   }
@@ -182,6 +189,15 @@ public final class RootGroupSnapshot {
   /// Returns the node, or empty if it is unknown or was removed.
   public Optional<Node> node(int id) {
     return Optional.ofNullable(nodes.get(id)).filter(RootGroupSnapshot::isMember);
+  }
+
+  /// Returns whether the node is a cluster member and is up.
+  public boolean isUp(int id) {
+    return node(id).filter(Node::up).isPresent();
+  }
+
+  public boolean hasLiveWorker() {
+    return nodes().stream().anyMatch(node -> node.role() == Role.WORKER && node.up());
   }
 
   /// Returns all nodes that have not been removed.

@@ -3,10 +3,9 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -57,18 +56,17 @@ public final class BackupReport {
 
   /// Reports a restore that the operator has not finalized.
   static Optional<HealthProblem> restoreProblem(RootGroupSnapshot snapshot) {
-    return snapshot
-        .cluster()
-        .filter(cluster -> cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN)
-        .map(
-            cluster ->
-                new HealthProblem(
-                    "restore",
-                    "restore from backup is not finalized; chunks written after the backup remain"
-                        + " unreferenced on the storage nodes",
-                    "verifying the chunks on each storage node; unreferenced chunks are retained",
-                    "verify your files, then allow deletion of unreferenced chunks: skerry backup"
-                        + " finalize-restore"));
+    if (!snapshot.isRestorePending()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new HealthProblem(
+            "restore",
+            "restore from backup is not finalized; chunks written after the backup remain"
+                + " unreferenced on the storage nodes",
+            "verifying the chunks on each storage node; unreferenced chunks are retained",
+            "verify your files, then allow deletion of unreferenced chunks: skerry backup"
+                + " finalize-restore"));
   }
 
   private static String formatTime(long millis) {

@@ -3,10 +3,7 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.CompactionCandidate;
-import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
-import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,9 +32,7 @@ public final class CompactionReport {
   }
 
   private static List<CompactionCandidate> pendingRanges(GroupReplica replica) {
-    try (View view = replica.appliedView()) {
-      return view.scan(CompactionCandidate.all(), MAX_COUNTED);
-    }
+    return replica.readApplied(view -> view.scan(CompactionCandidate.all(), MAX_COUNTED));
   }
 
   /// Returns the number of pending ranges in one group, capped at 10,000.
@@ -56,11 +51,10 @@ public final class CompactionReport {
 
   /// Reports a significant backlog when no worker is up.
   Optional<HealthProblem> problem(RootGroupSnapshot snapshot) {
-    boolean workerUp = snapshot.nodes().stream().anyMatch(CompactionReport::isLiveWorker);
     boolean significant =
         ranges.size() >= RANGE_THRESHOLD
             || ranges.stream().anyMatch(range -> range.newExtents() >= EXTENT_THRESHOLD);
-    return workerUp || !significant
+    return snapshot.hasLiveWorker() || !significant
         ? Optional.empty()
         : Optional.of(
             new HealthProblem(
@@ -68,9 +62,5 @@ public final class CompactionReport {
                 "some files are heavily fragmented and no worker is up to compact them",
                 "the files remain available, but I/O is slower and they use more space",
                 "start a worker: skerry server worker --config FILE"));
-  }
-
-  private static boolean isLiveWorker(Node node) {
-    return node.role() == Role.WORKER && node.up();
   }
 }

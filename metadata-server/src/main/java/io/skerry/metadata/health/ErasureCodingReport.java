@@ -8,7 +8,6 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,9 +49,7 @@ public final class ErasureCodingReport {
                     .formatted(namespace.name())));
       }
     }
-    boolean workerUp =
-        snapshot.nodes().stream().anyMatch(node -> node.role() == Role.WORKER && node.up());
-    if (!codedNamespaces.isEmpty() && !workerUp) {
+    if (!codedNamespaces.isEmpty() && !snapshot.hasLiveWorker()) {
       problems.add(
           new HealthProblem(
               "files",
@@ -150,7 +147,7 @@ public final class ErasureCodingReport {
             member ->
                 member.state() != PlacementGroup.State.BACKFILLING
                     && member.state() != PlacementGroup.State.SURPLUS)
-        .anyMatch(member -> snapshot.node(member.node()).filter(Node::up).isPresent());
+        .anyMatch(member -> snapshot.isUp(member.node()));
   }
 
   /// Returns the number of shard losses a stripe tolerates. If namespaces with different schemes of

@@ -14,7 +14,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.InstantSource;

@@ -3,7 +3,6 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
@@ -12,13 +11,12 @@ import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /// Health messages about storage nodes whose chunks differ from the metadata.
 final class InconsistencyReport {
   private static final int MAX_ROWS = 10_000;
-  private static final int MAX_LISTED = 8;
 
   /// Maximum number of missing-replica rows scanned for corrupt replicas, and (below) of matches
   /// examined.
@@ -84,8 +82,8 @@ final class InconsistencyReport {
                   .formatted(differing.size(), formatGroups(differing)),
               "locating the differences; missing chunks are fetched from other members, and"
                   + " unreferenced chunks are "
-                  + (isRestorePending() ? "retained" : "deleted"),
-              !stuck || isRestorePending()
+                  + (rows.isRestorePending() ? "retained" : "deleted"),
+              !stuck || rows.isRestorePending()
                   ? ""
                   : "automatic repair has not converged; restart the node, and if that does not"
                       + " help, drain it: skerry node drain "
@@ -93,7 +91,7 @@ final class InconsistencyReport {
     }
     List<Inconsistency> unverified =
         inconsistencies.stream()
-            .filter(row -> row.isUnverified() && rows.node(row.node()).filter(Node::up).isPresent())
+            .filter(row -> row.isUnverified() && rows.isUp(row.node()))
             .toList();
     if (!unverified.isEmpty()) {
       problems.add(
@@ -112,27 +110,15 @@ final class InconsistencyReport {
               "storage node " + node,
               "has %d unreferenced chunk(s) from another cluster incarnation".formatted(retained),
               "the chunks are retained",
-              isRestorePending()
+              rows.isRestorePending()
                   ? "verify the restored files, then run: skerry backup finalize-restore"
                   : "if the chunks are not needed, drain the node and rejoin it with an empty data"
                       + " directory"));
     }
   }
 
-  /// Returns whether unreferenced chunks are retained until the operator finalizes a restore.
-  private boolean isRestorePending() {
-    return rows.cluster()
-        .filter(cluster -> cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN)
-        .isPresent();
-  }
-
   private static String formatGroups(List<Inconsistency> rows) {
-    String names =
-        rows.stream()
-            .limit(MAX_LISTED)
-            .map(row -> "pg/" + row.pg())
-            .collect(Collectors.joining(", "));
-    return rows.size() > MAX_LISTED ? names + ", ..." : names;
+    return RepairReport.formatGroupIds(rows.stream().map(Inconsistency::pg).toList());
   }
 
   /// Counts the chunks that are lost or corrupt on one node and present on no other member.
@@ -148,18 +134,11 @@ final class InconsistencyReport {
   }
 
   private static boolean isMissingEverywhere(StateReader state, MissingReplica missingReplica) {
-    return state
-        .get(PlacementGroup.key(missingReplica.pg()))
-        .filter(
-            group ->
-                group.holders().stream()
-                    .allMatch(
-                        node ->
-                            state
-                                .get(
-                                    MissingReplica.key(
-                                        node, missingReplica.pg(), missingReplica.chunk()))
-                                .isPresent()))
-        .isPresent();
+    int pg = missingReplica.pg();
+    Optional<PlacementGroup> group = state.get(PlacementGroup.key(pg));
+    return group.isPresent()
+        && group.get().holders().stream()
+            .map(node -> MissingReplica.key(node, pg, missingReplica.chunk()))
+            .allMatch(key -> state.get(key).isPresent());
   }
 }

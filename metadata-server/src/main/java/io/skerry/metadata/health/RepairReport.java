@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// Health messages about placement groups that are degraded, backfilling, draining or rebalancing.
@@ -165,15 +166,7 @@ final class RepairReport {
   private long countBackfillReplicas(List<PlacementGroup> placementGroups) {
     return RepairState.of(
         groups.data(),
-        repairState ->
-            placementGroups.stream()
-                .mapToLong(
-                    group ->
-                        group.in(State.BACKFILLING).stream()
-                            .mapToLong(
-                                node -> repairState.countMissing(node, group.id(), MAX_COUNTED))
-                            .sum())
-                .sum());
+        repairState -> repairState.countBackfillReplicas(placementGroups, MAX_COUNTED));
   }
 
   /// Returns whether the node holds data that is not yet confirmed to exist elsewhere.
@@ -183,9 +176,11 @@ final class RepairReport {
   }
 
   private List<PlacementGroup> groupsOf(Node node) {
-    return snapshot.placementGroups().stream()
-        .filter(group -> group.member(node.id()).isPresent())
-        .toList();
+    return groupsWhere(group -> group.member(node.id()).isPresent());
+  }
+
+  private List<PlacementGroup> groupsWhere(Predicate<PlacementGroup> filter) {
+    return snapshot.placementGroups().stream().filter(filter).toList();
   }
 
   /// Returns the placement groups in which the node has not been replaced yet.
@@ -203,8 +198,7 @@ final class RepairReport {
   /// Reports placement groups that are at risk, backfilling, undersized or misplaced.
   List<HealthProblem> groupProblems() {
     List<HealthProblem> problems = new ArrayList<>();
-    List<PlacementGroup> atRisk =
-        snapshot.placementGroups().stream().filter(group -> group.isAtRisk(this::isUp)).toList();
+    List<PlacementGroup> atRisk = groupsWhere(group -> group.isAtRisk(snapshot::isUp));
     if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
@@ -246,17 +240,14 @@ final class RepairReport {
             group ->
                 group.nodes().stream()
                     .filter(node -> !group.in(State.BACKFILLING).contains(node))
-                    .noneMatch(this::isUp));
+                    .noneMatch(snapshot::isUp));
   }
 
   /// Reports placement groups that lost a member when no replacement was available.
   private Optional<HealthProblem> undersizedProblem() {
     List<PlacementGroup> undersized =
-        snapshot.placementGroups().stream()
-            .filter(
-                group ->
-                    group.sites().isUnconstrained() && group.holders().size() < group.replicas())
-            .toList();
+        groupsWhere(
+            group -> group.sites().isUnconstrained() && group.holders().size() < group.replicas());
     if (undersized.isEmpty()) {
       return Optional.empty();
     }
@@ -272,8 +263,7 @@ final class RepairReport {
   /// Reports placement groups whose site constraint changed, until their replicas are at exactly
   /// the required sites.
   private Optional<HealthProblem> misplaced() {
-    List<PlacementGroup> moving =
-        snapshot.placementGroups().stream().filter(this::misplaced).toList();
+    List<PlacementGroup> moving = groupsWhere(this::misplaced);
     if (moving.isEmpty()) {
       return Optional.empty();
     }
@@ -302,14 +292,9 @@ final class RepairReport {
         || !filled.covers(group.sites());
   }
 
-  private boolean isUp(int node) {
-    return snapshot.node(node).filter(Node::up).isPresent();
-  }
-
   /// Describes the rebalancing in progress, if any.
   Optional<String> describeRebalance() {
-    List<PlacementGroup> moving =
-        snapshot.placementGroups().stream().filter(PlacementGroup::isRebalancing).toList();
+    List<PlacementGroup> moving = groupsWhere(PlacementGroup::isRebalancing);
     if (moving.isEmpty()) {
       return Optional.empty();
     }
@@ -363,11 +348,12 @@ final class RepairReport {
   }
 
   private static String formatGroups(List<PlacementGroup> groups) {
+    return formatGroupIds(groups.stream().map(PlacementGroup::id).toList());
+  }
+
+  static String formatGroupIds(List<Integer> ids) {
     String names =
-        groups.stream()
-            .limit(MAX_LISTED)
-            .map(group -> "pg/" + group.id())
-            .collect(Collectors.joining(", "));
-    return groups.size() > MAX_LISTED ? names + ", ..." : names;
+        ids.stream().limit(MAX_LISTED).map(id -> "pg/" + id).collect(Collectors.joining(", "));
+    return ids.size() > MAX_LISTED ? names + ", ..." : names;
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.model.Node;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,9 +53,7 @@ final class ServerHealth {
       Optional<HeartbeatTracker.Report> report =
           heartbeats.report(node.id()).filter(known -> node.up());
       if (report.isPresent()) {
-        String subject =
-            (node.role() == io.skerry.proto.types.Role.WORKER ? "worker " : "storage node ")
-                + node.name();
+        String subject = (node.role() == Role.WORKER ? "worker " : "storage node ") + node.name();
         heartbeats.probes().problem(node).ifPresent(problems::add);
         addFailedDisks(subject, report.get().failedDisks(), problems);
         addIndexCorruption(subject, node.name(), report.get().corruption(), problems);

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.command.session.EndSession;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
@@ -26,11 +27,10 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.query.UnauthorizedLocks;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.Role;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,7 +67,6 @@ public final class GroupLeaderTasks {
   private static final int MAX_MISSING_REPLICAS = 20_000;
 
   private static final long PASS_DELAY_NANOS = 2_000_000_000L;
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final GroupReplica replica;
   private final RootGroupCache rootCache;
@@ -104,10 +103,7 @@ public final class GroupLeaderTasks {
     if (!replica.isLeader()) {
       return;
     }
-    List<Session> expired;
-    try (View view = replica.appliedView()) {
-      expired = leases.expired(replica.term(), view);
-    }
+    List<Session> expired = replica.readApplied(view -> leases.expired(replica.term(), view));
     for (Session session : expired) {
       if (!leases.tryExpire(session)) {
         continue; // renewed in the meantime
@@ -189,7 +185,7 @@ public final class GroupLeaderTasks {
     ServiceCommands.submit(
         replica,
         new ImportClusterMap(
-            nowNanos(),
+            EpochNanos.now(clock),
             replica.group(),
             cluster,
             snapshot.mapVersion(),
@@ -211,9 +207,7 @@ public final class GroupLeaderTasks {
     if (namespace.group() != replica.group() || !replica.isLeader()) {
       return false;
     }
-    try (View view = replica.appliedView()) {
-      return QuotaScanWalk.scannedDirectory(view, namespace.id()) != 0;
-    }
+    return replica.readApplied(view -> QuotaScanWalk.scannedDirectory(view, namespace.id()) != 0);
   }
 
   /// Records the bytes left to transcode, and completes the transcode when none remain.
@@ -222,10 +216,7 @@ public final class GroupLeaderTasks {
       transcode.reset();
       return;
     }
-    List<RecordTranscodeProgress> updates;
-    try (View view = replica.appliedView()) {
-      updates = transcode.step(view);
-    }
+    List<RecordTranscodeProgress> updates = replica.readApplied(transcode::step);
     for (RecordTranscodeProgress update : updates) {
       if (ServiceCommands.submit(replica, update).ids().get(0) == 1 && update.bytesLeft() == 0) {
         LOG.atInfo()
@@ -273,9 +264,7 @@ public final class GroupLeaderTasks {
   }
 
   private List<RowKey<Sweep>> throttledSweeps() {
-    try (View view = replica.appliedView()) {
-      return SweepStep.busy(view, MAX_MISSING_REPLICAS);
-    }
+    return replica.readApplied(view -> SweepStep.busy(view, MAX_MISSING_REPLICAS));
   }
 
   /// Drops the missing replicas and pending deletions of removed nodes.
@@ -291,11 +280,9 @@ public final class GroupLeaderTasks {
   }
 
   private List<Node> removedNodes() {
-    try (View view = replica.appliedView()) {
-      return view.scan(Node.all(), Integer.MAX_VALUE).stream()
-          .filter(node -> node.adminState() == Node.AdminState.REMOVED)
-          .toList();
-    }
+    return replica.readApplied(view -> view.scan(Node.all(), Integer.MAX_VALUE)).stream()
+        .filter(node -> node.adminState() == Node.AdminState.REMOVED)
+        .toList();
   }
 
   /// Returns true once a full pass finds nothing for the node. There may be millions of garbage
@@ -318,7 +305,7 @@ public final class GroupLeaderTasks {
         foundInPass.add(node);
       }
       if (page.size() == PURGE_PAGE_ROWS) {
-        purgeCursors.put(node, page.get(page.size() - 1).key());
+        purgeCursors.put(node, page.getLast().key());
         continue;
       }
       purgeCursors.remove(node);
@@ -334,10 +321,5 @@ public final class GroupLeaderTasks {
         .filter(row -> row.group() == replica.group())
         .filter(row -> view.get(Namespace.key(row.id())).filter(row::equals).isEmpty())
         .toList();
-  }
-
-  private long nowNanos() {
-    Instant now = clock.instant();
-    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
   }
 }

@@ -351,7 +351,9 @@ public final class RepairPlanner {
           .forEach(member -> transition(member, State.LEAVING));
       List<Member> full = new ArrayList<>(inState(State.FULL));
       int writers = full.size() + inState(State.BACKFILLING).size();
-      full.sort(this::firstToLeave);
+      full.sort(
+          Comparator.comparingInt(this::rank)
+              .thenComparing(Member::since, Comparator.reverseOrder()));
       for (int i = 0; i < Math.min(writers - replicas, full.size()); i++) {
         boolean spare = !isInService(full.get(i).node()) || isOverReplicated();
         if (spare) {
@@ -370,13 +372,7 @@ public final class RepairPlanner {
       return inServiceIn(State.FULL).size() > replicas;
     }
 
-    /// Orders nodes that are out first, then draining nodes, then the rest; newest first within
-    /// each class.
-    private int firstToLeave(Member one, Member other) {
-      int byRank = Integer.compare(rank(one), rank(other));
-      return byRank != 0 ? byRank : Integer.compare(other.since(), one.since());
-    }
-
+    /// Nodes that are out leave first, then draining nodes, then the rest.
     private int rank(Member member) {
       return inputs.out().test(member.node()) ? 0 : isInService(member.node()) ? 2 : 1;
     }

@@ -4,6 +4,7 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.coordination.LockWaiters;
 import io.skerry.metadata.coordination.delegation.InFlightBatch;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -44,7 +45,7 @@ record BatchCompletion(
     }
     replies.execute(
         () -> {
-          try (View view = new AppliedView(store.view())) {
+          try (View view = store.view()) {
             for (PendingBatch.Executed command : executed) {
               command.pending().complete(new Committed(command.outcome(), result.index()), view);
             }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.raft;
 
+import io.skerry.metadata.state.View;
+
 /// Receives the result of a command exactly once. Called on a shared thread; must not block.
 public interface CommandCallback {
   /// Called when the command has been committed and applied locally.

@@ -278,13 +278,7 @@ final class CommitLoop implements AutoCloseable {
         pending.map(PendingBatch::requests).orElse(0),
         replicationNanos,
         now);
-    metrics.recordBatch(
-        new CommitLoopMetrics.Batch(
-            preceding.pending().executed().size(),
-            preceding.bytes(),
-            preceding.pending().waitingNanos(),
-            preceding.pending().executionNanos(),
-            replicationNanos));
+    metrics.recordBatch(preceding.pending(), preceding.bytes(), replicationNanos);
     return pending.filter(PendingBatch::isOverTimeBudget).isPresent()
         ? pending
         : executeQueued(pending, Optional.empty(), queue);

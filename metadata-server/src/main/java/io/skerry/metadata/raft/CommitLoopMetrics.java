@@ -12,21 +12,16 @@ public final class CommitLoopMetrics {
   private final LongAdder executionNanos = new LongAdder();
   private final LongAdder replicationNanos = new LongAdder();
 
-  /// Measurements of one committed batch.
+  /// Records a committed batch, whose execution may overlap the replication of the previous one.
   ///
-  /// @param waitingNanos time that the first command spent in the queue
-  /// @param executionNanos execution time, which may overlap the replication of the previous batch
-  /// @param replicationNanos time from proposal to local apply
-  record Batch(
-      int commands, int bytes, long waitingNanos, long executionNanos, long replicationNanos) {}
-
-  void recordBatch(Batch batch) {
+  /// @param replicatedInNanos time from proposal to local apply
+  void recordBatch(PendingBatch batch, int entryBytes, long replicatedInNanos) {
     batches.increment();
-    commands.add(batch.commands());
-    bytes.add(batch.bytes());
+    commands.add(batch.executed().size());
+    bytes.add(entryBytes);
     waitingNanos.add(batch.waitingNanos());
     executionNanos.add(batch.executionNanos());
-    replicationNanos.add(batch.replicationNanos());
+    replicationNanos.add(replicatedInNanos);
   }
 
   public long batches() {

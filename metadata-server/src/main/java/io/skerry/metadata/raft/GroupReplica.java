@@ -17,6 +17,7 @@ import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.raft.transport.TransportOptions;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.NativeLibrary;
 import io.skerry.metadata.store.StoreRefusedException;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,6 +42,9 @@ public final class GroupReplica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
   private static final Duration ABANDON_TIMEOUT = Duration.ofSeconds(1);
+
+  /// How long a linearizable read waits for its barrier.
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(3);
 
   private final GroupSettings settings;
   private final MetadataStore store;
@@ -201,13 +206,11 @@ public final class GroupReplica implements AutoCloseable {
 
   /// Returns whether the submission is a retry of a command that has already been applied.
   private boolean hasStoredOutcome(Submission submission) {
-    return submission.request().stream()
-        .anyMatch(
-            request -> {
-              try (View view = appliedView()) {
-                return view.get(OutcomeRecord.key(request.session(), request.number())).isPresent();
-              }
-            });
+    return submission
+        .request()
+        .map(request -> OutcomeRecord.key(request.session(), request.number()))
+        .flatMap(key -> readApplied(view -> view.get(key)))
+        .isPresent();
   }
 
   /// Returns the disk capacity and the free space in excess of the reserve.
@@ -281,10 +284,9 @@ public final class GroupReplica implements AutoCloseable {
   /// on any replica.
   public Optional<View> recentView(Duration maxStaleness) {
     Optional<View> leased = leasedView();
-    Duration timeout = Duration.ofMillis(settings.readTimeoutMillis());
     return leased.isEmpty()
             && !closed
-            && barrier.tryPass(replicaState(loop.term()), maxStaleness, timeout)
+            && barrier.tryPass(replicaState(loop.term()), maxStaleness, READ_TIMEOUT)
         ? Optional.of(appliedView())
         : leased;
   }
@@ -296,7 +298,14 @@ public final class GroupReplica implements AutoCloseable {
 
   /// Returns a view of the local state, which may be stale. The caller closes the view.
   public View appliedView() {
-    return new AppliedView(store.view());
+    return store.view();
+  }
+
+  /// Runs a query on [#appliedView] and closes the view. The result must not refer to the view.
+  public <T> T readApplied(Function<View, T> query) {
+    try (View view = appliedView()) {
+      return query.apply(view);
+    }
   }
 
   public ReadCounts readCounts() {
@@ -417,7 +426,7 @@ public final class GroupReplica implements AutoCloseable {
     barrier.passAsync(
         state, status -> events.replies().execute(() -> completeRead(response, status)));
     return response
-        .orTimeout(settings.readTimeoutMillis(), TimeUnit.MILLISECONDS)
+        .orTimeout(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(this::readFailed);
   }
 

@@ -12,8 +12,6 @@ import java.util.function.Predicate;
 /// @param self the host:port at which peers reach this server
 /// @param voters the host:port of each initial voter, including `self`, or empty if the leader of
 ///   an existing group will add this server. Used only while the log is empty.
-/// @param readTimeoutMillis how long a linearizable read waits for its barrier
-/// @param snapshotIntervalSeconds the interval between periodic snapshots; 0 disables them
 /// @param openFileLeaseMillis how long an open-file lease lasts without renewal
 /// @param minFreeBytes free space below which only commands matching `allowedWhenFull` are accepted
 /// @param allowedWhenFull matches administrative commands and those that free space
@@ -27,17 +25,10 @@ public record GroupSettings(
     String self,
     List<String> voters,
     int electionTimeoutMillis,
-    int readTimeoutMillis,
-    int snapshotIntervalSeconds,
     int openFileLeaseMillis,
     long minFreeBytes,
     Predicate<Submission> allowedWhenFull,
     Consumer<Throwable> fatal) {
-  private static final int READ_TIMEOUT_MILLIS = 3_000;
-
-  /// Each snapshot truncates the log up to the previous one, so a snapshot transfer to a follower
-  /// must finish within this interval.
-  private static final int SNAPSHOT_INTERVAL_SECONDS = 6 * 3_600;
 
   private static final int OPEN_FILE_LEASE_MILLIS = 60_000;
   private static final long MIN_FREE_BYTES = 512L << 20;
@@ -55,8 +46,8 @@ public record GroupSettings(
     return "group-" + group + '-' + Long.toHexString(incarnation);
   }
 
-  /// Creates settings with the default read timeout, snapshot interval and disk reserve. Only
-  /// internal commands are accepted when the disk is full.
+  /// Creates settings with the default open-file lease duration and disk reserve. Only internal
+  /// commands are accepted when the disk is full.
   public GroupSettings(
       int group,
       String cluster,
@@ -74,8 +65,6 @@ public record GroupSettings(
         self,
         voters,
         electionTimeoutMillis,
-        READ_TIMEOUT_MILLIS,
-        SNAPSHOT_INTERVAL_SECONDS,
         OPEN_FILE_LEASE_MILLIS,
         MIN_FREE_BYTES,
         submission -> submission.request().isEmpty(),
@@ -92,8 +81,6 @@ public record GroupSettings(
         self,
         voters,
         electionTimeoutMillis,
-        readTimeoutMillis,
-        snapshotIntervalSeconds,
         openFileLeaseMillis,
         freeBytes,
         allowed,
@@ -110,8 +97,6 @@ public record GroupSettings(
         self,
         voters,
         electionTimeoutMillis,
-        readTimeoutMillis,
-        snapshotIntervalSeconds,
         millis,
         minFreeBytes,
         allowedWhenFull,

@@ -104,12 +104,8 @@ final class GroupStateMachine extends StateMachineAdapter {
         done instanceof Proposal localProposal ? localProposal.entry() : LogEntryCodec.decode(data);
     if (!entry.identity().equals(identity)) {
       throw new IllegalStateException(
-          "entry "
-              + index
-              + " belongs to "
-              + entry.identity()
-              + ", but this replica belongs to "
-              + identity);
+          "entry %s belongs to %s, but this replica belongs to %s"
+              .formatted(index, entry.identity(), identity));
     }
     events.applying(index, entry.changes());
     store.commit(index, entry.changes());
@@ -120,11 +116,7 @@ final class GroupStateMachine extends StateMachineAdapter {
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     long started = System.nanoTime();
     try {
-      for (String file : store.checkpoint(Path.of(writer.getPath(), STATE))) {
-        if (!writer.addFile(STATE + '/' + file)) {
-          throw new IOException("cannot add file to snapshot: " + file);
-        }
-      }
+      addCheckpoint(writer, store);
     } catch (IOException | StoreFailedException e) {
       LOG.error("{}: snapshot failed; the log was not truncated", identity, e);
       // JRaft stops the replica on EIO.
@@ -141,6 +133,15 @@ final class GroupStateMachine extends StateMachineAdapter {
         store.appliedIndex(),
         TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - started));
     done.run(Status.OK());
+  }
+
+  /// Writes a durable checkpoint of the store into a snapshot.
+  static void addCheckpoint(SnapshotWriter writer, MetadataStore store) throws IOException {
+    for (String file : store.checkpoint(Path.of(writer.getPath(), STATE))) {
+      if (!writer.addFile(STATE + '/' + file)) {
+        throw new IOException("cannot add file to snapshot: " + file);
+      }
+    }
   }
 
   @Override

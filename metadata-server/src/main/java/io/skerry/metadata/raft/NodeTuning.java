@@ -28,6 +28,10 @@ public final class NodeTuning {
 
   private static final int RPC_TIMEOUT_MILLIS = 4_000;
 
+  /// Each snapshot truncates the log up to the previous one, so a snapshot transfer to a follower
+  /// must finish within this interval.
+  private static final int SNAPSHOT_INTERVAL_SECONDS = 6 * 3_600;
+
   /// Installing a large snapshot over a high-latency link can take hours.
   private static final int INSTALL_MILLIS = 12 * 60 * 60 * 1_000;
 
@@ -72,9 +76,10 @@ public final class NodeTuning {
     Path directory = settings.directory();
     options.setServiceFactory(new StorageFactory(voterGuard, machine));
     options.setFsm(machine);
-    options.setInitialConf(configuration(settings));
+    options.setInitialConf(
+        new Configuration(settings.voters().stream().map(NodeTuning::peer).toList()));
     options.setElectionTimeoutMs(settings.electionTimeoutMillis());
-    options.setSnapshotIntervalSecs(settings.snapshotIntervalSeconds());
+    options.setSnapshotIntervalSecs(SNAPSHOT_INTERVAL_SECONDS);
     options.setLogUri(directory.resolve(LOG).toString());
     options.setRaftMetaUri(directory.resolve(VOTE).toString());
     options.setSnapshotUri(directory.resolve(SNAPSHOT).toString());
@@ -99,14 +104,6 @@ public final class NodeTuning {
       throw new IllegalArgumentException("invalid peer address: " + address);
     }
     return peer;
-  }
-
-  private static Configuration configuration(GroupSettings settings) {
-    Configuration configuration = new Configuration();
-    for (String voter : settings.voters()) {
-      configuration.addPeer(peer(voter));
-    }
-    return configuration;
   }
 
   private static RaftOptions raftOptions() {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.raft;
 
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 

@@ -15,6 +15,7 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.state.Change;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
@@ -160,7 +161,7 @@ public final class RecoveredReplica implements AutoCloseable {
 
   /// Returns a view of the recovered rows. The caller closes it.
   public View rows() {
-    return new AppliedView(state.view());
+    return state.view();
   }
 
   /// Applies changes to the working copy.

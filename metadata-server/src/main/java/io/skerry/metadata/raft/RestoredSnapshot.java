@@ -35,11 +35,7 @@ public final class RestoredSnapshot {
       if (writer == null) {
         throw new IOException("cannot write a snapshot to " + snapshots);
       }
-      for (String file : state.checkpoint(Path.of(writer.getPath(), GroupStateMachine.STATE))) {
-        if (!writer.addFile(GroupStateMachine.STATE + '/' + file)) {
-          throw new IOException("cannot add file to snapshot: " + file);
-        }
-      }
+      GroupStateMachine.addCheckpoint(writer, state);
       RaftOutter.SnapshotMeta meta =
           RaftOutter.SnapshotMeta.newBuilder()
               .setLastIncludedIndex(state.appliedIndex())

@@ -21,31 +21,11 @@ import java.util.function.Function;
 /// aborts it if leadership is lost or a new voter fails to catch up.
 public enum VoterChange {
   /// The new voter catches up before it counts toward the quorum.
-  ADD_VOTER {
-    @Override
-    void start(Node node, PeerId server, Closure done) {
-      node.addPeer(server, done);
-    }
-  },
-  REMOVE_VOTER {
-    @Override
-    void start(Node node, PeerId server, Closure done) {
-      node.removePeer(server, done);
-    }
-  },
+  ADD_VOTER,
+  REMOVE_VOTER,
   /// A learner receives the log but does not count toward the quorum. It must not be a voter.
-  ADD_LEARNER {
-    @Override
-    void start(Node node, PeerId server, Closure done) {
-      node.addLearners(List.of(server), done);
-    }
-  },
-  REMOVE_LEARNER {
-    @Override
-    void start(Node node, PeerId server, Closure done) {
-      node.removeLearners(List.of(server), done);
-    }
-  };
+  ADD_LEARNER,
+  REMOVE_LEARNER;
 
   private static final Submission NO_OP =
       new Submission(Caller.SERVICE, Optional.empty(), state -> Outcome.done());
@@ -53,7 +33,14 @@ public enum VoterChange {
   private static final Executor IN_A_SECOND =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
-  abstract void start(Node node, PeerId server, Closure done);
+  private void start(Node node, PeerId server, Closure done) {
+    switch (this) {
+      case ADD_VOTER -> node.addPeer(server, done);
+      case REMOVE_VOTER -> node.removePeer(server, done);
+      case ADD_LEARNER -> node.addLearners(List.of(server), done);
+      case REMOVE_LEARNER -> node.removeLearners(List.of(server), done);
+    }
+  }
 
   /// @param commit submits a command to this node's group without blocking
   CompletableFuture<Void> execute(

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;

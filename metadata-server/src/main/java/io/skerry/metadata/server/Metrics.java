@@ -15,9 +15,9 @@ import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.CommitLoopMetrics;
 import io.skerry.metadata.raft.FeedWaiters;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.state.View;
 
 /// Defines the metrics of a metadata server.
 final class Metrics implements AutoCloseable {

@@ -142,14 +142,7 @@ final class Database {
 
   /// Acquires a reference. Returns false if the database is already closed.
   boolean retain() {
-    int count;
-    do {
-      count = references.get();
-      if (count == 0) {
-        return false;
-      }
-    } while (!references.compareAndSet(count, count + 1));
-    return true;
+    return references.getAndUpdate(count -> count == 0 ? 0 : count + 1) != 0;
   }
 
   void release() {

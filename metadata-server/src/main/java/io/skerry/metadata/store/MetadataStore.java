@@ -255,12 +255,8 @@ public final class MetadataStore implements AutoCloseable {
     GroupIdentity checkpointIdentity = StateDirectory.readIdentity(checkpoint.resolve(IDENTITY));
     if (!checkpointIdentity.equals(identity)) {
       throw new StoreRefusedException(
-          "checkpoint in "
-              + checkpoint
-              + " belongs to "
-              + checkpointIdentity
-              + ", but this store belongs to "
-              + identity);
+          "checkpoint in %s belongs to %s, but this store belongs to %s"
+              .formatted(checkpoint, checkpointIdentity, identity));
     }
     long index = indexOf(checkpoint);
     if (index <= appliedIndex()) {
@@ -279,12 +275,8 @@ public final class MetadataStore implements AutoCloseable {
       loaded.deleteWhenClosed();
       loaded.release();
       throw new IOException(
-          "checkpoint in "
-              + checkpoint
-              + " declares index "
-              + index
-              + " but contains index "
-              + actualIndex);
+          "checkpoint in %s declares index %s but contains index %s"
+              .formatted(checkpoint, index, actualIndex));
     }
     StateDirectory.setCurrent(directory, loaded.directory());
     current.database().deleteWhenClosed();

@@ -6,7 +6,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.ListingDependencies;
-import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.state.View;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.rocksdb.Slice;
 /// A point-in-time view of the store: a RocksDB snapshot overlaid with buffered changes up to one
 /// log index. Not thread-safe. Close it promptly, because it prevents compaction from dropping old
 /// rows.
-public final class StoreView implements StateReader, AutoCloseable {
+public final class StoreView implements View {
   private final SharedSnapshot snapshot;
   private final Database database;
   private final long index;
@@ -35,7 +35,7 @@ public final class StoreView implements StateReader, AutoCloseable {
     this.index = snapshot.index();
   }
 
-  /// Returns the Raft index of the last entry included in this view.
+  @Override
   public long index() {
     return index;
   }
@@ -49,7 +49,7 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
   }
 
-  /// Returns the result of `get` if it is available without disk I/O, otherwise empty.
+  @Override
   public <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
     try {
       return Optional.of(get(key, snapshot.cacheOnlyOptions()));

@@ -16,6 +16,7 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;

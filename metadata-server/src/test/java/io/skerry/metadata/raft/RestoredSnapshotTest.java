@@ -7,6 +7,7 @@ import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;

@@ -32,6 +32,7 @@ import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;

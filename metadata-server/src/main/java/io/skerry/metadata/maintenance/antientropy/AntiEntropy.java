@@ -10,7 +10,7 @@ import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;

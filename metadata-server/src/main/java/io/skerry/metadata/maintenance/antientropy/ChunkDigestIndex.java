@@ -323,7 +323,7 @@ public final class ChunkDigestIndex {
       if (page.size() < max) {
         done = true;
       } else {
-        R last = page.get(page.size() - 1);
+        R last = page.getLast();
         RowKey<R> key = new RowKey<>(table, last.key().bytes());
         lastScanned = Optional.of(key);
         unscanned = unscanned.after(key);

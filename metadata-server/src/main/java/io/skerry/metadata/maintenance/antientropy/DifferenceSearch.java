@@ -42,6 +42,10 @@ final class DifferenceSearch {
     boolean shouldList() {
       return expected.size() <= MAX_LISTED;
     }
+
+    Window withProbeId(long id) {
+      return new Window(id, to, expected, excluded, last, baseline);
+    }
   }
 
   DifferenceSearch(int node, int pg) {
@@ -62,20 +66,10 @@ final class DifferenceSearch {
   DigestProbe nextProbe(DigestSnapshot snapshot, NavigableSet<ChunkId> retained, long probeId) {
     Window next =
         window
-            .map(current -> withProbeId(current, probeId))
+            .map(current -> current.withProbeId(probeId))
             .orElseGet(() -> openWindow(snapshot, retained, probeId));
     window = Optional.of(next);
     return new DigestProbe(probeId, pg, from, next.to(), false, next.shouldList(), next.excluded());
-  }
-
-  private static Window withProbeId(Window current, long probeId) {
-    return new Window(
-        probeId,
-        current.to(),
-        current.expected(),
-        current.excluded(),
-        current.last(),
-        current.baseline());
   }
 
   private Window openWindow(DigestSnapshot snapshot, NavigableSet<ChunkId> retained, long probeId) {

@@ -7,7 +7,6 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,13 +69,7 @@ public record DigestSnapshot(
   /// Returns the placement groups in which the node is a full member, so that its expected chunks
   /// are known exactly.
   List<Integer> fullMemberships(int node) {
-    List<Integer> full = new ArrayList<>();
-    for (PlacementGroup group : placementGroups.values()) {
-      if (role(node, group.id()) == Role.FULL) {
-        full.add(group.id());
-      }
-    }
-    return full;
+    return placementGroups.keySet().stream().filter(pg -> role(node, pg) == Role.FULL).toList();
   }
 
   /// A node's relationship to a placement group.

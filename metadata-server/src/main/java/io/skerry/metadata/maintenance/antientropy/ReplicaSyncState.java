@@ -12,6 +12,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 
 /// Tracks whether one node's replica of a placement group matches the metadata.
 ///
@@ -22,11 +23,10 @@ final class ReplicaSyncState {
   /// Number of consecutive mismatches that makes the replica inconsistent.
   private static final int MISMATCH_THRESHOLD = 2;
 
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int MAX_BACKOFF_SECONDS = 600;
 
   /// A replica that has not been compared for this long is reported as unverified.
-  private static final long OVERDUE_NANOS = 300 * NANOS_PER_SECOND;
+  private static final long OVERDUE_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   private static final int MAX_RECENTLY_MISSING = 64;
 
@@ -199,7 +199,7 @@ final class ReplicaSyncState {
     long backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(searches, 10));
     searches++;
     search = Optional.empty();
-    nextSearchNanos = nowNanos + backoffSeconds * NANOS_PER_SECOND;
+    nextSearchNanos = nowNanos + TimeUnit.SECONDS.toNanos(backoffSeconds);
   }
 
   /// Filters a difference down to the repairable chunks, and records the chunks that must not be

@@ -104,7 +104,7 @@ public final class CompactionScheduler {
       if (due.isPresent() || page.size() < PAGE_SIZE) {
         return due;
       }
-      remaining = remaining.after(page.get(page.size() - 1).key());
+      remaining = remaining.after(page.getLast().key());
     }
     cursor = Optional.of(new RowKey<>(remaining.table(), remaining.from()));
     return Optional.empty();

@@ -119,7 +119,7 @@ public final class ErasureCodingScheduler {
         roundEndedMillis = nowMillis;
         return Optional.empty();
       }
-      unscanned = unscanned.after(page.get(page.size() - 1).key());
+      unscanned = unscanned.after(page.getLast().key());
     }
     return Optional.empty();
   }
@@ -148,7 +148,7 @@ public final class ErasureCodingScheduler {
     return codedNamespaces.values().stream()
         .mapToLong(row -> row.policy().erasureRule().orElseThrow().afterSeconds())
         .map(seconds -> TimeUnit.SECONDS.toMillis(seconds) / 4)
-        .map(millis -> Math.max(MIN_SCAN_DELAY_MILLIS, Math.min(MAX_SCAN_DELAY_MILLIS, millis)))
+        .map(millis -> Math.clamp(millis, MIN_SCAN_DELAY_MILLIS, MAX_SCAN_DELAY_MILLIS))
         .min()
         .orElse(IDLE_SCAN_DELAY_MILLIS);
   }

@@ -13,8 +13,8 @@ import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.View;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -76,10 +76,7 @@ public final class BackupExpiry {
   ///   a stale view could drop pins
   public void importBackups(RootGroupSnapshot snapshot)
       throws InterruptedException, ExecutionException, TimeoutException {
-    boolean due;
-    try (View view = replica.appliedView()) {
-      due = ImportBackups.isDue(view, snapshot.backups());
-    }
+    boolean due = replica.readApplied(view -> ImportBackups.isDue(view, snapshot.backups()));
     if (due && replica.isLeader()) {
       ServiceCommands.submit(
           replica, new ImportBackups(replica.group(), snapshot.mapVersion(), snapshot.backups()));
@@ -130,7 +127,7 @@ public final class BackupExpiry {
       List<RetainedChunk> page = view.scan(cursor.map(all::after).orElse(all), PAGE_SIZE);
       done = page.size() < PAGE_SIZE;
       if (!page.isEmpty()) {
-        cursor = Optional.of(page.get(page.size() - 1).key());
+        cursor = Optional.of(page.getLast().key());
       }
       return page.stream().filter(retained -> !currentPins.retains(retained)).toList();
     }

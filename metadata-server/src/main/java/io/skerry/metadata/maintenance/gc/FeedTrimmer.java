@@ -1,12 +1,12 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.gc.TrimFeed;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
-import java.time.Instant;
+import io.skerry.metadata.state.View;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,8 +17,6 @@ import java.util.concurrent.TimeoutException;
 
 /// Trims a group's change feeds to their retention limits. Runs on the leader. Not thread-safe.
 public final class FeedTrimmer {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
   /// Rows measured per run: more than a group commits between runs, but under a second of work for
   /// a new leader.
   private static final int MAX_ROWS = 100_000;
@@ -44,8 +42,7 @@ public final class FeedTrimmer {
   }
 
   private List<TrimFeed> dueTrims() {
-    Instant now = clock.instant();
-    long nowNanos = now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
+    long nowNanos = EpochNanos.now(clock);
     List<TrimFeed> due = new ArrayList<>();
     int rowBudget = MAX_ROWS;
     try (View view = replica.appliedView()) {

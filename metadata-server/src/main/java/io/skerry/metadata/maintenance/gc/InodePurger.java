@@ -2,16 +2,15 @@ package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.coordination.OpenFileTable;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.ReadCounts;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Iterator;
 import java.util.List;
@@ -48,7 +47,6 @@ public final class InodePurger {
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final int PAGE_SIZE = 256;
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final GroupReplica replica;
   private final InstantSource clock;
@@ -74,7 +72,7 @@ public final class InodePurger {
       }
       int rows = throttle.isUnderLoad() ? ROWS_PER_STEP_UNDER_LOAD : ROWS_PER_STEP;
       long stepStartNanos = System.nanoTime();
-      ServiceCommands.submit(replica, new PurgeStep(nowNanos(), rows, start.get()));
+      ServiceCommands.submit(replica, new PurgeStep(EpochNanos.now(clock), rows, start.get()));
       long stepNanos = System.nanoTime() - stepStartNanos;
       throttle.step(calls());
       TimeUnit.NANOSECONDS.sleep(throttle.delayNanos(stepNanos, stepStartNanos + stepNanos));
@@ -90,19 +88,13 @@ public final class InodePurger {
       term = replica.term();
       cursor.reset();
     }
-    try (View view = replica.appliedView()) {
-      return cursor.next(view, row -> openFiles.isLeased(row.namespace(), row.inode()));
-    }
+    return replica.readApplied(
+        view -> cursor.next(view, row -> openFiles.isLeased(row.namespace(), row.inode())));
   }
 
   private long calls() {
     ReadCounts reads = replica.readCounts();
     return replica.commitMetrics().commands() + reads.lease() + reads.leaseWait() + reads.stale();
-  }
-
-  private long nowNanos() {
-    Instant now = clock.instant();
-    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
   }
 
   /// Slows the purge down under client load, defined as at least one request per two steps.

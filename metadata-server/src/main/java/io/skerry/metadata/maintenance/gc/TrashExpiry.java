@@ -1,16 +1,16 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.group.TrustedClock;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.StateReader;
-import java.time.Instant;
+import io.skerry.metadata.state.View;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +23,6 @@ import java.util.concurrent.TimeoutException;
 /// quota is nearly exhausted or has rejected a request, so that deleting files frees quota. Runs on
 /// the leader. Not thread-safe.
 public final class TrashExpiry {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
   /// Maximum number of steps per run and namespace, so that other work is not starved.
   private static final int MAX_STEPS = 64;
 
@@ -74,15 +72,12 @@ public final class TrashExpiry {
   }
 
   private List<Namespace> namespaces() {
-    try (View view = replica.appliedView()) {
-      return view.scan(Namespace.all(), Integer.MAX_VALUE);
-    }
+    return replica.readApplied(view -> view.scan(Namespace.all(), Integer.MAX_VALUE));
   }
 
   private Optional<ExpireTrash> due(Namespace namespace) {
-    try (View view = replica.appliedView()) {
-      return ExpireTrash.nextStep(view, namespace, nowNanos());
-    }
+    return replica.readApplied(
+        view -> ExpireTrash.nextStep(view, namespace, EpochNanos.now(clock)));
   }
 
   /// Evicts the oldest entries if quota is short and the previous round is no longer freeing any.
@@ -122,7 +117,7 @@ public final class TrashExpiry {
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int remaining = total; remaining > 0; remaining -= EVICTIONS_PER_STEP) {
       int entries = Math.min(remaining, EVICTIONS_PER_STEP);
-      ExpireTrash step = new ExpireTrash(nowNanos(), namespace.id(), before, entries);
+      ExpireTrash step = new ExpireTrash(EpochNanos.now(clock), namespace.id(), before, entries);
       if (ServiceCommands.submit(replica, step).ids().get(0) == 0) {
         return;
       }
@@ -152,10 +147,5 @@ public final class TrashExpiry {
 
   private static long readCounter(StateReader view, Counter.Kind kind, int namespace) {
     return view.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
-  }
-
-  private long nowNanos() {
-    Instant now = clock.instant();
-    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
   }
 }

@@ -79,16 +79,12 @@ public final class NamespaceKeys {
 
   /// Returns the namespaces that still have a retired key.
   static List<Namespace> rotating(RootGroupSnapshot snapshot) {
-    List<Namespace> rotating = new ArrayList<>();
-    for (Namespace namespace : snapshot.namespaces()) {
-      if (snapshot.retiredKeys().stream()
-          .filter(key -> !key.isDestroyed())
-          .mapToInt(RetiredKey::namespace)
-          .anyMatch(id -> id == namespace.id())) {
-        rotating.add(namespace);
-      }
-    }
-    return rotating;
+    List<Integer> ids =
+        snapshot.retiredKeys().stream()
+            .filter(key -> !key.isDestroyed())
+            .map(RetiredKey::namespace)
+            .toList();
+    return snapshot.namespaces().stream().filter(it -> ids.contains(it.id())).toList();
   }
 
   /// Returns one health line per key rotation in progress and per erased namespace.

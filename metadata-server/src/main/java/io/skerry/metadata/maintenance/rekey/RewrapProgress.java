@@ -5,7 +5,7 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import java.util.Optional;
 
 /// Progress of rewrapping a namespace's file keys with its current key.

@@ -4,7 +4,7 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -77,7 +77,7 @@ public final class PlacementGroupSizes {
         groupIndex++;
         unscanned = Chunk.all();
       } else {
-        unscanned = unscanned.after(page.get(page.size() - 1).key());
+        unscanned = unscanned.after(page.getLast().key());
       }
     }
   }

@@ -50,12 +50,7 @@ public final class RepairBacklog {
 
   public long estimateReplicas(RepairState repairState) {
     long replicas = Math.round(repairState.groups().stream().mapToDouble(this::unscheduled).sum());
-    for (PlacementGroup group : degraded.values()) {
-      for (int node : group.in(State.BACKFILLING)) {
-        replicas += repairState.countMissing(node, group.id(), MAX_MISSING_REPLICAS);
-      }
-    }
-    return replicas;
+    return replicas + repairState.countBackfillReplicas(degraded.values(), MAX_MISSING_REPLICAS);
   }
 
   private double unscheduled(StateReader state) {

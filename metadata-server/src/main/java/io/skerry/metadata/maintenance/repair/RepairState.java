@@ -13,10 +13,11 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.state.View;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -43,14 +44,8 @@ public final class RepairState {
     this.groups = List.copyOf(groups);
   }
 
-  /// A query across all data groups.
-  @FunctionalInterface
-  public interface Query<R> {
-    R apply(RepairState repairState);
-  }
-
   /// Runs a query against the applied state of the replicas.
-  public static <R> R of(List<GroupReplica> replicas, Query<R> query) {
+  public static <R> R of(List<GroupReplica> replicas, Function<RepairState, R> query) {
     List<View> views = new ArrayList<>();
     try {
       replicas.forEach(replica -> views.add(replica.appliedView()));
@@ -146,6 +141,17 @@ public final class RepairState {
     return groups.stream()
         .mapToLong(state -> state.scan(MissingReplica.of(node, pg), limit).size())
         .sum();
+  }
+
+  /// Sums [#countMissing] over the backfilling members of the placement groups.
+  public long countBackfillReplicas(Collection<PlacementGroup> placementGroups, int limit) {
+    long replicas = 0;
+    for (PlacementGroup group : placementGroups) {
+      for (int node : group.in(State.BACKFILLING)) {
+        replicas += countMissing(node, group.id(), limit);
+      }
+    }
+    return replicas;
   }
 
   /// Returns whether the group has full members and some chunk is missing on all of them.

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft.log;
 
+import io.skerry.metadata.store.Directories;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -57,15 +58,8 @@ final class Segment implements Closeable {
     Files.write(file, header.array(), StandardOpenOption.CREATE_NEW);
     Segment segment = new Segment(number, file, HEADER_BYTES, size);
     segment.out.force(true);
-    sync(file.resolveSibling("."));
+    Directories.force(file.resolveSibling("."));
     return segment;
-  }
-
-  /// Syncs a directory's entries.
-  static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    }
   }
 
   /// Syncs data that a killed process may have left in the page cache.

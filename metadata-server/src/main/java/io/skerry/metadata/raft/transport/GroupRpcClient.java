@@ -127,7 +127,7 @@ final class GroupRpcClient implements RpcClient {
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
       throws InterruptedException, RemotingException {
     CompletableFuture<Object> response = new CompletableFuture<>();
-    DirectCallback callback =
+    InvokeCallback callback =
         (result, failure) -> {
           if (failure == null) {
             response.complete(result);
@@ -170,27 +170,19 @@ final class GroupRpcClient implements RpcClient {
             ? TimeoutNowExtension.attach(timeoutNow, lease().beforeTransfer(timeoutNow.getTerm()))
             : (Message) request;
     long timeout = method == RaftMethod.GET_FILE ? FILE_BLOCK_MILLIS : timeoutMillis;
-    unary(endpoint, new Outgoing(sent, message), callback, timeout);
+    ClientCall<Message, Message> call =
+        channel(endpoint)
+            .newCall(
+                sent.descriptor(),
+                CallOptions.DEFAULT.withDeadlineAfter(timeout, TimeUnit.MILLISECONDS));
+    ClientCalls.asyncUnaryCall(
+        call, message, new UnaryObserver(new OnceCallback(callback), endpoint));
   }
 
   private void requireOpen(Endpoint endpoint) throws RemotingException {
     if (transport().isBlocked(endpoint.toString())) {
       throw new RemotingException("traffic to " + endpoint + " is blocked");
     }
-  }
-
-  private record Outgoing(RaftMethod method, Message request) {}
-
-  private void unary(
-      Endpoint endpoint, Outgoing outgoing, InvokeCallback callback, long timeoutMillis)
-      throws RemotingException {
-    ClientCall<Message, Message> call =
-        channel(endpoint)
-            .newCall(
-                outgoing.method().descriptor(),
-                CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
-    ClientCalls.asyncUnaryCall(
-        call, outgoing.request(), new UnaryObserver(new OnceCallback(callback), endpoint));
   }
 
   private void append(
@@ -287,9 +279,6 @@ final class GroupRpcClient implements RpcClient {
   private LeaderLeaseTracker lease() {
     return lease.orElseThrow(() -> new IllegalStateException("not initialized"));
   }
-
-  /// A callback that runs on the completing thread.
-  private interface DirectCallback extends InvokeCallback {}
 
   /// Forwards the response of a unary call.
   private record UnaryObserver(OnceCallback response, Endpoint endpoint)

@@ -4,7 +4,7 @@ import io.skerry.metadata.fsck.FsckFinding;
 import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.CheckFinding;
 import io.skerry.proto.rpc.CheckReply;
 import java.util.ArrayDeque;

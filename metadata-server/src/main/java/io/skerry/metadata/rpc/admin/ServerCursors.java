@@ -1,9 +1,9 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.state.View;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayDeque;

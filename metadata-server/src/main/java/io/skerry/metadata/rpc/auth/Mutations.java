@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.raft.GroupReplica;
@@ -15,15 +16,12 @@ import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SelfInvalidationInfo;
 import io.skerry.proto.types.NamespaceRole;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
 /// Submits client commands under their session's request number (P8) and renews the session's
 /// lease.
 public final class Mutations {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-
   private final GroupCalls calls;
   private final PerGroup<SessionLeases> leases;
   private final InstantSource clock;
@@ -118,7 +116,6 @@ public final class Mutations {
   }
 
   public long nowNanos() {
-    Instant now = clock.instant();
-    return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
+    return EpochNanos.now(clock);
   }
 }

@@ -1,8 +1,7 @@
-package io.skerry.metadata.raft;
+package io.skerry.metadata.state;
 
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.state.StateReader;
 import java.util.Optional;
 
 /// A consistent point-in-time view of one metadata group. Pins database resources, so close it
