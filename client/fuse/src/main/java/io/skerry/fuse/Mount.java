@@ -4,6 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.content.WriteBack;
 import io.skerry.fuse.linux.FuseDevice;
 import io.skerry.fuse.linux.MountFlag;
@@ -31,7 +32,7 @@ public final class Mount implements AutoCloseable {
 
   private final Skerry skerry;
   private final MountPoint mountPoint;
-  private final RequestDispatcher dispatcher;
+  private final OpenedFiles openFiles;
   private final WriteBack writeBack;
   private final FuseServer server;
   private final Consumer<String> log;
@@ -40,13 +41,13 @@ public final class Mount implements AutoCloseable {
   private Mount(
       Skerry skerry,
       MountPoint mountPoint,
-      RequestDispatcher dispatcher,
+      OpenedFiles openFiles,
       FuseServer server,
       Consumer<String> log) {
     this.skerry = skerry;
     this.mountPoint = mountPoint;
-    this.dispatcher = dispatcher;
-    this.writeBack = new WriteBack(dispatcher.openFiles());
+    this.openFiles = openFiles;
+    this.writeBack = new WriteBack(openFiles);
     this.server = server;
     this.log = log;
   }
@@ -99,7 +100,7 @@ public final class Mount implements AutoCloseable {
     }
     mountPoint.increaseReadAhead();
     mountPoint.startWatchdog(log);
-    Mount mount = new Mount(skerry, mountPoint, dispatcher, server, log);
+    Mount mount = new Mount(skerry, mountPoint, dispatcher.openFiles(), server, log);
     mount.writeBack.start(options.commitInterval());
     return mount;
   }
@@ -120,7 +121,7 @@ public final class Mount implements AutoCloseable {
     }
     closed = true;
     writeBack.stop();
-    dispatcher.commitAll();
+    openFiles.commitAll();
     try {
       if (!server.awaitTermination(Duration.ZERO)) {
         mountPoint.unmount(/* lazily= */ true);
@@ -133,7 +134,7 @@ public final class Mount implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    dispatcher.close();
+    openFiles.closeAll();
     server.close();
     log.accept("unmounted: " + server.statistics());
   }

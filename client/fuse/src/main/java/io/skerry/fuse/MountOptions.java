@@ -4,6 +4,7 @@ import io.skerry.fuse.linux.MountFlag;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /// Immutable options for a {@link Mount}.
 ///
@@ -76,93 +77,56 @@ public record MountOptions(
   public MountOptions with(MountFlag flag) {
     EnumSet<MountFlag> newFlags = EnumSet.of(flag);
     newFlags.addAll(flags);
-    return new MountOptions(
-        path,
-        source,
-        newFlags,
-        staleness,
-        threads,
-        metadataCacheBytes,
-        contentCacheBytes,
-        lookahead,
-        commitInterval);
+    return copy(draft -> draft.flags = newFlags);
   }
 
   public MountOptions withStaleness(Duration value) {
-    return new MountOptions(
-        path,
-        source,
-        flags,
-        value,
-        threads,
-        metadataCacheBytes,
-        contentCacheBytes,
-        lookahead,
-        commitInterval);
+    return copy(draft -> draft.staleness = value);
   }
 
   public MountOptions withThreads(int value) {
-    return new MountOptions(
-        path,
-        source,
-        flags,
-        staleness,
-        value,
-        metadataCacheBytes,
-        contentCacheBytes,
-        lookahead,
-        commitInterval);
+    return copy(draft -> draft.threads = value);
   }
 
   public MountOptions withMetadataCacheBytes(long value) {
-    return new MountOptions(
-        path,
-        source,
-        flags,
-        staleness,
-        threads,
-        value,
-        contentCacheBytes,
-        lookahead,
-        commitInterval);
+    return copy(draft -> draft.metadataCacheBytes = value);
   }
 
   public MountOptions withContentCacheBytes(long value) {
-    return new MountOptions(
-        path,
-        source,
-        flags,
-        staleness,
-        threads,
-        metadataCacheBytes,
-        value,
-        lookahead,
-        commitInterval);
+    return copy(draft -> draft.contentCacheBytes = value);
   }
 
   public MountOptions withoutLookahead() {
-    return new MountOptions(
-        path,
-        source,
-        flags,
-        staleness,
-        threads,
-        metadataCacheBytes,
-        contentCacheBytes,
-        false,
-        commitInterval);
+    return copy(draft -> draft.lookahead = false);
   }
 
   public MountOptions withCommitInterval(Duration value) {
+    return copy(draft -> draft.commitInterval = value);
+  }
+
+  private MountOptions copy(Consumer<Draft> change) {
+    Draft draft = new Draft();
+    change.accept(draft);
     return new MountOptions(
         path,
         source,
-        flags,
-        staleness,
-        threads,
-        metadataCacheBytes,
-        contentCacheBytes,
-        lookahead,
-        value);
+        draft.flags,
+        draft.staleness,
+        draft.threads,
+        draft.metadataCacheBytes,
+        draft.contentCacheBytes,
+        draft.lookahead,
+        draft.commitInterval);
+  }
+
+  /// A mutable copy of these options.
+  private final class Draft {
+    Set<MountFlag> flags = flags();
+    Duration staleness = staleness();
+    int threads = threads();
+    long metadataCacheBytes = metadataCacheBytes();
+    long contentCacheBytes = contentCacheBytes();
+    boolean lookahead = lookahead();
+    Duration commitInterval = commitInterval();
   }
 }

@@ -8,7 +8,6 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.security.AccessControlException;
 
@@ -33,23 +32,15 @@ final class BlockLocations {
 
   static BlockLocation[] of(List<ContentLocation> extents) {
     List<BlockLocation> blocks = new ArrayList<>();
-    Optional<ContentLocation> pending = Optional.empty();
-    for (ContentLocation extent : extents) {
-      if (pending.isPresent() && pending.get().nodes().equals(extent.nodes())) {
-        ContentLocation previous = pending.get();
-        pending =
-            Optional.of(
-                new ContentLocation(
-                    previous.position(),
-                    previous.length() + extent.length(),
-                    previous.nodes(),
-                    previous.hole() && extent.hole()));
+    for (int i = 0; i < extents.size(); i++) {
+      ContentLocation extent = extents.get(i);
+      if (i > 0 && extents.get(i - 1).nodes().equals(extent.nodes())) {
+        BlockLocation last = blocks.get(blocks.size() - 1);
+        last.setLength(last.getLength() + extent.length());
       } else {
-        pending.map(BlockLocations::block).ifPresent(blocks::add);
-        pending = Optional.of(extent);
+        blocks.add(block(extent));
       }
     }
-    pending.map(BlockLocations::block).ifPresent(blocks::add);
     return blocks.toArray(new BlockLocation[0]);
   }
 

@@ -33,10 +33,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
   private void startWalk(String path) throws IOException {
     try {
       push(
-          cluster
-              .connection()
-              .files()
-              .walk(path, recursive ? Integer.MAX_VALUE : 1, /* withLocations= */ true));
+          cluster.files().walk(path, recursive ? Integer.MAX_VALUE : 1, /* withLocations= */ true));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
         throw HadoopExceptions.of(e);

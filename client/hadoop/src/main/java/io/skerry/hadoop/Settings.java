@@ -144,15 +144,12 @@ final class Settings {
           delegationToken.isPresent()
               ? TokenAccess.config(
                   "delegation token", delegationToken.get(), Optional.empty(), environment)
-              : processConfig(environment);
+              : TokenAccess.orProfile(environment, text(IDENTITY), cluster);
       if (delegationToken.isPresent()) {
         // Long-running jobs receive replacement tokens through the same credentials.
         config.login().orElseThrow().setTokenSource(() -> DelegationTokens.find(user, service));
       }
-      Optional<String> site = text(SITE);
-      if (site.isPresent()) {
-        config = config.withSite(site.get());
-      }
+      config = text(SITE).map(config::withSite).orElse(config);
       Duration timeout = config.callTimeout();
       long millis =
           configuration.getTimeDuration(
@@ -172,18 +169,6 @@ final class Settings {
     } catch (ConfigurationException | IllegalArgumentException e) {
       throw new IOException(SCHEME + "://" + cluster + ": " + e.getMessage(), e);
     }
-  }
-
-  /// Returns the configuration for the process's own credentials, resolved as in the other front
-  /// ends.
-  private ClientConfig processConfig(ProcessEnvironment environment) {
-    Optional<String> identity = text(IDENTITY);
-    return TokenAccess.of(environment, identity, Optional.of(cluster))
-        .orElseGet(
-            () ->
-                new Profiles(environment)
-                    .resolve(cluster)
-                    .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
   }
 
   /// The metadata cache is on by default: jobs stat the same paths repeatedly, and delegations keep

@@ -5,7 +5,6 @@ import java.util.Optional;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
-import org.jspecify.annotations.Nullable;
 
 /// A Hadoop file status with an etag that identifies the file version.
 final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements EtagSource {
@@ -32,7 +31,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
         permission(status),
         status.owner(),
         status.group(),
-        orNull(linkTarget),
+        linkTarget.orElse(null),
         path,
         attributes(status.hasAcl(), /* crypt= */ false, /* ec= */ false, /* sn= */ false));
     inode = status.inode();
@@ -50,10 +49,6 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
 
   static FsPermission permission(FileStatus status) {
     return new FsPermission((short) (status.mode() & MODE_MASK));
-  }
-
-  private static @Nullable Path orNull(Optional<Path> linkTarget) {
-    return linkTarget.orElse(null);
   }
 
   /// The etag changes whenever the data changes, and is preserved by rename.

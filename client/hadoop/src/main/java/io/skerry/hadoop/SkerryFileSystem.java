@@ -254,8 +254,9 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
-    return new HandleOpener(cluster())
-        .open(SkerryPathHandle.of(handle.bytes()), path -> beginRead(OperationCounters.OPEN, path));
+    StreamFactory streams = cluster().streams();
+    SkerryPathHandle file = SkerryPathHandle.of(handle.bytes());
+    return HandleOpener.open(streams, file, beginRead(OperationCounters.OPEN, file.path()));
   }
 
   @Override

@@ -50,15 +50,11 @@ final class SkerryInputStream extends FSInputStream
 
   /// @param owner referenced so that garbage collection does not close its connection while the
   ///   stream is in use
-  SkerryInputStream(
-      SkerryFileSystem owner,
-      FileReader reader,
-      ReadPolicy policy,
-      FileSystem.Statistics statistics) {
+  SkerryInputStream(SkerryFileSystem owner, FileReader reader, ReadPolicy policy) {
     this.owner = owner;
     this.reader = reader;
     this.cursor = new ReadCursor(reader, policy);
-    this.statistics = statistics;
+    this.statistics = owner.streamStatistics();
   }
 
   /// Returns the etag of the version being read.

@@ -27,8 +27,7 @@ final class StreamFactory {
 
   FSDataInputStream open(String path, ReadPolicy policy) throws IOException {
     FileReader reader = HadoopExceptions.call(() -> files.open(path));
-    return new FSDataInputStream(
-        new SkerryInputStream(owner, reader, policy, owner.streamStatistics()));
+    return new FSDataInputStream(new SkerryInputStream(owner, reader, policy));
   }
 
   /// Parameters for creating a file.

@@ -1,6 +1,7 @@
 package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.ChunkDigest;
+import io.skerry.proto.types.ErrorCode;
 import java.util.OptionalInt;
 
 /// Describes a complete chunk that the node stores durably.
@@ -31,5 +32,13 @@ public record ChunkRecord(
 
   public boolean matches(int otherLength, int otherChecksum) {
     return length == otherLength && checksum == otherChecksum;
+  }
+
+  /// @throws ChunkRefusedException `CHUNK_CONFLICT` if a repeated write has different data
+  public void requireMatch(int otherLength, int otherChecksum) {
+    if (!matches(otherLength, otherChecksum)) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHUNK_CONFLICT, key + " already exists with different data");
+    }
   }
 }

@@ -21,4 +21,11 @@ public final class ChunkRefusedException extends RuntimeException {
   public ErrorCode code() {
     return code;
   }
+
+  /// Rethrows this exception unless it reports corrupt data.
+  public void rethrowUnlessCorruption() {
+    if (code != ErrorCode.CHECKSUM_MISMATCH) {
+      throw this;
+    }
+  }
 }

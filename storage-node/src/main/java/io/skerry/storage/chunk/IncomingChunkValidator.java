@@ -26,12 +26,11 @@ public final class IncomingChunkValidator {
   public IncomingChunkValidator(int blockBytes) {
     if (blockBytes < BlockLayout.MIN_BLOCK_BYTES || blockBytes > BlockLayout.MAX_BLOCK_BYTES) {
       throw invalid(
-          "block size "
-              + Integer.toUnsignedString(blockBytes)
-              + " is not between "
-              + BlockLayout.MIN_BLOCK_BYTES
-              + " and "
-              + BlockLayout.MAX_BLOCK_BYTES);
+          "block size %s is not between %s and %s"
+              .formatted(
+                  Integer.toUnsignedString(blockBytes),
+                  BlockLayout.MIN_BLOCK_BYTES,
+                  BlockLayout.MAX_BLOCK_BYTES));
     }
     this.blockBytes = blockBytes;
   }

@@ -1,6 +1,5 @@
 package io.skerry.storage.disks;
 
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -117,9 +116,7 @@ final class DuplicateChunkRemover implements AutoCloseable {
       ChunkVerification.verify(replica.disk().store(), replica.chunk(), bytes -> {});
       return true;
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
-        throw e;
-      }
+      e.rethrowUnlessCorruption();
       return false;
     }
   }

@@ -16,6 +16,8 @@ import io.skerry.storage.codec.MembershipMessages;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -39,7 +41,7 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private final DigestResponder digests;
   private final ProgressTokenFile progressToken;
   private final TaskResults results = new TaskResults();
-  private final StopSignal stopSignal = new StopSignal();
+  private final CountDownLatch stopped = new CountDownLatch(1);
   private long newestIndex;
   private long newestIncarnation;
   private boolean lastSucceeded = true;
@@ -66,7 +68,7 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private void run() {
     progressToken.load();
     long millis = INTERVAL_MILLIS;
-    while (stopSignal.sleep(millis)) {
+    while (sleep(millis)) {
       try {
         millis = membership.serving().map(this::sendHeartbeat).orElse(INTERVAL_MILLIS);
         lastSucceeded = true;
@@ -74,6 +76,16 @@ final class GroupHeartbeatLoop implements AutoCloseable {
         logFailure(ErrorTrailer.reason(e));
         millis = INTERVAL_MILLIS;
       }
+    }
+  }
+
+  /// @return true if the time elapsed, false if stopped or interrupted
+  private boolean sleep(long millis) {
+    try {
+      return !stopped.await(millis, TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
     }
   }
 
@@ -192,6 +204,6 @@ final class GroupHeartbeatLoop implements AutoCloseable {
 
   @Override
   public void close() {
-    stopSignal.stop();
+    stopped.countDown();
   }
 }

@@ -52,16 +52,13 @@ public final class GroupHeartbeatLoops implements AutoCloseable {
         log.atInfo().addKeyValue("group", group).log("group heartbeats started");
       }
     }
-    loops
-        .entrySet()
-        .removeIf(
-            entry -> {
-              boolean removed = !member.groups().contains(entry.getKey());
-              if (removed) {
-                entry.getValue().close();
-              }
-              return removed;
-            });
+    loops.forEach(
+        (group, loop) -> {
+          if (!member.groups().contains(group)) {
+            loop.close();
+            loops.remove(group);
+          }
+        });
   }
 
   /// Returns the number of task results not yet acknowledged by a leader.

@@ -54,6 +54,19 @@ public record ChunkCallContext(
                     ErrorCode.NOT_SERVING, "the node cannot confirm its membership"));
   }
 
+  /// Wraps an action so that it runs inline on the current worker thread, and is submitted to the
+  /// pool from any other thread.
+  Runnable onWorker(Runnable action) {
+    Thread worker = Thread.currentThread();
+    return () -> {
+      if (Thread.currentThread() == worker) {
+        action.run();
+      } else {
+        workers.execute(action);
+      }
+    };
+  }
+
   /// Verifies that the capability permits the caller to perform the operation, and returns it.
   PresentedCapability authorize(
       Membership member, CapabilityProof proof, ChunkOperation operation, PeerIdentity caller) {

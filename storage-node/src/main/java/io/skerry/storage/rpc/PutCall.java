@@ -47,21 +47,9 @@ final class PutCall {
               member, request.envelope().getHeader().getCapability(), ChunkOperation.WRITE, caller);
       chunk = authorized.key();
       context.space().get().requireFreeSpace();
-      Thread worker = Thread.currentThread();
-      permit =
-          Optional.of(
-              context
-                  .puts()
-                  .acquire(
-                      authorized.capability().principal(),
-                      () -> {
-                        if (Thread.currentThread() == worker) {
-                          store(authorized, request);
-                        } else {
-                          context.workers().execute(() -> store(authorized, request));
-                        }
-                      },
-                      this::rejectBusy));
+      String user = authorized.capability().principal();
+      Runnable proceed = context.onWorker(() -> store(authorized, request));
+      permit = Optional.of(context.puts().acquire(user, proceed, this::rejectBusy));
       if (closed) {
         permit.get().release();
       }
@@ -94,7 +82,8 @@ final class PutCall {
       validator.finish(end.getLength(), end.getChecksum());
       Optional<ChunkRecord> existing = context.store().find(authorized.key());
       if (existing.isPresent()) {
-        sendReceipt(requireMatch(existing.get(), end), epoch);
+        existing.get().requireMatch(end.getLength(), end.getChecksum());
+        sendReceipt(existing.get(), epoch);
         return;
       }
       try (ChunkWrite write = context.store().write(authorized.key(), blockBytes, epoch)) {
@@ -106,14 +95,6 @@ final class PutCall {
     } catch (RuntimeException e) {
       fail(e);
     }
-  }
-
-  private static ChunkRecord requireMatch(ChunkRecord existing, WriteEnd end) {
-    if (!existing.matches(end.getLength(), end.getChecksum())) {
-      throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, existing.key() + " already exists with different data");
-    }
-    return existing;
   }
 
   private synchronized void onCommitted(@Nullable ChunkRecord stored, @Nullable Throwable failure) {

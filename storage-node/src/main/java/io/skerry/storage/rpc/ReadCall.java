@@ -65,21 +65,9 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       var authorized =
           context.authorize(member, request.getCapability(), ChunkOperation.READ, caller);
       expiresAtMillis = authorized.capability().expiresAtMillis();
-      Thread worker = Thread.currentThread();
-      Runnable proceed = () -> onAdmitted(authorized.key(), request);
+      Runnable proceed = context.onWorker(() -> onAdmitted(authorized.key(), request));
       StreamLimiter.Permit entry =
-          context
-              .reads()
-              .acquire(
-                  authorized.capability().principal(),
-                  () -> {
-                    if (Thread.currentThread() == worker) {
-                      proceed.run();
-                    } else {
-                      context.workers().execute(proceed);
-                    }
-                  },
-                  this::rejectBusy);
+          context.reads().acquire(authorized.capability().principal(), proceed, this::rejectBusy);
       permit = Optional.of(entry);
       if (closed) {
         entry.release();
@@ -227,11 +215,8 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       if (from < 0 || count < 0 || from > total || count > total - from) {
         throw new ChunkRefusedException(
             ErrorCode.INVALID_ARGUMENT,
-            "invalid range starting at block "
-                + Integer.toUnsignedString(from)
-                + ": the chunk has "
-                + total
-                + " blocks");
+            "invalid range starting at block %s: the chunk has %s blocks"
+                .formatted(Integer.toUnsignedString(from), total));
       }
       return new Range(chunk, from, from + count);
     }

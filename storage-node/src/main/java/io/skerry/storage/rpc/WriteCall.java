@@ -95,20 +95,12 @@ final class WriteCall
         context.authorize(member, header.getCapability(), ChunkOperation.WRITE, caller);
     context.space().get().requireFreeSpace();
     Target opened =
-        new Target(
-            authorized.key(),
-            authorized.capability().epoch(),
-            header.getBlockBytes(),
-            new IncomingChunkValidator(header.getBlockBytes()));
+        new Target(authorized.key(), authorized.capability().epoch(), header.getBlockBytes());
     target = Optional.of(opened);
     deadlineMillis = authorized.capability().expiresAtMillis() + GRACE_MILLIS;
+    Runnable proceed = () -> context.workers().execute(() -> onAdmitted(opened));
     StreamLimiter.Permit entry =
-        context
-            .writes()
-            .acquire(
-                authorized.capability().principal(),
-                () -> context.workers().execute(() -> onAdmitted(opened)),
-                this::rejectBusy);
+        context.writes().acquire(authorized.capability().principal(), proceed, this::rejectBusy);
     permit = Optional.of(entry);
     if (closed) {
       entry.release();
@@ -171,16 +163,11 @@ final class WriteCall
     open.validator.finish(end.getLength(), end.getChecksum());
     if (open.write.isPresent()) {
       var committed = open.write.get().commit(end.getLength(), end.getChecksum());
-      var _ =
-          committed.whenCompleteAsync(
-              (chunk, failure) -> onCommitted(chunk, failure), context.workers());
+      var _ = committed.whenCompleteAsync(this::onCommitted, context.workers());
       return;
     }
     ChunkRecord existing = open.existing.orElseThrow();
-    if (!existing.matches(end.getLength(), end.getChecksum())) {
-      throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, open.key + " already exists with different data");
-    }
+    existing.requireMatch(end.getLength(), end.getChecksum());
     sendReceipt(existing, open.epoch);
   }
 
@@ -291,11 +278,11 @@ final class WriteCall
     private Optional<ChunkRecord> existing = Optional.empty();
     private Optional<ChunkWrite> write = Optional.empty();
 
-    private Target(ChunkKey key, int epoch, int blockBytes, IncomingChunkValidator validator) {
+    private Target(ChunkKey key, int epoch, int blockBytes) {
       this.key = key;
       this.epoch = epoch;
       this.blockBytes = blockBytes;
-      this.validator = validator;
+      this.validator = new IncomingChunkValidator(blockBytes);
     }
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.storage.scrub;
 
 import io.skerry.storage.chunk.ChunkKey;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -123,8 +122,6 @@ public final class CorruptReplicas {
 
   /// Describes up to `max` corrupt replicas for the health endpoint.
   public synchronized List<String> describe(int max) {
-    List<String> names = new ArrayList<>();
-    replicas.keySet().stream().limit(max).map(ChunkKey::toString).forEach(names::add);
-    return names;
+    return replicas.keySet().stream().limit(max).map(ChunkKey::toString).toList();
   }
 }

@@ -278,9 +278,7 @@ public final class Scrubber implements AutoCloseable {
                   bytes -> throttle(bytes, bytesPerSecond.getAsLong())));
       return Optional.empty();
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
-        throw e;
-      }
+      e.rethrowUnlessCorruption();
       return Optional.of(String.valueOf(e.getMessage()));
     }
   }

@@ -111,20 +111,15 @@ public final class StorageServer implements Daemon.Server {
       membership =
           register(new StorageMembership(leaders, disks, this::diskReport, this::hasFailed));
       heartbeats = register(heartbeats(tls, leaders, metadata));
-      TaskExecutor tasks = register(taskExecutor(fetcher(peers, timer)));
+      TaskExecutor tasks = register(taskExecutor(peers, stallMonitor(SOURCE_TIMEOUT, timer)));
       GroupHeartbeatLoops groups =
           register(new GroupHeartbeatLoops(leaders, metadata, membership, tasks, first));
       ChunkCallContext calls = callContext(workers, timer);
       scrubbers =
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
-      port =
-          register(
-              ChunkPort.open(
-                  config,
-                  tls,
-                  membership,
-                  new ChunkServiceEndpoint(calls, forwarding(peers, timer)),
-                  workers));
+      var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
+      var service = new ChunkServiceEndpoint(calls, forwarding);
+      port = register(ChunkPort.open(config, tls, membership, service, workers));
       ServerMetrics metrics = metrics(calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
@@ -138,7 +133,8 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
-  private TaskExecutor taskExecutor(ChunkFetcher fetcher) {
+  private TaskExecutor taskExecutor(PeerChannels peers, StalledStreamMonitor stalls) {
+    var fetcher = new ChunkFetcher(disks.store(), peers, counters, corruptReplicas, stalls);
     var limits = new FetchLimits(config.repair().maxRate().bytes(), disks.directories().size());
     return new TaskExecutor(
         disks.store(), fetcher, membership, disks::space, counters, corruptReplicas, limits);
@@ -167,16 +163,11 @@ public final class StorageServer implements Daemon.Server {
     return new DiskReport(disks.space(), disks.failedDisks(), disks.indexCorruption().orElse(""));
   }
 
-  private static ForwardingContext forwarding(PeerChannels peers, ScheduledExecutorService timer) {
-    StalledStreamMonitor members = new StalledStreamMonitor(FORWARD_TIMEOUT, System::nanoTime);
-    members.start(timer);
-    return new ForwardingContext(peers, members);
-  }
-
-  private ChunkFetcher fetcher(PeerChannels peers, ScheduledExecutorService timer) {
-    StalledStreamMonitor sources = new StalledStreamMonitor(SOURCE_TIMEOUT, System::nanoTime);
-    sources.start(timer);
-    return new ChunkFetcher(disks.store(), peers, counters, corruptReplicas, sources);
+  private static StalledStreamMonitor stallMonitor(
+      Duration timeout, ScheduledExecutorService timer) {
+    StalledStreamMonitor monitor = new StalledStreamMonitor(timeout, System::nanoTime);
+    monitor.start(timer);
+    return monitor;
   }
 
   /// Starts a node. It serves requests once it has registered with the cluster.
@@ -263,8 +254,7 @@ public final class StorageServer implements Daemon.Server {
     int streams =
         (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) MIN_STREAMS, MAX_STREAMS);
     int writes = (int) Math.max(1, ((long) streams << 20) / config.writeWindow().bytes());
-    StalledStreamMonitor stalls = new StalledStreamMonitor(STALL_TIMEOUT, System::nanoTime);
-    stalls.start(timer);
+    StalledStreamMonitor stalls = stallMonitor(STALL_TIMEOUT, timer);
     return new ChunkCallContext(
         disks.store(),
         membership,

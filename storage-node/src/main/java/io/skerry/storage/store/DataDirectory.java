@@ -99,17 +99,9 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       throws StartRefusedException {
     if (!found.cluster().equals(cluster) || !found.node().equals(node)) {
       throw new StartRefusedException(
-          "data directory "
-              + directory
-              + " belongs to node "
-              + found.node()
-              + " of cluster "
-              + found.cluster()
-              + ", not to node "
-              + node
-              + " of cluster "
-              + cluster
-              + ": nothing was changed; use another directory");
+          ("data directory %s belongs to node %s of cluster %s, not to node %s of cluster "
+                  + "%s: nothing was changed; use another directory")
+              .formatted(directory, found.node(), found.cluster(), node, cluster));
     }
   }
 
@@ -120,12 +112,9 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       for (Path entry : entries) {
         if (!ALLOWED_ENTRIES.contains(entry.getFileName().toString())) {
           throw new StartRefusedException(
-              "data directory "
-                  + directory
-                  + " contains "
-                  + entry.getFileName()
-                  + " and is not a storage node directory: nothing was changed; use an empty"
-                  + " directory");
+              ("data directory %s contains %s and is not a storage node directory: nothing"
+                      + " was changed; use an empty directory")
+                  .formatted(directory, entry.getFileName()));
         }
       }
     }

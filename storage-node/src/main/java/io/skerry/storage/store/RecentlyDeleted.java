@@ -1,7 +1,6 @@
 package io.skerry.storage.store;
 
 import io.skerry.storage.chunk.ChunkKey;
-import java.util.Iterator;
 import java.util.LinkedHashSet;
 
 /// The most recently deleted chunks. Prevents a writer whose capability outlives its session from
@@ -13,9 +12,7 @@ final class RecentlyDeleted {
 
   synchronized void add(ChunkKey key) {
     if (keys.add(key) && keys.size() > MAX_ENTRIES) {
-      Iterator<ChunkKey> oldest = keys.iterator();
-      oldest.next();
-      oldest.remove();
+      keys.removeFirst();
     }
   }
 

@@ -195,9 +195,7 @@ public final class RocksChunkStore implements DiskStore {
     try {
       return row(key);
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
-        throw e;
-      }
+      e.rethrowUnlessCorruption();
       return CORRUPT_ROW;
     }
   }

@@ -18,22 +18,12 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /// A RocksDB snapshot of the chunk index together with the matching totals.
-final class RocksInventory implements ChunkInventory {
-  private final ChunkDatabase database;
-  private final Snapshot snapshot;
-  private final Map<Partition, ChunkDigest> totals;
-  private final boolean hasTotals;
-
-  private RocksInventory(
-      ChunkDatabase database,
-      Snapshot snapshot,
-      Map<Partition, ChunkDigest> totals,
-      boolean hasTotals) {
-    this.database = database;
-    this.snapshot = snapshot;
-    this.totals = totals;
-    this.hasTotals = hasTotals;
-  }
+record RocksInventory(
+    ChunkDatabase database,
+    Snapshot snapshot,
+    Map<Partition, ChunkDigest> totals,
+    boolean hasTotals)
+    implements ChunkInventory {
 
   /// Runs a query on a new snapshot and releases it.
   static <T> T withSnapshot(
@@ -54,11 +44,6 @@ final class RocksInventory implements ChunkInventory {
     } finally {
       database.release(inventory.snapshot);
     }
-  }
-
-  @Override
-  public boolean hasTotals() {
-    return hasTotals;
   }
 
   @Override

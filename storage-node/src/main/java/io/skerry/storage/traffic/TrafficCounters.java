@@ -3,52 +3,32 @@ package io.skerry.storage.traffic;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Traffic counters since the node started.
-public final class TrafficCounters {
-  private final LongAdder bytesWritten = new LongAdder();
-  private final LongAdder bytesRead = new LongAdder();
-  private final LongAdder bytesForwarded = new LongAdder();
-  private final LongAdder chunksWritten = new LongAdder();
-  private final LongAdder chunksFetched = new LongAdder();
-  private final LongAdder chunksDeleted = new LongAdder();
-  private final LongAdder checksumMismatches = new LongAdder();
-  private final LongAdder rejections = new LongAdder();
-
-  /// Encrypted bytes received from writers.
-  public LongAdder bytesWritten() {
-    return bytesWritten;
-  }
-
-  /// Encrypted bytes sent to readers.
-  public LongAdder bytesRead() {
-    return bytesRead;
-  }
-
-  /// Encrypted bytes forwarded to other members for relayed writes.
-  public LongAdder bytesForwarded() {
-    return bytesForwarded;
-  }
-
-  /// Chunks stored for writers.
-  public LongAdder chunksWritten() {
-    return chunksWritten;
-  }
-
-  /// Chunks copied from other members.
-  public LongAdder chunksFetched() {
-    return chunksFetched;
-  }
-
-  public LongAdder chunksDeleted() {
-    return chunksDeleted;
-  }
-
-  /// Local reads that failed checksum verification.
-  public LongAdder checksumMismatches() {
-    return checksumMismatches;
-  }
-
-  /// Calls that ended with an error.
-  public LongAdder rejections() {
-    return rejections;
+///
+/// @param bytesWritten encrypted bytes received from writers
+/// @param bytesRead encrypted bytes sent to readers
+/// @param bytesForwarded encrypted bytes forwarded to other members for relayed writes
+/// @param chunksWritten chunks stored for writers
+/// @param chunksFetched chunks copied from other members
+/// @param checksumMismatches local reads that failed checksum verification
+/// @param rejections calls that ended with an error
+public record TrafficCounters(
+    LongAdder bytesWritten,
+    LongAdder bytesRead,
+    LongAdder bytesForwarded,
+    LongAdder chunksWritten,
+    LongAdder chunksFetched,
+    LongAdder chunksDeleted,
+    LongAdder checksumMismatches,
+    LongAdder rejections) {
+  public TrafficCounters() {
+    this(
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder(),
+        new LongAdder());
   }
 }

@@ -127,9 +127,7 @@ public final class ChunkFetcher {
       present.ifPresent(chunk -> ChunkVerification.verify(store, chunk));
       return present;
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
-        throw e;
-      }
+      e.rethrowUnlessCorruption();
       corruptReplicas.add(task.key());
       return Optional.empty();
     }
@@ -145,9 +143,7 @@ public final class ChunkFetcher {
     try {
       return store.find(task.key()).filter(condition).isPresent();
     } catch (ChunkRefusedException e) {
-      if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
-        throw e;
-      }
+      e.rethrowUnlessCorruption();
       return true;
     }
   }
@@ -220,7 +216,7 @@ public final class ChunkFetcher {
       ReplicationTask task,
       Function<Iterator<BulkMessage<ReadFrame>>, T> consumer) {
     long startNanos = System.nanoTime();
-    try (SourceFrames frames = SourceFrames.open(task, source, channels, stalls)) {
+    try (SourceFrames frames = new SourceFrames(task, source, channels, stalls)) {
       if (frames.hasNext()) {
         latencies.record(source.name(), System.nanoTime() - startNanos);
       }
@@ -264,7 +260,7 @@ public final class ChunkFetcher {
     frame.run().ifPresent(BulkMethods::release);
   }
 
-  private static List<EncryptedBlock> validate(
+  static List<EncryptedBlock> validate(
       IncomingChunkValidator validator, BulkMessage<ReadFrame> frame) {
     return frame.payloadBytes() == 0
         ? List.of() // an empty chunk has one frame without blocks

@@ -14,9 +14,8 @@ import io.skerry.transport.net.Congestion;
 import io.skerry.transport.net.Sockets;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
@@ -36,7 +35,7 @@ public final class PeerChannels implements AutoCloseable {
   private final UnresponsiveSources unresponsive = new UnresponsiveSources(System::nanoTime);
   private final SslContext context;
   private final EventLoopGroup loop;
-  private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param name the name of the event loop thread
   public PeerChannels(MutualTls tls, String name) throws SSLException {
@@ -72,10 +71,7 @@ public final class PeerChannels implements AutoCloseable {
       channel.resetConnectBackoff(); // callers pace retries; gRPC's backoff grows to minutes
     }
     if (channels.size() > MAX_CHANNELS) {
-      Iterator<Link> oldest = channels.values().iterator();
-      ManagedChannel dropped = oldest.next().channel();
-      oldest.remove();
-      dropped.shutdown();
+      channels.pollFirstEntry().getValue().channel().shutdown();
     }
     return link;
   }

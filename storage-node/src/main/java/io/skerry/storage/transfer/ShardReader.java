@@ -4,7 +4,6 @@ import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.IncomingChunkValidator;
 import io.skerry.storage.chunk.ReplicationTask;
-import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.transport.marshal.BulkMessage;
 import java.nio.ByteBuffer;
@@ -68,7 +67,7 @@ final class ShardReader implements AutoCloseable {
   private SourceFrames open() {
     if (frames.isEmpty()) {
       ReplicationTask task = shard.task();
-      frames = Optional.of(SourceFrames.open(task, task.sources().get(0), channels, stalls));
+      frames = Optional.of(new SourceFrames(task, task.sources().get(0), channels, stalls));
     }
     return frames.get();
   }
@@ -78,9 +77,7 @@ final class ShardReader implements AutoCloseable {
       blockBytes = frame.envelope().getBlockBytes();
       validator = Optional.of(new IncomingChunkValidator(blockBytes));
     }
-    if (frame.payloadBytes() > 0) {
-      buffered.addAll(validator.get().accept(ChunkMessages.run(frame.run().orElseThrow())));
-    }
+    buffered.addAll(ChunkFetcher.validate(validator.get(), frame));
   }
 
   @Override

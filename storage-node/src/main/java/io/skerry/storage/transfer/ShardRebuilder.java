@@ -12,6 +12,7 @@ import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
@@ -69,7 +70,7 @@ final class ShardRebuilder {
     StripeRow row = new StripeRow(plan.scheme(), plan.targetShard(), present);
     List<EncryptedBlock> blocks = new ArrayList<>();
     ByteBuffer[] parts = readRow(streams);
-    while (hasBytes(parts)) {
+    while (Arrays.stream(parts).anyMatch(ByteBuffer::hasRemaining)) {
       Optional<ByteBuffer> block = block(row, parts);
       block.ifPresent(it -> blocks.add(new EncryptedBlock(blocks.size(), Checksums.of(it), it)));
       parts = readRow(streams);
@@ -81,15 +82,6 @@ final class ShardRebuilder {
 
   private static ByteBuffer[] readRow(List<ShardReader> streams) {
     return streams.stream().map(ShardReader::next).toArray(ByteBuffer[]::new);
-  }
-
-  private static boolean hasBytes(ByteBuffer... parts) {
-    for (ByteBuffer part : parts) {
-      if (part.hasRemaining()) {
-        return true;
-      }
-    }
-    return false;
   }
 
   private static Optional<ByteBuffer> block(StripeRow row, ByteBuffer... parts) {

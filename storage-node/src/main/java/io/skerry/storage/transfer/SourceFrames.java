@@ -14,12 +14,16 @@ import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
+import io.skerry.transport.net.Congestion;
 import io.skerry.transport.security.ServerNames;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
-/// Streams a whole chunk from a source node, aborting if the source stalls.
-final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoCloseable {
+/// Streams a whole chunk from a source node, aborting if the source stalls. Only the time spent
+/// waiting for the source counts, not that for the local disk.
+final class SourceFrames
+    implements Iterator<BulkMessage<ReadFrame>>, StalledStreamMonitor.Stream, AutoCloseable {
   private static final long DEADLINE_SECONDS = 30;
 
   /// Rate used to compute the deadline. Very low, because all fetches of a site share one link and
@@ -27,37 +31,31 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   private static final long SLOWEST_BYTES_PER_SECOND = 8 * 1024;
 
   private final Context.CancellableContext context;
-  private final WatchedFrames frames;
+  private final Iterator<BulkMessage<ReadFrame>> frames;
+  private final Congestion congestion;
   private final StalledStreamMonitor stalls;
   private final UnresponsiveSources unresponsive;
   private final String source;
-
-  private SourceFrames(
-      Context.CancellableContext context,
-      WatchedFrames frames,
-      StalledStreamMonitor stalls,
-      UnresponsiveSources unresponsive,
-      String source) {
-    this.context = context;
-    this.frames = frames;
-    this.stalls = stalls;
-    this.unresponsive = unresponsive;
-    this.source = source;
-    stalls.add(frames);
-  }
+  private volatile long waitingSince = NOT_WAITING;
+  private volatile long congestionBaselineNanos;
+  private volatile boolean aborted;
 
   /// Starts the read. A connection failure surfaces when the first frame is requested.
-  static SourceFrames open(
+  SourceFrames(
       ReplicationTask task,
       ReplicationTask.Source source,
       PeerChannels channels,
       StalledStreamMonitor stalls) {
     PeerChannels.Link link =
         channels.link(source.address(), ServerNames.ofNode(Role.STORAGE, source.name()));
-    Context.CancellableContext context = Context.current().withCancellation();
+    this.congestion = link.congestion();
+    this.stalls = stalls;
+    this.unresponsive = channels.unresponsive();
+    this.source = source.name();
+    this.context = Context.current().withCancellation();
     Context outer = context.attach();
     try {
-      Iterator<BulkMessage<ReadFrame>> call =
+      this.frames =
           ClientCalls.blockingServerStreamingCall(
               link.channel(),
               BulkMethods.read(),
@@ -66,31 +64,36 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
               ReadRequest.newBuilder()
                   .setCapability(ChunkMessages.proof(source.capability()))
                   .build());
-      return new SourceFrames(
-          context,
-          new WatchedFrames(call, context, link.congestion(), System::nanoTime),
-          stalls,
-          channels.unresponsive(),
-          source.name());
     } finally {
       context.detach(outer);
     }
+    stalls.add(this);
   }
 
   @Override
   public boolean hasNext() {
     try {
-      boolean more = frames.hasNext();
+      boolean more = awaitFrame();
       if (!more) {
         unresponsive.markResponsive(source);
       }
       return more;
     } catch (StatusRuntimeException e) {
-      if (!frames.wasAborted()) {
+      if (!aborted) {
         throw e;
       }
       unresponsive.markUnresponsive(source);
       throw new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the source has stalled", e);
+    }
+  }
+
+  private boolean awaitFrame() {
+    waitingSince = System.nanoTime();
+    congestionBaselineNanos = congestion.delayNanos();
+    try {
+      return frames.hasNext();
+    } finally {
+      waitingSince = NOT_WAITING;
     }
   }
 
@@ -100,8 +103,24 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   }
 
   @Override
+  public long waitingSinceNanos() {
+    return waitingSince;
+  }
+
+  @Override
+  public long congestedNanos() {
+    return congestion.delayNanos() - congestionBaselineNanos;
+  }
+
+  @Override
+  public void abort() {
+    aborted = true;
+    context.cancel(new TimeoutException("the source has stalled"));
+  }
+
+  @Override
   public void close() {
-    stalls.remove(frames);
+    stalls.remove(this);
     context.cancel(null);
   }
 }

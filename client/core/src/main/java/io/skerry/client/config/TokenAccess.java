@@ -29,6 +29,14 @@ public final class TokenAccess {
             .map(token -> config(VARIABLE, token, cluster, environment));
   }
 
+  /// Like [#of], but falls back to the cluster's profile, with the given identity or `SKERRY_AS`.
+  public static ClientConfig orProfile(
+      ProcessEnvironment environment, Optional<String> identity, String cluster) {
+    Optional<String> name = identity.or(() -> environment.variable("SKERRY_AS"));
+    return of(environment, identity, Optional.of(cluster))
+        .orElseGet(() -> new Profiles(environment).resolve(cluster).clientConfig(name));
+  }
+
   /// Logs in with a token. If `cluster` is given, its servers are used, so that a token for another
   /// cluster fails instead of silently connecting there.
   ///

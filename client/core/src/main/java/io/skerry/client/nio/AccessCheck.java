@@ -33,8 +33,7 @@ final class AccessCheck {
     UserAccount caller = NioExceptions.call(path, () -> path.getFileSystem().accounts().caller());
     List<AclEntry> acl =
         file.hasAcl()
-            ? NioExceptions.call(
-                path, () -> path.getFileSystem().files().attributes().acl(file.path()).access())
+            ? NioExceptions.call(path, () -> path.files().attributes().acl(file.path()).access())
             : List.of();
     if (!new FileAcls(file, acl, List.of()).allows(caller, requestedBits)) {
       throw new AccessDeniedException(path.toString());

@@ -84,14 +84,8 @@ final class AclMapping {
         permissions.keySet().stream().filter(subject -> subject.tag() == Tag.USER).toList();
     List<Subject> groups = permissions.keySet().stream().filter(Subject::isGroup).toList();
     int others = permissionsOf(permissions, EVERYONE);
-    int anyGroup =
-        groups.stream()
-            .mapToInt(subject -> permissionsOf(permissions, subject))
-            .reduce(0, (a, b) -> a | b);
-    int anyUser =
-        users.stream()
-            .mapToInt(subject -> permissionsOf(permissions, subject))
-            .reduce(0, (a, b) -> a | b);
+    int anyGroup = union(permissions, groups);
+    int anyUser = union(permissions, users);
 
     // POSIX stops at the first matching class, so deny whatever a later entry would add.
     List<Rule> rules = new ArrayList<>();
@@ -120,6 +114,12 @@ final class AclMapping {
 
   private static int permissionsOf(Map<Subject, Integer> permissions, Subject subject) {
     return permissions.getOrDefault(subject, 0);
+  }
+
+  private static int union(Map<Subject, Integer> permissions, List<Subject> subjects) {
+    return subjects.stream()
+        .mapToInt(it -> permissionsOf(permissions, it))
+        .reduce(0, (a, b) -> a | b);
   }
 
   private static Map<Subject, Integer> effectivePermissions(List<AclEntry> list) {
@@ -171,7 +171,7 @@ final class AclMapping {
     Map<Subject, Integer> permissions = new LinkedHashMap<>();
     List.of(OWNER, OWNING_GROUP, EVERYONE).forEach(baseSubject -> permissions.put(baseSubject, 0));
     rules.forEach(rule -> permissions.put(rule.subject(), 0));
-    permissions.replaceAll((subject, none) -> evaluate(rules, subject));
+    permissions.replaceAll((subject, none) -> evaluate(rules, List.of(subject)));
     for (Subject subject : permissions.keySet()) {
       for (Subject other : permissions.keySet()) {
         requireEquivalent(rules, permissions, subject, other);
@@ -201,13 +201,13 @@ final class AclMapping {
         subject, allows, AclPermissions.toBits(entry.permissions(), allows, subject.equals(OWNER)));
   }
 
-  /// Returns the permissions of a caller that matches only `subject` and `EVERYONE@`. The first
+  /// Returns the permissions of a caller that matches only `subjects` and `EVERYONE@`. The first
   /// rule that mentions a permission decides it.
-  private static int evaluate(List<Rule> rules, Subject subject) {
+  private static int evaluate(List<Rule> rules, List<Subject> subjects) {
     int decided = 0;
     int granted = 0;
     for (Rule rule : rules) {
-      if (rule.subject().equals(subject) || rule.subject().equals(EVERYONE)) {
+      if (subjects.contains(rule.subject()) || rule.subject().equals(EVERYONE)) {
         granted |= rule.allows() ? rule.permissions() & ~decided : 0;
         decided |= rule.permissions();
       }
@@ -231,23 +231,15 @@ final class AclMapping {
     }
     int expected =
         permissionsOf(permissions, subject) | (groups ? permissionsOf(permissions, other) : 0);
-    int decided = 0;
-    int granted = 0;
-    for (Rule rule : rules) {
-      if (List.of(subject, other, EVERYONE).contains(rule.subject())) {
-        granted |= rule.allows() ? rule.permissions() & ~decided : 0;
-        decided |= rule.permissions();
-      }
-    }
+    int granted = evaluate(rules, List.of(subject, other));
     if (granted != expected) {
       throw new UnmappableAclException(
-          "the permissions of "
-              + subject.principal().getName()
-              + " would depend on whether it also matches "
-              + other.principal().getName()
-              + "; allow or deny "
-              + AclPermissions.denied(granted ^ expected)
-              + " explicitly in an earlier entry");
+          ("the permissions of %s would depend on whether it also matches %s; allow or "
+                  + "deny %s explicitly in an earlier entry")
+              .formatted(
+                  subject.principal().getName(),
+                  other.principal().getName(),
+                  AclPermissions.denied(granted ^ expected)));
     }
   }
 

@@ -1,9 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.FileAcls;
-import io.skerry.client.FileAttributes;
 import io.skerry.client.LinkPolicy;
-import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.attribute.AclEntry;
@@ -20,26 +18,13 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
     return "acl";
   }
 
-  private FileAttributes attributes() {
-    return path.getFileSystem().files().attributes();
-  }
-
-  /// Returns the client library path. Fails for a symbolic link that is not followed, because links
-  /// have no ACL.
-  private String clientPath() throws IOException {
-    if (links == LinkPolicy.NO_FOLLOW && Attributes.stat(path, links).isSymbolicLink()) {
-      throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
-    }
-    return path.clientPath();
-  }
-
   @Override
   public List<AclEntry> getAcl() throws IOException {
-    return toNfs(readAcls(clientPath()));
+    return toNfs(readAcls(Attributes.xattrPath(path, links)));
   }
 
   private FileAcls readAcls(String clientPath) throws IOException {
-    return NioExceptions.call(path, () -> attributes().acl(clientPath));
+    return NioExceptions.call(path, () -> path.files().attributes().acl(clientPath));
   }
 
   private static List<AclEntry> toNfs(FileAcls acls) {
@@ -54,7 +39,7 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
   /// this view does not expose.
   @Override
   public void setAcl(List<AclEntry> requested) throws IOException {
-    String clientPath = clientPath();
+    String clientPath = Attributes.xattrPath(path, links);
     FileAcls before = readAcls(clientPath);
     try {
       List<io.skerry.client.AclEntry> access =
@@ -62,10 +47,11 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
       List<io.skerry.client.AclEntry> defaults =
           AclMapping.toPosix(requested, /* inherited= */ true);
       if (!isEquivalent(access, before.access())) {
-        NioExceptions.run(path, () -> attributes().setAcl(clientPath, access));
+        NioExceptions.run(path, () -> path.files().attributes().setAcl(clientPath, access));
       }
       if (!isEquivalent(defaults, before.defaults())) {
-        NioExceptions.run(path, () -> attributes().setDefaultAcl(clientPath, defaults));
+        NioExceptions.run(
+            path, () -> path.files().attributes().setDefaultAcl(clientPath, defaults));
       }
     } catch (AclMapping.UnmappableAclException e) {
       FileSystemException failure =

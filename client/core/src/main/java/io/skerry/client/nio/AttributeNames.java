@@ -91,24 +91,19 @@ final class AttributeNames {
           case "owner" -> OWNER;
           default -> throw unsupportedView(spec.view());
         };
-    Set<String> selected = new LinkedHashSet<>();
+    Map<String, Function<Attributes, Object>> selected = new LinkedHashMap<>();
     for (String name : names) {
       if (name.equals(ALL)) {
-        selected.addAll(getters.keySet());
+        selected.putAll(getters);
       } else if (getters.containsKey(name)) {
-        selected.add(name);
+        selected.put(name, getters.get(name));
       } else {
         throw new IllegalArgumentException("'" + name + "' not recognized");
       }
     }
     Attributes attributes = Attributes.read(path, links);
     Map<String, Object> values = new LinkedHashMap<>();
-    for (String name : selected) {
-      Function<Attributes, Object> reader = getters.get(name);
-      if (reader != null) {
-        values.put(name, reader.apply(attributes));
-      }
-    }
+    selected.forEach((name, getter) -> values.put(name, getter.apply(attributes)));
     return values;
   }
 

@@ -41,10 +41,6 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     return null;
   }
 
-  private io.skerry.client.FileSystem files() {
-    return path.getFileSystem().files();
-  }
-
   @Override
   public PosixFileAttributes readAttributes() throws IOException {
     return Attributes.read(path, links);
@@ -62,7 +58,7 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     NioExceptions.run(
         path,
         () ->
-            files()
+            path.files()
                 .setTimes(
                     clientPath,
                     Optional.ofNullable(accessed).map(FileTime::toInstant),
@@ -80,7 +76,7 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
       throw new UnsupportedOperationException("a symbolic link has no permissions: " + path);
     }
     String clientPath = path.clientPath();
-    NioExceptions.run(path, () -> files().setMode(clientPath, mode));
+    NioExceptions.run(path, () -> path.files().setMode(clientPath, mode));
   }
 
   @Override
@@ -100,6 +96,6 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
 
   void chown(Optional<String> owner, Optional<String> group) throws IOException {
     String clientPath = path.clientPath();
-    NioExceptions.run(path, () -> files().setOwner(clientPath, owner, group, links));
+    NioExceptions.run(path, () -> path.files().setOwner(clientPath, owner, group, links));
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.io.IOException;
 import java.nio.file.attribute.FileTime;
@@ -15,17 +16,24 @@ import java.util.Set;
 ///
 /// @param fileKey equal for all hard links to the file
 record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttributes {
-  static Attributes of(SkerryPath path, FileStatus status) {
-    return new Attributes(status, FileKey.of(path, status));
-  }
 
   static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
     String clientPath = path.clientPath();
-    return NioExceptions.call(path, () -> path.getFileSystem().files().stat(clientPath, links));
+    return NioExceptions.call(path, () -> path.files().stat(clientPath, links));
   }
 
   static Attributes read(SkerryPath path, LinkPolicy links) throws IOException {
-    return of(path, stat(path, links));
+    FileStatus status = stat(path, links);
+    return new Attributes(status, FileKey.of(path, status));
+  }
+
+  /// Returns the client library path for ACLs and extended attributes. Fails for a symbolic link
+  /// that is not followed, because links have neither.
+  static String xattrPath(SkerryPath path, LinkPolicy links) throws IOException {
+    if (links == LinkPolicy.NO_FOLLOW && stat(path, links).isSymbolicLink()) {
+      throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
+    }
+    return path.clientPath();
   }
 
   @Override
@@ -91,7 +99,7 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
 
   /// Returns `st_mode`: the permission and file type bits.
   int modeWithType() {
-    return status.mode() | Modes.typeBits(status.type());
+    return status.mode() | status.type().modeBits();
   }
 
   /// Returns `st_rdev`. As in the default Linux provider, one value combines the major and minor

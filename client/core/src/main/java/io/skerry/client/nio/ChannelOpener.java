@@ -19,7 +19,7 @@ final class ChannelOpener {
   static ChannelContent open(
       SkerryPath path, String clientPath, Options.OpenOptions openOptions, OptionalInt mode)
       throws IOException {
-    FileSystem files = path.getFileSystem().files();
+    FileSystem files = path.files();
     if (openOptions.links() == LinkPolicy.NO_FOLLOW && !openOptions.createNew()) {
       rejectSymbolicLink(files, path, clientPath);
     }

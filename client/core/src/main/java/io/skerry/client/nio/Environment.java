@@ -2,7 +2,6 @@ package io.skerry.client.nio;
 
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -63,18 +62,8 @@ final class Environment {
     ProcessEnvironment process = ProcessEnvironment.ofProcess();
     ProcessEnvironment environment =
         text(CONFIG).map(file -> process.with("SKERRY_CONFIG", file)).orElse(process);
-    Optional<String> identity = text(IDENTITY);
-    ClientConfig config =
-        TokenAccess.of(environment, identity, Optional.of(cluster))
-            .orElseGet(
-                () ->
-                    new Profiles(environment)
-                        .resolve(cluster)
-                        .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
-    Optional<String> site = text(SITE);
-    if (site.isPresent()) {
-      config = config.withSite(site.get());
-    }
+    ClientConfig config = TokenAccess.orProfile(environment, text(IDENTITY), cluster);
+    config = text(SITE).map(config::withSite).orElse(config);
     @Nullable Object timeout = values.get(TIMEOUT);
     if (timeout != null) {
       config = config.withCallTimeout(duration(timeout));

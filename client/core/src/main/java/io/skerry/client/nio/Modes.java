@@ -1,6 +1,5 @@
 package io.skerry.client.nio;
 
-import io.skerry.proto.types.FileType;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -41,19 +40,6 @@ final class Modes {
       case OTHERS_READ -> OWNER_READ_BIT >> 6;
       case OTHERS_WRITE -> OWNER_READ_BIT >> 7;
       case OTHERS_EXECUTE -> OWNER_READ_BIT >> 8;
-    };
-  }
-
-  /// Returns the file type bits of `st_mode`.
-  static int typeBits(FileType type) {
-    return switch (type) {
-      case REGULAR -> 0100000;
-      case DIRECTORY -> 0040000;
-      case SYMBOLIC_LINK -> 0120000;
-      case FIFO -> 0010000;
-      case SOCKET -> 0140000;
-      case CHARACTER_DEVICE -> 0020000;
-      case BLOCK_DEVICE -> 0060000;
     };
   }
 }

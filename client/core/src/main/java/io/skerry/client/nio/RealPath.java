@@ -2,7 +2,6 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
-import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayDeque;
@@ -16,21 +15,17 @@ import java.util.List;
 final class RealPath {
   private static final int MAX_LINKS = 40;
 
-  private final SkerryFileSystem fileSystem;
-
-  RealPath(SkerryFileSystem fileSystem) {
-    this.fileSystem = fileSystem;
-  }
+  private RealPath() {}
 
   /// Returns the path of an existing file without symbolic links, "." or "..".
   ///
   /// @param last whether to follow a symbolic link in the final component
-  SkerryPath resolve(SkerryPath path, LinkPolicy last) throws IOException {
-    return SkerryPath.parse(fileSystem, walk(path, path.toAbsolutePath().names(), last));
+  static SkerryPath resolve(SkerryPath path, LinkPolicy last) throws IOException {
+    return SkerryPath.parse(path.getFileSystem(), walk(path, path.toAbsolutePath().names(), last));
   }
 
   /// Returns an equivalent path without "..". Only components before the last ".." are looked up.
-  String resolveDotDot(SkerryPath path) throws IOException {
+  static String resolveDotDot(SkerryPath path) throws IOException {
     List<String> names = path.names();
     int after = names.lastIndexOf("..") + 1;
     String start = walk(path, names.subList(0, after), LinkPolicy.FOLLOW);
@@ -38,7 +33,8 @@ final class RealPath {
     return start.equals("/") || remaining.isEmpty() ? start + remaining : start + '/' + remaining;
   }
 
-  private String walk(SkerryPath original, List<String> names, LinkPolicy last) throws IOException {
+  private static String walk(SkerryPath original, List<String> names, LinkPolicy last)
+      throws IOException {
     Deque<String> remaining = new ArrayDeque<>(names);
     List<String> resolved = new ArrayList<>();
     int links = 0;
@@ -76,11 +72,9 @@ final class RealPath {
     }
   }
 
-  private FileStatus stat(SkerryPath original, List<String> names) throws IOException {
-    try {
-      return fileSystem.files().stat('/' + String.join("/", names), LinkPolicy.NO_FOLLOW);
-    } catch (SkerryException e) {
-      throw NioExceptions.of(e, original);
-    }
+  private static FileStatus stat(SkerryPath original, List<String> names) throws IOException {
+    String clientPath = '/' + String.join("/", names);
+    return NioExceptions.call(
+        original, () -> original.files().stat(clientPath, LinkPolicy.NO_FOLLOW));
   }
 }

@@ -29,14 +29,14 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
       long position,
       @Nullable A attachment,
       CompletionHandler<Integer, ? super A> handler) {
-    requirePosition(position);
+    SkerryFileChannel.requirePosition(position);
     requireReadable();
     executor.execute(() -> complete(() -> channel.read(target, position), attachment, handler));
   }
 
   @Override
   public Future<Integer> read(ByteBuffer target, long position) {
-    requirePosition(position);
+    SkerryFileChannel.requirePosition(position);
     requireReadable();
     return executor.submit(() -> channel.read(target, position));
   }
@@ -47,14 +47,14 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
       long position,
       @Nullable A attachment,
       CompletionHandler<Integer, ? super A> handler) {
-    requirePosition(position);
+    SkerryFileChannel.requirePosition(position);
     requireWritable();
     executor.execute(() -> complete(() -> channel.write(source, position), attachment, handler));
   }
 
   @Override
   public Future<Integer> write(ByteBuffer source, long position) {
-    requirePosition(position);
+    SkerryFileChannel.requirePosition(position);
     requireWritable();
     return executor.submit(() -> channel.write(source, position));
   }
@@ -69,12 +69,6 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
       return;
     }
     handler.completed(result, attachment);
-  }
-
-  private static void requirePosition(long position) {
-    if (position < 0) {
-      throw new IllegalArgumentException("Negative position: " + position);
-    }
   }
 
   private void requireReadable() {

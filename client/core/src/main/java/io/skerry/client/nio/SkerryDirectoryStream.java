@@ -59,7 +59,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   private static SkerryDirectoryStream open(
       SkerryPath displayPath, String clientPath, LinkPolicy links, Filter<? super Path> filter)
       throws IOException {
-    io.skerry.client.FileSystem files = displayPath.getFileSystem().files();
+    io.skerry.client.FileSystem files = displayPath.files();
     FileStatus status = files.stat(clientPath, links);
     if (!status.isDirectory()) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, clientPath);
@@ -110,15 +110,14 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   public void deleteFile(Path path) throws IOException {
     SkerryPath anchored = anchor(path);
     String clientPath = anchored.clientPath();
-    NioExceptions.run(anchored, () -> directory.getFileSystem().files().delete(clientPath));
+    NioExceptions.run(anchored, () -> directory.files().delete(clientPath));
   }
 
   @Override
   public void deleteDirectory(Path path) throws IOException {
     SkerryPath anchored = anchor(path);
     String clientPath = anchored.clientPath();
-    NioExceptions.run(
-        anchored, () -> directory.getFileSystem().files().removeDirectory(clientPath));
+    NioExceptions.run(anchored, () -> directory.files().removeDirectory(clientPath));
   }
 
   @Override

@@ -241,7 +241,7 @@ final class SkerryFileChannel extends FileChannel {
     }
   }
 
-  private static void requirePosition(long position) {
+  static void requirePosition(long position) {
     if (position < 0) {
       throw new IllegalArgumentException("Negative position: " + position);
     }

@@ -182,7 +182,6 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
         skerryPath,
         () ->
             skerryPath
-                .getFileSystem()
                 .files()
                 .createDirectory(
                     clientPath, mode.orElse(DIRECTORY_MODE), mode.isPresent() ? 0 : UMASK));
@@ -193,7 +192,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   private static FileSystemException topLevelDirectoryError(SkerryPath skerryPath)
       throws IOException {
     try {
-      FileStatus status = stat(skerryPath, LinkPolicy.NO_FOLLOW);
+      FileStatus status = Attributes.stat(skerryPath, LinkPolicy.NO_FOLLOW);
       return new FileAlreadyExistsException(
           skerryPath.toString(), null, status.type() + " already exists");
     } catch (NoSuchFileException e) {
@@ -220,8 +219,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
       throw new FileSystemException(skerryPath.toString(), "", ErrorCode.NOT_FOUND.text());
     }
     NioExceptions.run(
-        skerryPath,
-        () -> skerryPath.getFileSystem().files().createSymbolicLink(skerryPath.clientPath(), text));
+        skerryPath, () -> skerryPath.files().createSymbolicLink(skerryPath.clientPath(), text));
   }
 
   @Override
@@ -229,7 +227,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     SkerryPath skerryPath = SkerryPath.of(link);
     SkerryPath source = SkerryPath.of(existing);
     try {
-      skerryPath.getFileSystem().files().createLink(skerryPath.clientPath(), source.clientPath());
+      skerryPath.files().createLink(skerryPath.clientPath(), source.clientPath());
     } catch (SkerryException e) {
       throw NioExceptions.of(e, skerryPath, source);
     }
@@ -238,7 +236,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   @Override
   public Path readSymbolicLink(Path link) throws IOException {
     SkerryPath skerryPath = SkerryPath.of(link);
-    FileStatus status = stat(skerryPath, LinkPolicy.NO_FOLLOW);
+    FileStatus status = Attributes.stat(skerryPath, LinkPolicy.NO_FOLLOW);
     String target =
         status.linkTarget().orElseThrow(() -> new NotLinkException(skerryPath.toString()));
     return SkerryPath.parse(skerryPath.getFileSystem(), target);
@@ -248,7 +246,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   public void delete(Path path) throws IOException {
     SkerryPath skerryPath = SkerryPath.of(path);
     String clientPath = skerryPath.clientPath();
-    io.skerry.client.FileSystem files = skerryPath.getFileSystem().files();
+    io.skerry.client.FileSystem files = skerryPath.files();
     try {
       files.delete(clientPath);
     } catch (SkerryException e) {
@@ -281,8 +279,8 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
         || !left.getFileSystem().equals(right.getFileSystem())) {
       return false;
     }
-    FileKey first = FileKey.of(left, stat(left, LinkPolicy.FOLLOW));
-    return first.equals(FileKey.of(right, stat(right, LinkPolicy.FOLLOW)));
+    FileKey first = FileKey.of(left, Attributes.stat(left, LinkPolicy.FOLLOW));
+    return first.equals(FileKey.of(right, Attributes.stat(right, LinkPolicy.FOLLOW)));
   }
 
   /// Follows the Unix convention: names that start with a dot are hidden.
@@ -295,7 +293,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   @Override
   public FileStore getFileStore(Path path) throws IOException {
     SkerryPath skerryPath = SkerryPath.of(path);
-    FileStatus status = stat(skerryPath, LinkPolicy.FOLLOW);
+    FileStatus status = Attributes.stat(skerryPath, LinkPolicy.FOLLOW);
     return new SkerryFileStore(
         skerryPath.getFileSystem(), FileKey.of(skerryPath, status).namespace());
   }
@@ -303,10 +301,6 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   @Override
   public void checkAccess(Path path, AccessMode... modes) throws IOException {
     AccessCheck.check(SkerryPath.of(path), modes);
-  }
-
-  private static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
-    return Attributes.stat(path, links);
   }
 
   @Override
@@ -321,8 +315,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (type != BasicFileAttributes.class && type != PosixFileAttributes.class) {
       throw new UnsupportedOperationException(type.getName());
     }
-    SkerryPath skerryPath = SkerryPath.of(path);
-    return type.cast(Attributes.of(skerryPath, stat(skerryPath, Options.links(options))));
+    return type.cast(Attributes.read(SkerryPath.of(path), Options.links(options)));
   }
 
   @Override

@@ -91,6 +91,10 @@ final class SkerryPath implements Path {
     return fileSystem;
   }
 
+  io.skerry.client.FileSystem files() {
+    return fileSystem.files();
+  }
+
   @Override
   public boolean isAbsolute() {
     return absolute;
@@ -265,7 +269,7 @@ final class SkerryPath implements Path {
 
   @Override
   public SkerryPath toRealPath(LinkOption... options) throws IOException {
-    return new RealPath(fileSystem).resolve(this, Options.links(options));
+    return RealPath.resolve(this, Options.links(options));
   }
 
   /// Returns the path to pass to the client library, which does not accept "..".
@@ -282,7 +286,7 @@ final class SkerryPath implements Path {
       throw NioExceptions.of(ErrorCode.NAME_TOO_LONG, this);
     }
     return absolutePath.hasDotDot()
-        ? new RealPath(fileSystem).resolveDotDot(absolutePath)
+        ? RealPath.resolveDotDot(absolutePath)
         : absolutePath.toString();
   }
 

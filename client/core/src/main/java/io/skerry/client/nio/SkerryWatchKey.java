@@ -7,6 +7,7 @@ import java.nio.file.WatchKey;
 import java.nio.file.Watchable;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -44,14 +45,6 @@ final class SkerryWatchKey implements WatchKey {
     Event(Kind<?> kind, @Nullable Path context) {
       this.kind = kind;
       this.context = context;
-    }
-
-    boolean matches(Kind<?> otherKind, @Nullable Path otherContext) {
-      return kind.equals(otherKind) && hasContext(otherContext);
-    }
-
-    boolean hasContext(@Nullable Path other) {
-      return context == null ? other == null : context.equals(other);
     }
 
     @Override
@@ -127,8 +120,8 @@ final class SkerryWatchKey implements WatchKey {
   private boolean coalesce(WatchEvent.Kind<?> kind, @Nullable Path context) {
     for (int i = events.size() - 1; i >= 0; i--) {
       Event last = events.get(i);
-      if (last.hasContext(context)) {
-        if (last.matches(kind, context)) {
+      if (Objects.equals(last.context, context)) {
+        if (last.kind.equals(kind)) {
           last.count++;
           return true;
         }

@@ -49,8 +49,8 @@ final class Transfer {
     this.source = source;
     this.target = target;
     this.options = options;
-    this.sourceFiles = source.getFileSystem().files();
-    this.targetFiles = target.getFileSystem().files();
+    this.sourceFiles = source.files();
+    this.targetFiles = target.files();
     this.sourcePath = source.clientPath();
     this.targetPath = target.clientPath();
   }

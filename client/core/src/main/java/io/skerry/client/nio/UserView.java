@@ -2,7 +2,6 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileAttributes;
 import io.skerry.client.LinkPolicy;
-import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileSystemException;
@@ -21,39 +20,22 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
     return "user";
   }
 
-  private FileAttributes attributes() {
-    return path.getFileSystem().files().attributes();
-  }
-
-  /// Returns the client library path. Fails for a symbolic link that is not followed, because links
-  /// have no extended attributes.
-  private String clientPath() throws IOException {
-    if (links == LinkPolicy.NO_FOLLOW && Attributes.stat(path, links).isSymbolicLink()) {
-      throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
-    }
-    return path.clientPath();
-  }
-
   @Override
   public List<String> list() throws IOException {
-    String clientPath = clientPath();
-    return NioExceptions.call(
-        path,
-        () -> {
-          List<String> names = new ArrayList<>();
-          for (String name : attributes().list(clientPath)) {
-            if (name.startsWith(PREFIX)) {
-              names.add(name.substring(PREFIX.length()));
-            }
-          }
-          return names;
-        });
+    String clientPath = Attributes.xattrPath(path, links);
+    List<String> names = new ArrayList<>();
+    for (String name : NioExceptions.call(path, () -> path.files().attributes().list(clientPath))) {
+      if (name.startsWith(PREFIX)) {
+        names.add(name.substring(PREFIX.length()));
+      }
+    }
+    return names;
   }
 
   Map<String, byte[]> readAll() throws IOException {
-    String clientPath = clientPath();
+    String clientPath = Attributes.xattrPath(path, links);
     Map<String, byte[]> values = new LinkedHashMap<>();
-    NioExceptions.call(path, () -> attributes().getAll(clientPath))
+    NioExceptions.call(path, () -> path.files().attributes().getAll(clientPath))
         .forEach(
             (name, value) -> {
               if (name.startsWith(PREFIX)) {
@@ -64,8 +46,8 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
   }
 
   byte[] value(String name) throws IOException {
-    String clientPath = clientPath();
-    return NioExceptions.call(path, () -> attributes().get(clientPath, PREFIX + name));
+    String clientPath = Attributes.xattrPath(path, links);
+    return NioExceptions.call(path, () -> path.files().attributes().get(clientPath, PREFIX + name));
   }
 
   @Override
@@ -91,18 +73,22 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
 
   @Override
   public int write(String name, ByteBuffer source) throws IOException {
-    String clientPath = clientPath();
+    String clientPath = Attributes.xattrPath(path, links);
     byte[] value = new byte[source.remaining()];
     source.duplicate().get(value);
     NioExceptions.run(
-        path, () -> attributes().set(clientPath, PREFIX + name, value, FileAttributes.SetMode.ANY));
+        path,
+        () ->
+            path.files()
+                .attributes()
+                .set(clientPath, PREFIX + name, value, FileAttributes.SetMode.ANY));
     source.position(source.limit());
     return value.length;
   }
 
   @Override
   public void delete(String name) throws IOException {
-    String clientPath = clientPath();
-    NioExceptions.run(path, () -> attributes().remove(clientPath, PREFIX + name));
+    String clientPath = Attributes.xattrPath(path, links);
+    NioExceptions.run(path, () -> path.files().attributes().remove(clientPath, PREFIX + name));
   }
 }

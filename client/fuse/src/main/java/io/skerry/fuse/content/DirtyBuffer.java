@@ -47,29 +47,8 @@ final class DirtyBuffer {
   }
 
   /// Dirty bytes together with their file offset.
-  static final class DirtyRange {
-    private final long position;
-    private final byte[] content;
-    private final int length;
-
-    private DirtyRange(long position, byte[] content, int length) {
-      this.position = position;
-      this.content = content;
-      this.length = length;
-    }
-
-    long position() {
-      return position;
-    }
-
-    byte[] content() {
-      return content;
-    }
-
-    int length() {
-      return length;
-    }
-
+  @SuppressWarnings("ArrayRecordComponent") // passed through; never compared
+  record DirtyRange(long position, byte[] content, int length) {
     void copyTo(MemorySegment target) {
       MemorySegment.copy(MemorySegment.ofArray(content), 0, target, 0, length);
     }

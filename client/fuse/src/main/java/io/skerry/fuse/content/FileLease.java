@@ -7,7 +7,6 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.prefetch.PrefetchedFiles;
-import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
@@ -105,7 +104,7 @@ final class FileLease {
 
   private SharedReader installReader(FileSystem userFiles, FileReader opened) throws FuseException {
     try {
-      requireSameInode(opened.status());
+      node.requireSameInode(opened.status());
     } catch (FuseException e) {
       opened.close();
       throw e;
@@ -121,7 +120,7 @@ final class FileLease {
   FileEditor edit(FileSystem userFiles, String path) throws SkerryException, FuseException {
     FileEditor opened = userFiles.edit(path, CreateOptions.defaults().updating().withoutCreating());
     try {
-      requireSameInode(opened.status());
+      node.requireSameInode(opened.status());
       inodePaths.putIfAbsent(userFiles, opened.inodePath());
       writableInodePaths.put(userFiles, opened.inodePath());
     } catch (FuseException e) {
@@ -129,12 +128,6 @@ final class FileLease {
       throw e;
     }
     return opened;
-  }
-
-  private void requireSameInode(FileStatus found) throws FuseException {
-    if (found.inode() != node.inode()) {
-      throw new FuseException(Errno.ESTALE);
-    }
   }
 
   void registerEditor(FileSystem userFiles, FileEditor editor) {

@@ -4,7 +4,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,18 +60,9 @@ final class ConnectionAborter implements AutoCloseable {
   }
 
   private static int syscall(long syscallNumber, long first, long second) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      long result = (long) SYSCALL.invokeExact(state, syscallNumber, first, second, 0L, 0L, 0L);
-      if (result < 0) {
-        throw Libc.toException("fusectl is not mounted on " + CONNECTIONS_DIR, Libc.errno(state));
-      }
-      return (int) result;
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
+    Libc.Call call =
+        (state, _) -> (long) SYSCALL.invokeExact(state, syscallNumber, first, second, 0L, 0L, 0L);
+    return (int) Libc.call("fusectl is not mounted on " + CONNECTIONS_DIR, call);
   }
 
   /// Returns the `abort` file; any write to it aborts the connection. Open it before closing this

@@ -5,7 +5,6 @@ import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -32,18 +31,10 @@ final class Descriptor implements AutoCloseable {
   }
 
   static Descriptor open(String path) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      int opened = (int) OPEN.invokeExact(state, arena.allocateFrom(path), O_RDWR | O_CLOEXEC);
-      if (opened < 0) {
-        throw Libc.toException(path, Libc.errno(state));
-      }
-      return new Descriptor(opened);
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
+    Libc.Call open =
+        (state, arena) ->
+            (int) OPEN.invokeExact(state, arena.allocateFrom(path), O_RDWR | O_CLOEXEC);
+    return new Descriptor((int) Libc.call(path, open));
   }
 
   int fd() {
@@ -70,28 +61,14 @@ final class Descriptor implements AutoCloseable {
 
   /// @param argument pointer to the ioctl argument
   void ioctl(String errorContext, long request, MemorySegment argument) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      if ((int) IOCTL.invokeExact(state, fd, request, argument) < 0) {
-        throw Libc.toException(errorContext, Libc.errno(state));
-      }
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
+    Libc.call(errorContext, (state, _) -> (int) IOCTL.invokeExact(state, fd, request, argument));
   }
 
   @Override
   public void close() {
-    if (!closed.compareAndSet(false, true)) {
-      return;
-    }
-    try (Arena arena = Arena.ofConfined()) {
+    if (closed.compareAndSet(false, true)) {
       // Linux releases the descriptor even if close fails.
-      int _ = (int) CLOSE.invokeExact(Libc.allocateCallState(arena), fd);
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
+      int _ = Libc.errnoOf((state, _) -> (int) CLOSE.invokeExact(state, fd));
     }
   }
 }

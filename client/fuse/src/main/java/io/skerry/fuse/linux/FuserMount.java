@@ -44,10 +44,9 @@ final class FuserMount {
                         NAME + " is not installed; install the fuse3 package or mount as root"));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pair = arena.allocate(JAVA_INT, 2);
-      call(
+      Libc.call(
           "cannot create a socket pair",
-          arena,
-          s -> (int) SOCKETPAIR.invokeExact(s, AF_UNIX, SOCK_STREAM, 0, pair));
+          (state, _) -> (int) SOCKETPAIR.invokeExact(state, AF_UNIX, SOCK_STREAM, 0, pair));
       int pid;
       // Close the child's end in this process; otherwise its exit would not produce EOF.
       try (Descriptor childSocket = new Descriptor(pair.getAtIndex(JAVA_INT, 1))) {
@@ -57,7 +56,7 @@ final class FuserMount {
       try (Descriptor parentSocket = new Descriptor(pair.getAtIndex(JAVA_INT, 0))) {
         Optional<Descriptor> passed = receiveDescriptor(arena, parentSocket.fd());
         MemorySegment status = arena.allocate(JAVA_INT);
-        call(NAME, arena, s -> (int) WAITPID.invokeExact(s, pid, status, 0));
+        Libc.call(NAME, (state, _) -> (int) WAITPID.invokeExact(state, pid, status, 0));
         return passed.orElseThrow(
             () -> new IOException(dir + ": " + NAME + " failed (see its message above)"));
       }
@@ -69,23 +68,6 @@ final class FuserMount {
         .map(directory -> Path.of(directory, NAME))
         .filter(Files::isExecutable)
         .findFirst();
-  }
-
-  private interface Call {
-    int run(MemorySegment state) throws Throwable;
-  }
-
-  private static void call(String errorContext, Arena arena, Call call) throws IOException {
-    MemorySegment state = Libc.allocateCallState(arena);
-    int result;
-    try {
-      result = call.run(state);
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
-    if (result < 0) {
-      throw Libc.toException(errorContext, Libc.errno(state));
-    }
   }
 
   /// Uses `posix_spawn` because `ProcessBuilder` would close the socket that the child must

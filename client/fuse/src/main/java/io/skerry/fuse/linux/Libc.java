@@ -37,7 +37,9 @@ final class Libc {
 
   static MethodHandle function(String name, MemoryLayout result, MemoryLayout... arguments) {
     return LINKER.downcallHandle(
-        LINKER.defaultLookup().findOrThrow(name), descriptor(result, arguments), CAPTURE);
+        LINKER.defaultLookup().findOrThrow(name),
+        FunctionDescriptor.of(result, arguments),
+        CAPTURE);
   }
 
   /// Returns a handle for a variadic function.
@@ -47,13 +49,9 @@ final class Libc {
       String name, int fixedArguments, MemoryLayout result, MemoryLayout... arguments) {
     return LINKER.downcallHandle(
         LINKER.defaultLookup().findOrThrow(name),
-        descriptor(result, arguments),
+        FunctionDescriptor.of(result, arguments),
         CAPTURE,
         Linker.Option.firstVariadicArg(fixedArguments));
-  }
-
-  private static FunctionDescriptor descriptor(MemoryLayout result, MemoryLayout... arguments) {
-    return FunctionDescriptor.of(result, arguments);
   }
 
   /// Allocates the segment in which a call captures `errno`.
@@ -63,6 +61,39 @@ final class Libc {
 
   static int errno(MemorySegment state) {
     return (int) ERRNO.get(state, 0L);
+  }
+
+  /// A downcall that captures `errno` in `state` and may allocate its arguments in `arena`.
+  interface Call {
+    long run(MemorySegment state, Arena arena) throws Throwable;
+  }
+
+  /// Runs a call and returns its result.
+  ///
+  /// @throws IOException if the result is negative; the message starts with `errorContext`
+  static long call(String errorContext, Call call) throws IOException {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = allocateCallState(arena);
+      long result = call.run(state, arena);
+      if (result < 0) {
+        throw toException(errorContext, errno(state));
+      }
+      return result;
+    } catch (IOException e) {
+      throw e;
+    } catch (Throwable e) {
+      throw unexpected(e);
+    }
+  }
+
+  /// Runs a call and returns `errno` if it failed, otherwise 0.
+  static int errnoOf(Call call) {
+    try (Arena arena = Arena.ofConfined()) {
+      MemorySegment state = allocateCallState(arena);
+      return call.run(state, arena) < 0 ? errno(state) : 0;
+    } catch (Throwable e) {
+      throw unexpected(e);
+    }
   }
 
   /// Creates the exception for a failed call.

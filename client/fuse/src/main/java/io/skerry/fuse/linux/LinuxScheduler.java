@@ -72,13 +72,8 @@ public class LinuxScheduler {
 
   /// Returns true only if the thread definitely does not exist.
   public boolean hasExited(int thread) {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      return (int) SCHED_GETSCHEDULER.invokeExact(state, thread) < 0
-          && Libc.errno(state) == Libc.ESRCH;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
+    int errno = Libc.errnoOf((state, _) -> (int) SCHED_GETSCHEDULER.invokeExact(state, thread));
+    return errno == Libc.ESRCH;
   }
 
   /// Returns the CPU time consumed by a thread, or 0 if unavailable.

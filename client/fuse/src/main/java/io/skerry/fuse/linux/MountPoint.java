@@ -6,7 +6,6 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -82,27 +81,22 @@ public record MountPoint(Path dir) {
             | MS_NODEV
             | (mountFlags.contains(MountFlag.READ_ONLY) ? MS_RDONLY : 0)
             | (mountFlags.contains(MountFlag.NO_EXEC) ? MS_NOEXEC : 0);
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      int result =
-          (int)
-              MOUNT.invokeExact(
-                  state,
-                  arena.allocateFrom(source),
-                  arena.allocateFrom(dir.toString()),
-                  arena.allocateFrom(TYPE),
-                  flags,
-                  arena.allocateFrom(options));
-      if (result < 0) {
-        device.close();
-        throw Libc.toException(dir + ": cannot mount", Libc.errno(state));
-      }
-      return device;
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
+    Libc.Call mount =
+        (state, arena) ->
+            (int)
+                MOUNT.invokeExact(
+                    state,
+                    arena.allocateFrom(source),
+                    arena.allocateFrom(dir.toString()),
+                    arena.allocateFrom(TYPE),
+                    flags,
+                    arena.allocateFrom(options));
+    int errno = Libc.errnoOf(mount);
+    if (errno != 0) {
+      device.close();
+      throw Libc.toException(dir + ": cannot mount", errno);
     }
+    return device;
   }
 
   private FuseDevice mountAsUser(String source, Set<MountFlag> flags) throws IOException {
@@ -207,13 +201,9 @@ public record MountPoint(Path dir) {
   }
 
   private boolean isDisconnected() {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      MemorySegment path = arena.allocateFrom(dir.toString());
-      return (int) ACCESS.invokeExact(state, path, 0) < 0 && Libc.errno(state) == Libc.ENOTCONN;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
-    }
+    Libc.Call access =
+        (state, arena) -> (int) ACCESS.invokeExact(state, arena.allocateFrom(dir.toString()), 0);
+    return Libc.errnoOf(access) == Libc.ENOTCONN;
   }
 
   /// Unmounts the file system.
@@ -228,19 +218,15 @@ public record MountPoint(Path dir) {
   }
 
   private void unmountAsRoot(boolean lazily) throws IOException {
-    try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.allocateCallState(arena);
-      MemorySegment path = arena.allocateFrom(dir.toString());
-      if ((int) UNMOUNT.invokeExact(state, path, lazily ? MNT_DETACH : 0) < 0) {
-        int errno = Libc.errno(state);
-        throw errno == Libc.EINVAL
-            ? new IOException(dir + ": not mounted")
-            : Libc.toException(dir.toString(), errno);
-      }
-    } catch (IOException e) {
-      throw e;
-    } catch (Throwable e) {
-      throw Libc.unexpected(e);
+    int flags = lazily ? MNT_DETACH : 0;
+    int errno =
+        Libc.errnoOf(
+            (state, arena) ->
+                (int) UNMOUNT.invokeExact(state, arena.allocateFrom(dir.toString()), flags));
+    if (errno != 0) {
+      throw errno == Libc.EINVAL
+          ? new IOException(dir + ": not mounted")
+          : Libc.toException(dir.toString(), errno);
     }
   }
 

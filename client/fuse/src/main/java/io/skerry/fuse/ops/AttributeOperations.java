@@ -91,9 +91,7 @@ final class AttributeOperations {
       latest = Optional.of(setTimes(node, path, times));
     }
     FileStatus status = latest.isPresent() ? latest.get() : context.status(node);
-    if (status.inode() != node.inode()) {
-      throw new FuseException(Errno.ESTALE);
-    }
+    node.requireSameInode(status);
     file.ifPresent(open -> open.updateStatus(status));
     reply.attributesWithTimeout(context.attributes(node, status));
   }
@@ -136,9 +134,7 @@ final class AttributeOperations {
   void access(Node node, Operation.Access access) throws SkerryException, FuseException {
     int requested = access.mask() & 7;
     FileStatus found = context.files().access(context.path(node), requested);
-    if (found.inode() != node.inode()) {
-      throw new FuseException(Errno.ESTALE);
-    }
+    node.requireSameInode(found);
   }
 
   /// Reports the capacity and free space of the namespace.

@@ -1,17 +1,11 @@
 package io.skerry.fuse.ops;
 
-import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.protocol.Errno;
-import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.ErrorCode;
 
 /// Maps client library errors to errno values.
 final class ErrnoMapper {
   private ErrnoMapper() {}
-
-  static FuseException of(SkerryException failure) {
-    return new FuseException(errno(failure.errorCode()));
-  }
 
   static Errno errno(ErrorCode code) {
     return switch (code) {

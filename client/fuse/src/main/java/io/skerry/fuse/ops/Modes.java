@@ -11,27 +11,14 @@ final class Modes {
 
   private Modes() {}
 
-  /// Returns the `S_IFMT` bits of a file type.
-  static int typeBits(FileType type) {
-    return switch (type) {
-      case REGULAR -> 0100000;
-      case DIRECTORY -> 0040000;
-      case SYMBOLIC_LINK -> 0120000;
-      case FIFO -> 0010000;
-      case SOCKET -> 0140000;
-      case CHARACTER_DEVICE -> 0020000;
-      case BLOCK_DEVICE -> 0060000;
-    };
-  }
-
   /// Returns the `d_type` of a directory entry.
   static int entryType(FileType type) {
-    return typeBits(type) >> 12;
+    return type.modeBits() >> 12;
   }
 
   static FileType type(int mode) throws FuseException {
     for (FileType type : FileType.values()) {
-      if (typeBits(type) == (mode & S_IFMT)) {
+      if (type.modeBits() == (mode & S_IFMT)) {
         return type;
       }
     }

@@ -9,7 +9,6 @@ import io.skerry.client.spi.PinnedPath;
 import io.skerry.fuse.content.FileAccess;
 import io.skerry.fuse.content.OpenedFile;
 import io.skerry.fuse.content.OpenedFiles;
-import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.NodeAttributes;
 import io.skerry.fuse.protocol.Reply;
@@ -124,9 +123,7 @@ record RequestContext(
       }
     }
     LeasedStatus leased = CachedFiles.of(files).statWithLease(nodes.path(node));
-    if (leased.status().inode() != node.inode()) {
-      throw new FuseException(Errno.ESTALE);
-    }
+    node.requireSameInode(leased.status());
     file.ifPresent(open -> open.updateStatus(leased.status()));
     return leased;
   }
@@ -155,7 +152,7 @@ record RequestContext(
             status.inode(),
             file.map(open -> open.size(status.size())).orElse(status.size()),
             file.map(open -> open.storedBytes(status)).orElse(status.storedBytes()),
-            Modes.typeBits(status.type()) | status.mode(),
+            status.type().modeBits() | status.mode(),
             file.filter(OpenedFile::isDeleted).isPresent() ? 0 : status.links(),
             status.uid(),
             status.gid(),

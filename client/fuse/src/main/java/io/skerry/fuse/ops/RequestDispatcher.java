@@ -35,7 +35,7 @@ public final class RequestDispatcher implements RequestHandler {
   private final OpenedFiles openFiles;
   private final CallerFileSystems callers;
   private final AccountIdCache accounts;
-  private final UserOperations mountOperations;
+  private final RequestContext mountContext;
   private final FailureLog failures;
   private final ContentOperations contents;
   private final EstaleRetryPins retryPins;
@@ -62,14 +62,11 @@ public final class RequestDispatcher implements RequestHandler {
     directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
     retryPins = new EstaleRetryPins(nodes, openFiles);
     contents = new ContentOperations(openFiles, prefetcher, retryPins);
-    mountOperations = operationsFor(skerry.files(), /* generation= */ -1);
+    mountContext = contextFor(skerry.files(), /* generation= */ -1);
   }
 
-  private UserOperations operationsFor(FileSystem files, long generation) {
-    return UserOperations.of(
-        new RequestContext(files, callers.isMountIdentity(files), nodes, openFiles, generation),
-        accounts,
-        contents);
+  private RequestContext contextFor(FileSystem files, long generation) {
+    return new RequestContext(files, callers.isMountIdentity(files), nodes, openFiles, generation);
   }
 
   @Override
@@ -91,7 +88,7 @@ public final class RequestDispatcher implements RequestHandler {
       switch (operation) {
         case Operation.OnNode onNode ->
             onNodeWithStaleRetry(
-                operationsFor(callers.files(header), reply.generation()),
+                contextFor(callers.files(header), reply.generation()),
                 nodes.node(header.node()),
                 onNode,
                 header.pid(),
@@ -101,7 +98,7 @@ public final class RequestDispatcher implements RequestHandler {
       }
     } catch (SkerryException e) {
       failures.logFailure(operation, e);
-      throw ErrnoMapper.of(e);
+      throw new FuseException(ErrnoMapper.errno(e.errorCode()));
     } catch (FuseException e) {
       failures.logUnsupported(operation, e);
       throw e;
@@ -114,11 +111,11 @@ public final class RequestDispatcher implements RequestHandler {
   /// longer exists, ESTALE makes the kernel repeat the lookup: the caller may have used another
   /// hard link or may want to create the file.
   private void onNodeWithStaleRetry(
-      UserOperations operations, Node node, Operation.OnNode operation, int thread, Reply reply)
+      RequestContext context, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseException {
     dentryLeases.onRequest(thread);
     try {
-      onNode(operations, node, operation, thread, reply);
+      onNode(context, node, operation, thread, reply);
       retryPins.onSuccess(thread, node);
     } catch (SkerryException e) {
       boolean nameRemoved =
@@ -137,16 +134,16 @@ public final class RequestDispatcher implements RequestHandler {
   }
 
   private void lookUp(
-      UserOperations operations, Node parent, Operation.Lookup lookup, int thread, Reply reply)
+      RequestContext context, Node parent, Operation.Lookup lookup, int thread, Reply reply)
       throws SkerryException, FuseException {
     parent.recordChildLookup();
     Optional<LeasedStatus> pinned =
-        retryPins.pinIfRetrying(thread, operations.context().files(), parent, lookup.name());
+        retryPins.pinIfRetrying(thread, context.files(), parent, lookup.name());
     if (pinned.isPresent()) {
-      operations.context().replyEntry(parent, lookup.name(), pinned.get(), reply);
+      context.replyEntry(parent, lookup.name(), pinned.get(), reply);
     } else {
-      maybeLeaseDentry(
-          parent, lookup.name(), operations.names().lookUp(parent, lookup, reply), thread, reply);
+      Node found = new NameOperations(context).lookUp(parent, lookup, reply);
+      maybeLeaseDentry(parent, lookup.name(), found, thread, reply);
     }
   }
 
@@ -159,7 +156,7 @@ public final class RequestDispatcher implements RequestHandler {
         && !reply.mayBeStale()
         && node.recordWalk(WALKS_BEFORE_LEASE)) {
       Optional<CachedFiles.DentryLease> found =
-          CachedFiles.of(mountOperations.context().files()).cachedDentry(nodes.path(parent, name));
+          CachedFiles.of(mountContext.files()).cachedDentry(nodes.path(parent, name));
       if (found.isPresent() && found.get().inode() == node.inode()) {
         CachedFiles.DentryLease delegation = found.get();
         dentryLeases
@@ -176,28 +173,28 @@ public final class RequestDispatcher implements RequestHandler {
   }
 
   private void onNode(
-      UserOperations operations, Node node, Operation.OnNode operation, int thread, Reply reply)
+      RequestContext context, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseException {
-    RequestContext context = operations.context();
+    NameOperations names = new NameOperations(context);
+    AttributeOperations attributes = new AttributeOperations(context, contents);
+    ExtendedAttributes xattrs = new ExtendedAttributes(context, accounts);
     switch (operation) {
-      case Operation.Lookup lookup -> lookUp(operations, node, lookup, thread, reply);
-      case Operation.ReadLink _ -> operations.names().readLink(node, reply);
-      case Operation.MakeDirectory request ->
-          operations.names().makeDirectory(node, request, reply);
-      case Operation.MakeSymbolicLink request ->
-          operations.names().makeSymbolicLink(node, request, reply);
-      case Operation.MakeNode request -> operations.names().makeNode(node, request, reply);
-      case Operation.Link link -> operations.names().link(node, link, reply);
-      case Operation.Unlink unlink -> operations.names().unlink(node, unlink);
-      case Operation.RemoveDirectory remove -> operations.names().removeDirectory(node, remove);
-      case Operation.Rename rename -> operations.names().rename(node, rename);
-      case Operation.GetAttributes _ -> operations.attributes().get(node, thread, reply);
-      case Operation.SetAttributes set -> operations.attributes().set(node, set, reply);
-      case Operation.Access access -> operations.attributes().access(node, access);
-      case Operation.GetExtendedAttribute get -> operations.xattrs().get(node, get, reply);
-      case Operation.ListExtendedAttributes list -> operations.xattrs().list(node, list, reply);
-      case Operation.SetExtendedAttribute set -> operations.xattrs().set(node, set);
-      case Operation.RemoveExtendedAttribute remove -> operations.xattrs().remove(node, remove);
+      case Operation.Lookup lookup -> lookUp(context, node, lookup, thread, reply);
+      case Operation.ReadLink _ -> names.readLink(node, reply);
+      case Operation.MakeDirectory request -> names.makeDirectory(node, request, reply);
+      case Operation.MakeSymbolicLink request -> names.makeSymbolicLink(node, request, reply);
+      case Operation.MakeNode request -> names.makeNode(node, request, reply);
+      case Operation.Link link -> names.link(node, link, reply);
+      case Operation.Unlink unlink -> names.unlink(node, unlink);
+      case Operation.RemoveDirectory remove -> names.removeDirectory(node, remove);
+      case Operation.Rename rename -> names.rename(node, rename);
+      case Operation.GetAttributes _ -> attributes.get(node, thread, reply);
+      case Operation.SetAttributes set -> attributes.set(node, set, reply);
+      case Operation.Access access -> attributes.access(node, access);
+      case Operation.GetExtendedAttribute get -> xattrs.get(node, get, reply);
+      case Operation.ListExtendedAttributes list -> xattrs.list(node, list, reply);
+      case Operation.SetExtendedAttribute set -> xattrs.set(node, set);
+      case Operation.RemoveExtendedAttribute remove -> xattrs.remove(node, remove);
       case Operation.Open open -> contents.open(context, node, open, thread, reply);
       case Operation.Create create -> contents.create(context, node, create, thread, reply);
       case Operation.OpenDirectory _ -> directories.open(context, node, reply);
@@ -225,7 +222,8 @@ public final class RequestDispatcher implements RequestHandler {
   private void onMount(long node, Operation.OnMount operation, Reply reply)
       throws SkerryException, FuseException {
     switch (operation) {
-      case Operation.StatFileSystem _ -> mountOperations.attributes().statfs(reply);
+      case Operation.StatFileSystem _ ->
+          new AttributeOperations(mountContext, contents).statfs(reply);
       case Operation.Forget _ when node < 0 -> dentryLeases.onMarkerForgotten(node);
       case Operation.Forget forget -> nodes.forget(node, forget.lookups());
       case Operation.BatchForget forget ->
@@ -251,15 +249,5 @@ public final class RequestDispatcher implements RequestHandler {
 
   public OpenedFiles openFiles() {
     return openFiles;
-  }
-
-  /// Commits the pending writes of all open files.
-  public void commitAll() {
-    openFiles.commitAll();
-  }
-
-  /// Closes all files that are still open.
-  public void close() {
-    openFiles.closeAll();
   }
 }

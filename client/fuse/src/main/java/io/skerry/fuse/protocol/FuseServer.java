@@ -111,13 +111,8 @@ public final class FuseServer {
       }
       if (!offer.get().isSupported()) {
         throw new IOException(
-            "the kernel supports FUSE "
-                + offer.get().major()
-                + '.'
-                + offer.get().minor()
-                + "; 7."
-                + Negotiation.MIN_MINOR
-                + " or later is required (Linux 5.4)");
+            "the kernel supports FUSE %s.%s; 7.%s or later is required (Linux 5.4)"
+                .formatted(offer.get().major(), offer.get().minor(), Negotiation.MIN_MINOR));
       }
       handler.init(offer.get().supportsDirectIoMmap());
       offer.get().writeReply(reply, !staleness.isZero(), handler.leasesListings());

@@ -125,33 +125,25 @@ final class OperationDecoder {
         (valid & SET_UID) != 0 ? OptionalInt.of(uid) : OptionalInt.empty(),
         (valid & SET_GID) != 0 ? OptionalInt.of(gid) : OptionalInt.empty(),
         (valid & SET_SIZE) != 0 ? OptionalLong.of(size) : OptionalLong.empty(),
-        time(valid, SET_ATIME, ATIME_NOW, Timespec.of(atime, atimeNanos)),
-        time(valid, SET_MTIME, MTIME_NOW, Timespec.of(mtime, mtimeNanos)));
+        time(valid, SET_ATIME, ATIME_NOW, atime, atimeNanos),
+        time(valid, SET_MTIME, MTIME_NOW, mtime, mtimeNanos));
   }
 
-  /// An unvalidated timestamp from a request.
-  private record Timespec(long seconds, int nanos) {
-    static Timespec of(long seconds, int nanos) {
-      return new Timespec(seconds, nanos);
-    }
-  }
-
-  private static Optional<TimeChange> time(int valid, int setFlag, int nowFlag, Timespec timespec)
-      throws FuseException {
+  private static Optional<TimeChange> time(
+      int valid, int setFlag, int nowFlag, long seconds, int nanos) throws FuseException {
     if ((valid & setFlag) == 0) {
       return Optional.empty();
     }
     if ((valid & nowFlag) != 0) {
       return Optional.of(new TimeChange(Optional.empty()));
     }
-    if (timespec.nanos < 0
-        || timespec.nanos >= NANOS_PER_SECOND
-        || timespec.seconds < Instant.MIN.getEpochSecond()
-        || timespec.seconds > Instant.MAX.getEpochSecond()) {
+    if (nanos < 0
+        || nanos >= NANOS_PER_SECOND
+        || seconds < Instant.MIN.getEpochSecond()
+        || seconds > Instant.MAX.getEpochSecond()) {
       throw new FuseException(Errno.EINVAL);
     }
-    return Optional.of(
-        new TimeChange(Optional.of(Instant.ofEpochSecond(timespec.seconds, timespec.nanos))));
+    return Optional.of(new TimeChange(Optional.of(Instant.ofEpochSecond(seconds, nanos))));
   }
 
   private static Operation create(Opcode opcode, RequestBody in) throws FuseException {

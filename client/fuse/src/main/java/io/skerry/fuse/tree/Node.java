@@ -1,5 +1,8 @@
 package io.skerry.fuse.tree;
 
+import io.skerry.client.FileStatus;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.NodeAttributes;
 import io.skerry.proto.types.FileType;
 import java.util.LinkedHashSet;
@@ -153,6 +156,13 @@ public final class Node {
   /// Returns the cluster's inode ID.
   public long inode() {
     return inode;
+  }
+
+  /// @throws FuseException ESTALE if the status belongs to another file
+  public void requireSameInode(FileStatus status) throws FuseException {
+    if (status.inode() != inode) {
+      throw new FuseException(Errno.ESTALE);
+    }
   }
 
   public FileType type() {

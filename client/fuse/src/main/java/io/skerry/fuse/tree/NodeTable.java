@@ -185,10 +185,6 @@ public final class NodeTable {
     }
   }
 
-  private void removeLinks(Node node) {
-    List.copyOf(node.links).forEach(this::remove);
-  }
-
   /// Pins a node in the table until the matching {@link #unpin}.
   public synchronized void pin(Node node) {
     node.opens++;
@@ -216,7 +212,7 @@ public final class NodeTable {
     if (byId.remove(node.id(), node)) {
       byInode.remove(node.inode(), node);
       nodesWithCachedLookup.remove(node);
-      removeLinks(node);
+      List.copyOf(node.links).forEach(this::remove);
     }
   }
 

@@ -23,6 +23,19 @@ public enum FileType {
     return number;
   }
 
+  /// Returns the `S_IFMT` bits of `st_mode`.
+  public int modeBits() {
+    return switch (this) {
+      case REGULAR -> 0100000;
+      case DIRECTORY -> 0040000;
+      case SYMBOLIC_LINK -> 0120000;
+      case FIFO -> 0010000;
+      case SOCKET -> 0140000;
+      case CHARACTER_DEVICE -> 0020000;
+      case BLOCK_DEVICE -> 0060000;
+    };
+  }
+
   public static FileType ofNumber(int number) {
     for (FileType type : ALL) {
       if (type.number == number) {

@@ -93,26 +93,22 @@ public final class ServerCredentials {
       certificate.checkValidity(Date.from(now));
     } catch (CertificateExpiredException e) {
       throw new StartRefusedException(
-          "certificate "
-              + file
-              + " expired at "
-              + certificate.getNotAfter().toInstant()
-              + " (current time: "
-              + now
-              + "); correct the clock, or "
-              + (role == Role.METADATA ? "renew the certificate" : "join again with a new token"),
+          "certificate %s expired at %s (current time: %s); correct the clock, or %s"
+              .formatted(
+                  file,
+                  certificate.getNotAfter().toInstant(),
+                  now,
+                  role == Role.METADATA ? "renew the certificate" : "join again with a new token"),
           e);
     } catch (CertificateNotYetValidException e) {
       throw new StartRefusedException(
-          "certificate "
-              + file
-              + " is not valid until "
-              + certificate.getNotBefore().toInstant()
-              + " (current time: "
-              + now
-              + "); the clock is at least "
-              + Duration.between(now, certificate.getNotBefore().toInstant()).toDays()
-              + " days behind and must be corrected",
+          ("certificate %s is not valid until %s (current time: %s); the clock is at least"
+                  + " %s days behind and must be corrected")
+              .formatted(
+                  file,
+                  certificate.getNotBefore().toInstant(),
+                  now,
+                  Duration.between(now, certificate.getNotBefore().toInstant()).toDays()),
           e);
     }
   }
@@ -132,12 +128,11 @@ public final class ServerCredentials {
     Optional<PeerIdentity> found = PeerIdentity.of(leaf);
     if (!found.equals(Optional.of(expected))) {
       throw new StartRefusedException(
-          "certificate "
-              + file
-              + " identifies "
-              + found.map(PeerIdentity::uri).orElse("no Skerry principal")
-              + ", expected "
-              + expected.uri());
+          "certificate %s identifies %s, expected %s"
+              .formatted(
+                  file,
+                  found.map(PeerIdentity::uri).orElse("no Skerry principal"),
+                  expected.uri()));
     }
   }
 

@@ -33,12 +33,8 @@ public final class BlockRun {
   public BlockRun(int firstBlock, int[] checksums, byte[] bytes, int offset, int length) {
     if (offset < 0 || length < 0 || offset > bytes.length - length) {
       throw new IllegalArgumentException(
-          length
-              + " bytes at offset "
-              + offset
-              + " do not fit in an array of "
-              + bytes.length
-              + " bytes");
+          "%s bytes at offset %s do not fit in an array of %s bytes"
+              .formatted(length, offset, bytes.length));
     }
     this.firstBlock = firstBlock;
     this.checksums = checksums.clone();
@@ -196,7 +192,7 @@ public final class BlockRun {
     return all;
   }
 
-  private static void skip(CodedInputStream in, int tag) throws IOException {
+  static void skip(CodedInputStream in, int tag) throws IOException {
     if (!in.skipField(tag)) {
       throw new InvalidProtocolBufferException("unexpected end-group tag");
     }

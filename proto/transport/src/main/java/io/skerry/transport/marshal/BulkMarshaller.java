@@ -110,9 +110,7 @@ final class BulkMarshaller<M extends MessageLite>
         in.skipRawBytes(blocks);
         run = Optional.of(BlockRun.parse(bytes, from, blocks));
       } else {
-        if (!in.skipField(tag)) {
-          throw new InvalidProtocolBufferException("unexpected end-group tag");
-        }
+        BlockRun.skip(in, tag);
         otherFields.write(bytes, fieldStart, in.getTotalBytesRead() - fieldStart);
       }
       fieldStart = in.getTotalBytesRead();

@@ -28,8 +28,7 @@ public final class BulkMethods {
 
   private static final MethodDescriptor<BulkMessage<WriteFrame>, RelayReply> RELAY =
       ChunkServiceGrpc.getRelayMethod().toBuilder(
-              new BulkMarshaller<>(
-                  WriteFrame.getDefaultInstance(), WriteFrame.BLOCKS_FIELD_NUMBER, ARRAYS),
+              WRITE.getRequestMarshaller(),
               ChunkServiceGrpc.getRelayMethod().getResponseMarshaller())
           .build();
 

@@ -3,6 +3,7 @@ package io.skerry.transport.security;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.Metadata;
+import io.skerry.proto.rpc.ImpersonatedIdentity;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
   }
 
   public byte[] bytes() {
-    return io.skerry.proto.rpc.ImpersonatedIdentity.newBuilder()
+    return ImpersonatedIdentity.newBuilder()
         .setUid(uid)
         .setGid(gid)
         .addAllGroups(groups)
@@ -41,8 +42,7 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
   /// Parses a header value. Returns empty if it is malformed.
   public static Optional<Impersonation> parse(byte[] bytes) {
     try {
-      io.skerry.proto.rpc.ImpersonatedIdentity message =
-          io.skerry.proto.rpc.ImpersonatedIdentity.parseFrom(bytes);
+      ImpersonatedIdentity message = ImpersonatedIdentity.parseFrom(bytes);
       return Optional.of(
           new Impersonation(message.getUid(), message.getGid(), message.getGroupsList()));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

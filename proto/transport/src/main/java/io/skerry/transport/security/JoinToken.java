@@ -5,6 +5,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.List;
 
 /// A single-use credential that an administrator issues to a joining node or user. The text form is
@@ -52,11 +53,7 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
   /// Returns the fingerprint of a CA certificate in the format of [#caFingerprint].
   public static String fingerprint(X509Certificate ca) throws GeneralSecurityException {
     byte[] digest = MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
-    StringBuilder hex = new StringBuilder();
-    for (byte b : digest) {
-      hex.append(String.format("%02x", b));
-    }
-    return hex.toString();
+    return HexFormat.of().formatHex(digest);
   }
 
   /// Omits the secret, so that a token cannot leak into a log.

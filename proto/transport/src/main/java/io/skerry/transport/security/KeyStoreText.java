@@ -152,12 +152,8 @@ public record KeyStoreText(List<Entry> entries) {
           "line " + lineNumber + " is malformed" + (secret ? "" : ": " + e.getMessage()), e);
     }
     throw new IllegalArgumentException(
-        "line "
-            + lineNumber
-            + " is not a master key: it must begin with "
-            + LOCAL_PREFIX
-            + " or "
-            + TRANSIT_PREFIX);
+        "line %s is not a master key: it must begin with %s or %s"
+            .formatted(lineNumber, LOCAL_PREFIX, TRANSIT_PREFIX));
   }
 
   private static Transit parseTransit(String fields) {

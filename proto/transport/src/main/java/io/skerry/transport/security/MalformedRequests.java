@@ -15,7 +15,6 @@ import java.io.InputStream;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
 
 /// Rejects unparsable requests with `INVALID_ARGUMENT`. By default, gRPC gives the caller no reason
 /// and logs a server error, which lets any client flood the log.
@@ -107,11 +106,8 @@ public final class MalformedRequests {
         return;
       }
       rejected = true;
-      StatusRuntimeException response =
-          ErrorTrailer.exception(
-              ErrorCode.INVALID_ARGUMENT, "malformed request: " + request.failure());
-      @Nullable Metadata trailers = response.getTrailers();
-      call.close(response.getStatus(), trailers == null ? new Metadata() : trailers);
+      ErrorTrailer.refuse(
+          call, ErrorCode.INVALID_ARGUMENT, "malformed request: " + request.failure());
       listener.onCancel(); // lets the handler release its resources
     }
   }
