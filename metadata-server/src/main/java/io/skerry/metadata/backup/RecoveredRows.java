@@ -78,7 +78,7 @@ public final class RecoveredRows {
 
   private static void put(Overlay root, Row row, Counter.Kind idCounter, int id) {
     root.put(row);
-    if (root.get(Counter.key(idCounter, 0)).map(Counter::value).orElse(0L) < id) {
+    if (root.counter(idCounter, 0) < id) {
       root.put(new Counter(idCounter, 0, id));
     }
   }

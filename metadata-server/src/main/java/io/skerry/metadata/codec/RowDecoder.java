@@ -10,9 +10,12 @@ import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.MissingReplica;
@@ -27,6 +30,7 @@ import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.stored.AccessTokenRow;
 import io.skerry.proto.stored.AclEntryRow;
@@ -108,7 +112,7 @@ final class RowDecoder {
       case NAMESPACE -> NamespaceRows.decode(NamespaceRow.parseFrom(body));
       case NODE -> node(NodeRow.parseFrom(body));
       case PLACEMENT_GROUP -> placementGroup(PlacementGroupRow.parseFrom(body));
-      case USER -> UserRows.user(UserRow.parseFrom(body));
+      case USER -> user(UserRow.parseFrom(body));
       case USER_GROUP -> userGroup(UserGroupRow.parseFrom(body));
       case TOKEN -> token(TokenRow.parseFrom(body));
       case SECRET -> secret(SecretRow.parseFrom(body));
@@ -127,7 +131,7 @@ final class RowDecoder {
       case QUOTA_SCAN -> QuotaRows.quotaScan(QuotaScanRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
-      case JOB_PAUSE -> JobRows.pause(JobPauseRow.parseFrom(body));
+      case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));
       case TRASH -> FeedRows.trashed(TrashedInodeRow.parseFrom(body));
@@ -359,5 +363,21 @@ final class RowDecoder {
 
   private static Row metadataGroup(MetadataGroupRow r) {
     return new MetadataGroup(r.getNumber(), r.getInitialVotersList(), r.getVotersList());
+  }
+
+  private static Row jobPause(JobPauseRow r) {
+    return new JobPause(Job.ofNumber(r.getJob()), r.getUntilMillis());
+  }
+
+  private static Row user(UserRow r) {
+    return new User(
+        r.getName(),
+        r.getUid(),
+        r.getGid(),
+        r.getGroupsList(),
+        r.getRevokedAtMillis(),
+        r.getImpersonationRangesList().stream()
+            .map(range -> new IdRange(range.getFirst(), range.getLast()))
+            .toList());
   }
 }

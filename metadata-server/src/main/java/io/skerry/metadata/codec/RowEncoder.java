@@ -21,6 +21,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
@@ -58,8 +59,10 @@ import io.skerry.proto.stored.DetachedInodeRow;
 import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.GarbageRow;
+import io.skerry.proto.stored.IdRangeRow;
 import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InodeRow;
+import io.skerry.proto.stored.JobPauseRow;
 import io.skerry.proto.stored.MapVersionRow;
 import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.MissingReplicaRow;
@@ -71,6 +74,7 @@ import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
 import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.UserGroupRow;
+import io.skerry.proto.stored.UserRow;
 import io.skerry.proto.types.ChunkId;
 
 /// Converts rows to protobuf messages. The inverse of {@link RowDecoder}.
@@ -119,9 +123,9 @@ final class RowEncoder {
       case QuotaScan r -> QuotaRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
-      case JobPause r -> JobRows.message(r);
+      case JobPause r -> jobPause(r);
       case TrashedInode r -> FeedRows.message(r);
-      case User r -> UserRows.message(r);
+      case User r -> user(r);
       case UserGroup r -> UserGroupRow.newBuilder().setName(r.name()).setGid(r.gid()).build();
     };
   }
@@ -374,5 +378,27 @@ final class RowEncoder {
         .addAllInitialVoters(r.initialVoters())
         .addAllVoters(r.voters())
         .build();
+  }
+
+  private static MessageLite jobPause(JobPause r) {
+    return JobPauseRow.newBuilder()
+        .setJob(r.job().number())
+        .setUntilMillis(r.untilMillis())
+        .build();
+  }
+
+  private static MessageLite user(User r) {
+    return UserRow.newBuilder()
+        .setName(r.name())
+        .setUid(r.uid())
+        .setGid(r.gid())
+        .addAllGroups(r.groups())
+        .setRevokedAtMillis(r.revokedAtMillis())
+        .addAllImpersonationRanges(r.impersonatedUids().stream().map(RowEncoder::range).toList())
+        .build();
+  }
+
+  private static IdRangeRow range(IdRange range) {
+    return IdRangeRow.newBuilder().setFirst(range.first()).setLast(range.last()).build();
   }
 }

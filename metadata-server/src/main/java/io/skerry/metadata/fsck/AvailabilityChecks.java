@@ -34,8 +34,7 @@ final class AvailabilityChecks {
 
   List<TableScan<?>> passes() {
     return List.of(
-        new TableScan<Extent>(
-            RowRange.all(Table.EXTENT, new byte[0]), this::checkExtent, this::endFile),
+        new TableScan<Extent>(RowRange.all(Table.EXTENT), this::checkExtent, this::endFile),
         new TableScan<RetainedChunk>(RetainedChunk.all(), this::checkRetained, this::endRetained));
   }
 
@@ -46,7 +45,7 @@ final class AvailabilityChecks {
     }
     last = Optional.of(row);
     // A missing chunk row is reported by ContentChecks.
-    Optional<Chunk> chunk = context.state().get(Chunk.key(row.chunk()));
+    Optional<Chunk> chunk = context.get(Chunk.key(row.chunk()));
     if (chunk.isPresent()) {
       count(chunk.get(), row.length());
       if (FileKeys.isDestroyed(context.state(), row.namespace(), chunk.get().fileKey())) {
@@ -57,7 +56,7 @@ final class AvailabilityChecks {
 
   /// Keys are not checked, because backups contain their own.
   private void checkRetained(RetainedChunk row) {
-    context.state().get(Chunk.key(row.chunk())).ifPresent(chunk -> count(chunk, chunk.length()));
+    context.get(Chunk.key(row.chunk())).ifPresent(chunk -> count(chunk, chunk.length()));
   }
 
   private void count(Chunk chunk, long length) {

@@ -62,7 +62,7 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
     return state.get(Garbage.key(chunk.id())).filter(row -> chunk.hasNoReplicas()).stream()
         .flatMap(row -> row.nodes().stream())
         .flatMap(id -> state.get(Node.key(id)).stream())
-        .filter(node -> node.adminState() != Node.AdminState.REMOVED)
+        .filter(node -> !node.isRemoved())
         .toList();
   }
 

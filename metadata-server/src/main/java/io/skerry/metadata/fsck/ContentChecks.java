@@ -22,7 +22,6 @@ import java.util.Optional;
 /// Checks data references: every extent lies within an existing chunk that has a key, and every
 /// chunk is referenced.
 final class ContentChecks {
-  private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
 
   private final FsckContext context;
@@ -36,14 +35,14 @@ final class ContentChecks {
 
   List<TableScan<?>> passes() {
     return List.of(
-        new TableScan<Extent>(RowRange.all(Table.EXTENT, ALL), this::checkExtent, this::endExtents),
+        new TableScan<Extent>(RowRange.all(Table.EXTENT), this::checkExtent, this::endExtents),
         new TableScan<Chunk>(Chunk.all(), this::checkChunk),
         new TableScan<InlineBytes>(
-            RowRange.all(Table.INLINE_BYTES, ALL), LARGE_ROWS, this::checkInline, () -> {}),
+            RowRange.all(Table.INLINE_BYTES), LARGE_ROWS, this::checkInline, () -> {}),
         new TableScan<RetainedChunk>(
             RetainedChunk.all(),
             row -> reconciler.addRecorded(CheckedCount.RETAINED_CHUNK.of(row.chunk()), 1)),
-        new TableScan<FileKey>(RowRange.all(Table.FILE_KEY, ALL), this::checkKey),
+        new TableScan<FileKey>(RowRange.all(Table.FILE_KEY), this::checkKey),
         new TableScan<Allocation>(Allocation.all(), this::countAllocation),
         new TableScan<MissingReplica>(MissingReplica.all(), this::checkMissingReplica));
   }
@@ -75,7 +74,6 @@ final class ContentChecks {
                   + " that is empty, overlaps another or extends past the end of the file");
           boolean inside =
               context
-                  .state()
                   .get(Chunk.key(row.chunk()))
                   .filter(chunk -> row.chunkOffset() >= 0)
                   .filter(chunk -> row.chunkOffset() + row.length() <= chunk.length())
@@ -106,7 +104,7 @@ final class ContentChecks {
       context.require(row.liveBytes() > 0, subject, "is stored inline but is not referenced");
     } else {
       context.require(
-          row.hasNoReplicas() || context.state().get(PlacementGroup.key(row.pg())).isPresent(),
+          row.hasNoReplicas() || context.get(PlacementGroup.key(row.pg())).isPresent(),
           subject,
           "is in placement group " + row.pg() + ", which does not exist");
     }
@@ -119,7 +117,6 @@ final class ContentChecks {
     if (row.partOf().isPresent()) {
       context.require(
           context
-              .state()
               .get(Chunk.key(row.partOf().get()))
               .flatMap(Chunk::shardSet)
               .filter(shardSet -> shardSet.shards().contains(row.id()))
@@ -141,7 +138,6 @@ final class ContentChecks {
 
   private boolean isShardOf(ChunkId shard, Chunk parent) {
     return context
-        .state()
         .get(Chunk.key(shard))
         .flatMap(Chunk::partOf)
         .filter(parent.id()::equals)
@@ -150,7 +146,7 @@ final class ContentChecks {
 
   private void checkInline(InlineBytes row) {
     reconciler.addRecorded(CheckedCount.INLINE_CHUNK.of(row.chunk()), 1);
-    Optional<Chunk> chunk = context.state().get(Chunk.key(row.chunk())).filter(Chunk::isInline);
+    Optional<Chunk> chunk = context.get(Chunk.key(row.chunk())).filter(Chunk::isInline);
     context.require(
         chunk.filter(it -> it.checksum() == BlockLayout.checksum(row.encrypted())).isPresent(),
         "chunk " + row.chunk(),
@@ -168,7 +164,6 @@ final class ContentChecks {
     int version = row.wrapped().version();
     context.require(
         context
-            .state()
             .get(Namespace.key(row.namespace()))
             .filter(namespace -> version >= 1 && version <= namespace.keyVersion())
             .isPresent(),
@@ -184,14 +179,9 @@ final class ContentChecks {
 
   private void checkMissingReplica(MissingReplica row) {
     // The rows of a removed node are purged gradually, and no new ones are added.
-    boolean nodeRemoved =
-        context
-            .state()
-            .get(Node.key(row.node()))
-            .filter(node -> node.adminState() == Node.AdminState.REMOVED)
-            .isPresent();
+    boolean nodeRemoved = context.get(Node.key(row.node())).filter(Node::isRemoved).isPresent();
     context.require(
-        nodeRemoved || context.state().get(Chunk.key(row.chunk())).isPresent(),
+        nodeRemoved || context.get(Chunk.key(row.chunk())).isPresent(),
         "chunk " + row.chunk(),
         "is recorded as missing on node " + row.node() + " but does not exist");
   }

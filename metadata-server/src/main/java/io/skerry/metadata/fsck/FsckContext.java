@@ -3,6 +3,8 @@ package io.skerry.metadata.fsck;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
@@ -54,6 +56,10 @@ final class FsckContext {
     List<FsckFinding> drained = List.copyOf(findings);
     findings.clear();
     return drained;
+  }
+
+  <R extends Row> Optional<R> get(RowKey<R> key) {
+    return state.get(key);
   }
 
   Optional<Inode> inode(int namespace, InodeId id) {

@@ -21,7 +21,6 @@ import java.util.Optional;
 /// Checks the directory tree: every entry refers to an inode with a matching back reference, and
 /// all entry, link and usage counts are correct.
 final class NameChecks {
-  private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
 
   private final FsckContext context;
@@ -46,32 +45,31 @@ final class NameChecks {
 
   List<TableScan<?>> passes() {
     return List.of(
-        new TableScan<Inode>(RowRange.all(Table.INODE, ALL), this::checkInode),
-        new TableScan<Dentry>(
-            RowRange.all(Table.DENTRY, ALL), this::checkEntry, this::endDirectory),
-        new TableScan<LinkName>(RowRange.all(Table.LINK_NAME, ALL), this::checkLinkName),
+        new TableScan<Inode>(RowRange.all(Table.INODE), this::checkInode),
+        new TableScan<Dentry>(RowRange.all(Table.DENTRY), this::checkEntry, this::endDirectory),
+        new TableScan<LinkName>(RowRange.all(Table.LINK_NAME), this::checkLinkName),
         new TableScan<DetachedInode>(
             DetachedInode.all(),
             row ->
                 reconciler.addRecorded(
                     CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
         new TableScan<TrashedInode>(
-            RowRange.all(Table.TRASH, ALL),
+            RowRange.all(Table.TRASH),
             row ->
                 reconciler.addRecorded(
                     CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
         new TableScan<ExtendedAttribute>(
-            RowRange.all(Table.EXTENDED_ATTRIBUTE, ALL),
+            RowRange.all(Table.EXTENDED_ATTRIBUTE),
             LARGE_ROWS,
             this::countAttribute,
             this::endAttributes),
         new TableScan<Acl>(
-            RowRange.all(Table.ACL, ALL),
+            RowRange.all(Table.ACL),
             row ->
                 reconciler.addRecorded(
                     CheckedCount.ACL_REFERENCES.of(row.namespace(), row.id()), row.refCount())),
-        new TableScan<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA, ALL), this::countQuota),
-        new TableScan<Counter>(RowRange.all(Table.COUNTER, ALL), this::recordCounter));
+        new TableScan<DirectoryQuota>(RowRange.all(Table.DIRECTORY_QUOTA), this::countQuota),
+        new TableScan<Counter>(RowRange.all(Table.COUNTER), this::recordCounter));
   }
 
   private void checkInode(Inode inode) {
@@ -141,7 +139,6 @@ final class NameChecks {
     }
     Name name = new Name(inode.extras().name());
     return context
-        .state()
         .get(Dentry.key(inode.namespace(), new InodeId(inode.parent()), name))
         .filter(found -> found.child().equals(inode.id()))
         .isPresent();
@@ -183,7 +180,7 @@ final class NameChecks {
   private boolean hasBackReference(Inode inode, Dentry row) {
     boolean first =
         inode.parent() == row.parent().value() && inode.extras().name().equals(row.name().value());
-    return first || context.state().get(LinkName.of(row).key()).isPresent();
+    return first || context.get(LinkName.of(row).key()).isPresent();
   }
 
   private void endDirectory() {
@@ -216,7 +213,6 @@ final class NameChecks {
   private void checkLinkName(LinkName row) {
     Optional<Dentry> dentry =
         context
-            .state()
             .get(Dentry.key(row.namespace(), row.parent(), row.name()))
             .filter(found -> found.child().equals(row.inode()));
     boolean counted =

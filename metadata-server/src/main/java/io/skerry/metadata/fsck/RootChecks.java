@@ -38,7 +38,7 @@ final class RootChecks {
 
   private void checkIdCounter(Counter.Kind kind, int id, String subject) {
     context.require(
-        context.state().get(Counter.key(kind, 0)).filter(it -> it.value() >= id).isPresent(),
+        context.get(Counter.key(kind, 0)).filter(it -> it.value() >= id).isPresent(),
         subject,
         "has an ID above the ID counter, so it would be issued again");
   }
@@ -48,18 +48,14 @@ final class RootChecks {
     checkIdCounter(Counter.Kind.PLACEMENT_GROUP, row.id(), subject);
     for (int node : row.nodes()) {
       context.require(
-          context.state().get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
+          context.get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
           subject,
           "has member " + node + ", which is not a storage node");
     }
     // The placement groups of a stripe have consecutive IDs.
     if (row.isStriped() && row.stripe() != row.id()) {
       context.require(
-          context
-              .state()
-              .get(PlacementGroup.key(row.id() - 1))
-              .filter(row::sharesChunks)
-              .isPresent(),
+          context.get(PlacementGroup.key(row.id() - 1)).filter(row::sharesChunks).isPresent(),
           subject,
           "belongs to stripe " + row.stripe() + ", which lacks placement group " + (row.id() - 1));
     }
@@ -69,21 +65,17 @@ final class RootChecks {
     String subject = "/" + row.name();
     checkIdCounter(Counter.Kind.NAMESPACE, row.id(), subject);
     int sharedGroups =
-        context
-            .state()
-            .get(ClusterIdentity.singletonKey())
-            .map(ClusterIdentity::dataGroups)
-            .orElse(0);
+        context.get(ClusterIdentity.singletonKey()).map(ClusterIdentity::dataGroups).orElse(0);
     context.require(
         (row.group() >= 1 && row.group() <= sharedGroups)
-            || context.state().get(MetadataGroup.key(row.group())).isPresent(),
+            || context.get(MetadataGroup.key(row.group())).isPresent(),
         subject,
         "is in metadata group " + row.group() + ", which does not exist");
   }
 
   private void checkRetiredKey(RetiredKey row) {
     context.require(
-        context.state().get(Namespace.key(row.namespace())).isPresent(),
+        context.get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),
         "has retired key version " + row.version() + " but does not exist");
   }

@@ -20,8 +20,7 @@ public final class BackupReport {
     long bytes = 0;
     for (GroupReplica replica : data) {
       try (View view = replica.appliedView()) {
-        bytes +=
-            view.get(Counter.key(Counter.Kind.RETAINED_BYTES, 0)).map(Counter::value).orElse(0L);
+        bytes += view.counter(Counter.Kind.RETAINED_BYTES, 0);
       }
     }
     return bytes;

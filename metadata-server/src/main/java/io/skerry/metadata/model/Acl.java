@@ -38,12 +38,7 @@ public record Acl(int namespace, long id, long refCount, List<Entry> entries) im
     }
 
     public static Tag ofNumber(int number) {
-      for (Tag tag : values()) {
-        if (tag.number == number) {
-          return tag;
-        }
-      }
-      throw new IllegalArgumentException("unknown ACL entry tag " + number);
+      return EnumNumbers.find(values(), Tag::number, number, "ACL entry tag");
     }
   }
 
@@ -54,7 +49,7 @@ public record Acl(int namespace, long id, long refCount, List<Entry> entries) im
   public record Entry(Tag tag, int id, int permissions) {}
 
   public static RowKey<Acl> key(int namespace, long id) {
-    return new RowKey<>(Table.ACL, new KeyBytes().int32(namespace).int64(id).build());
+    return new KeyBytes().int32(namespace).int64(id).key(Table.ACL);
   }
 
   @Override

@@ -23,9 +23,7 @@ public record Allocation(
   }
 
   public static RowKey<Allocation> key(long session, ChunkId chunk) {
-    return new RowKey<>(
-        Table.ALLOCATION,
-        new KeyBytes().int64(session).int64(chunk.high()).int64(chunk.low()).build());
+    return new KeyBytes().int64(session).chunk(chunk).key(Table.ALLOCATION);
   }
 
   /// Creates a write handle, which lets the session write an open file even if its mode changes.
@@ -57,11 +55,11 @@ public record Allocation(
   }
 
   public static RowRange<Allocation> all() {
-    return RowRange.all(Table.ALLOCATION, new byte[0]);
+    return RowRange.all(Table.ALLOCATION);
   }
 
   public static RowRange<Allocation> of(long session) {
-    return RowRange.all(Table.ALLOCATION, new KeyBytes().int64(session).build());
+    return new KeyBytes().int64(session).range(Table.ALLOCATION);
   }
 
   @Override

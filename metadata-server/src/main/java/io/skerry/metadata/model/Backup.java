@@ -10,12 +10,12 @@ public record Backup(
     long id, long createdAtMillis, long expiresAtMillis, String createdBy, boolean complete)
     implements Row {
   public static RowKey<Backup> key(long id) {
-    return new RowKey<>(Table.BACKUP, new KeyBytes().int64(id).build());
+    return new KeyBytes().int64(id).key(Table.BACKUP);
   }
 
   /// Returns the range of all backups, oldest first.
   public static RowRange<Backup> all() {
-    return RowRange.all(Table.BACKUP, new byte[0]);
+    return RowRange.all(Table.BACKUP);
   }
 
   /// Returns a copy that is marked complete and expires at `untilMillis`.

@@ -80,11 +80,11 @@ public record Chunk(
   }
 
   public static RowKey<Chunk> key(ChunkId id) {
-    return new RowKey<>(Table.CHUNK, new KeyBytes().int64(id.high()).int64(id.low()).build());
+    return new KeyBytes().chunk(id).key(Table.CHUNK);
   }
 
   public static RowRange<Chunk> all() {
-    return RowRange.all(Table.CHUNK, new byte[0]);
+    return RowRange.all(Table.CHUNK);
   }
 
   /// Returns the range of chunks starting at `id`.

@@ -29,12 +29,7 @@ public record ClusterIdentity(
 
     /// @throws IllegalArgumentException if the number is unknown
     public static OrphanPolicy ofNumber(int number) {
-      for (OrphanPolicy orphanPolicy : values()) {
-        if (orphanPolicy.number == number) {
-          return orphanPolicy;
-        }
-      }
-      throw new IllegalArgumentException("unknown orphan chunk policy " + number);
+      return EnumNumbers.find(values(), OrphanPolicy::number, number, "orphan chunk policy");
     }
   }
 

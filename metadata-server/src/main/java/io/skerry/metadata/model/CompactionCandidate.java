@@ -28,13 +28,11 @@ public record CompactionCandidate(
   }
 
   public static RowKey<CompactionCandidate> key(int namespace, InodeId inode, long region) {
-    return new RowKey<>(
-        Table.COMPACTION_CANDIDATE,
-        new KeyBytes().int32(namespace).int64(inode.value()).int64(region).build());
+    return new KeyBytes().inode(namespace, inode).int64(region).key(Table.COMPACTION_CANDIDATE);
   }
 
   public static RowRange<CompactionCandidate> all() {
-    return RowRange.all(Table.COMPACTION_CANDIDATE, new byte[0]);
+    return RowRange.all(Table.COMPACTION_CANDIDATE);
   }
 
   @Override

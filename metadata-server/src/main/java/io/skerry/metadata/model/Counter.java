@@ -75,12 +75,12 @@ public record Counter(Kind kind, int scope, long value) implements Row {
   }
 
   public static RowKey<Counter> key(Kind kind, int scope) {
-    return new RowKey<>(Table.COUNTER, new KeyBytes().int32(kind.number).int32(scope).build());
+    return new KeyBytes().int32(kind.number).int32(scope).key(Table.COUNTER);
   }
 
   /// Returns the range of counters of one kind, ordered by scope.
   public static RowRange<Counter> of(Kind kind) {
-    return RowRange.all(Table.COUNTER, new KeyBytes().int32(kind.number).build());
+    return new KeyBytes().int32(kind.number).range(Table.COUNTER);
   }
 
   @Override

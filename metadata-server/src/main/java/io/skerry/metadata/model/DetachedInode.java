@@ -6,11 +6,11 @@ import io.skerry.proto.types.InodeId;
 public record DetachedInode(long sequence, int namespace, InodeId inode) implements Row {
 
   public static RowKey<DetachedInode> key(long sequence) {
-    return new RowKey<>(Table.DETACHED, new KeyBytes().int64(sequence).build());
+    return new KeyBytes().int64(sequence).key(Table.DETACHED);
   }
 
   public static RowRange<DetachedInode> all() {
-    return RowRange.all(Table.DETACHED, new byte[0]);
+    return RowRange.all(Table.DETACHED);
   }
 
   /// Returns the range of detached inodes starting at `sequence`.

@@ -14,8 +14,7 @@ public record DirectoryQuota(
     implements Row {
 
   public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
-    return new RowKey<>(
-        Table.DIRECTORY_QUOTA, new KeyBytes().int32(namespace).int64(directory.value()).build());
+    return new KeyBytes().inode(namespace, directory).key(Table.DIRECTORY_QUOTA);
   }
 
   @Override

@@ -12,19 +12,15 @@ public record ExtendedAttribute(int namespace, InodeId inode, String name, byte[
     implements Row {
 
   public static RowKey<ExtendedAttribute> key(int namespace, InodeId inode, String name) {
-    return new RowKey<>(
-        Table.EXTENDED_ATTRIBUTE,
-        new KeyBytes()
-            .int32(namespace)
-            .int64(inode.value())
-            .raw(name.getBytes(StandardCharsets.UTF_8))
-            .build());
+    return new KeyBytes()
+        .inode(namespace, inode)
+        .raw(name.getBytes(StandardCharsets.UTF_8))
+        .key(Table.EXTENDED_ATTRIBUTE);
   }
 
   /// Returns the range of an inode's attributes, in byte order of their names.
   public static RowRange<ExtendedAttribute> of(int namespace, InodeId inode) {
-    return RowRange.all(
-        Table.EXTENDED_ATTRIBUTE, new KeyBytes().int32(namespace).int64(inode.value()).build());
+    return new KeyBytes().inode(namespace, inode).range(Table.EXTENDED_ATTRIBUTE);
   }
 
   @Override

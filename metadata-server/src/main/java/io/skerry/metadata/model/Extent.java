@@ -13,25 +13,24 @@ public record Extent(
     implements Row {
 
   public static RowKey<Extent> key(int namespace, InodeId inode, long offset) {
-    return new RowKey<>(
-        Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).int64(offset).build());
+    return new KeyBytes().inode(namespace, inode).int64(offset).key(Table.EXTENT);
   }
 
   /// Returns the range of a namespace's extents, ordered by inode and offset.
   public static RowRange<Extent> of(int namespace) {
-    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).build());
+    return new KeyBytes().int32(namespace).range(Table.EXTENT);
   }
 
   /// Returns the range of a file's extents, ordered by offset.
   public static RowRange<Extent> of(int namespace, InodeId inode) {
-    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).build());
+    return new KeyBytes().inode(namespace, inode).range(Table.EXTENT);
   }
 
   /// Returns the range of a file's extents that start at or after `offset`.
   public static RowRange<Extent> from(int namespace, InodeId inode, long offset) {
     return new RowRange<>(
         Table.EXTENT,
-        new KeyBytes().int32(namespace).int64(inode.value()).build(),
+        new KeyBytes().inode(namespace, inode).build(),
         key(namespace, inode, offset).bytes());
   }
 
@@ -43,5 +42,16 @@ public record Extent(
   /// Returns the end offset in the file, exclusive.
   public long end() {
     return offset + length;
+  }
+
+  /// Returns the part that maps the file range `[from, to)`, which must lie within this extent.
+  public Extent slice(long from, long to) {
+    int skipped = (int) (from - offset);
+    return new Extent(namespace, inode, from, chunk, chunkOffset + skipped, (int) (to - from));
+  }
+
+  /// Returns a copy for another file and offset.
+  public Extent movedTo(Inode file, long newOffset) {
+    return new Extent(file.namespace(), file.id(), newOffset, chunk, chunkOffset, length);
   }
 }

@@ -59,12 +59,7 @@ public record FeedBatch(
     }
 
     public static Kind ofNumber(int number) {
-      for (Kind kind : values()) {
-        if (kind.number == number) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("unknown event kind " + number);
+      return EnumNumbers.find(values(), Kind::number, number, "event kind");
     }
   }
 
@@ -126,7 +121,7 @@ public record FeedBatch(
   /// Batches are keyed by their last event, so a scan from any event starts at the batch that
   /// contains it.
   public static RowKey<FeedBatch> key(int namespace, long last) {
-    return new RowKey<>(Table.FEED, new KeyBytes().int32(namespace).int64(last).build());
+    return new KeyBytes().int32(namespace).int64(last).key(Table.FEED);
   }
 
   @Override

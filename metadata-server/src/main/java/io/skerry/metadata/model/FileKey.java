@@ -8,7 +8,7 @@ public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, b
     implements Row {
 
   public static RowKey<FileKey> key(int namespace, long id) {
-    return new RowKey<>(Table.FILE_KEY, new KeyBytes().int32(namespace).int64(id).build());
+    return new KeyBytes().int32(namespace).int64(id).key(Table.FILE_KEY);
   }
 
   @Override
@@ -17,7 +17,7 @@ public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, b
   }
 
   public static RowRange<FileKey> of(int namespace) {
-    return RowRange.all(Table.FILE_KEY, new KeyBytes().int32(namespace).build());
+    return new KeyBytes().int32(namespace).range(Table.FILE_KEY);
   }
 
   public FileKey withReferences(long changedChunks, boolean stillUsedByFile) {

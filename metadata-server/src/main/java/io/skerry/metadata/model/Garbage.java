@@ -15,12 +15,11 @@ public record Garbage(ChunkId chunk, int pg, long notBeforeMillis, List<Integer>
   }
 
   public static RowKey<Garbage> key(ChunkId chunk) {
-    return new RowKey<>(
-        Table.GARBAGE, new KeyBytes().int64(chunk.high()).int64(chunk.low()).build());
+    return new KeyBytes().chunk(chunk).key(Table.GARBAGE);
   }
 
   public static RowRange<Garbage> all() {
-    return RowRange.all(Table.GARBAGE, new byte[0]);
+    return RowRange.all(Table.GARBAGE);
   }
 
   @Override

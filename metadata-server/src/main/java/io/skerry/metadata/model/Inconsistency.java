@@ -32,11 +32,11 @@ public record Inconsistency(
   }
 
   public static RowKey<Inconsistency> key(int pg, int node) {
-    return new RowKey<>(Table.INCONSISTENCY, new KeyBytes().int32(pg).int32(node).build());
+    return new KeyBytes().int32(pg).int32(node).key(Table.INCONSISTENCY);
   }
 
   public static RowRange<Inconsistency> all() {
-    return RowRange.all(Table.INCONSISTENCY, new byte[0]);
+    return RowRange.all(Table.INCONSISTENCY);
   }
 
   @Override

@@ -9,8 +9,7 @@ import java.util.Arrays;
 public record InlineBytes(ChunkId chunk, byte[] encrypted) implements Row {
 
   public static RowKey<InlineBytes> key(ChunkId chunk) {
-    return new RowKey<>(
-        Table.INLINE_BYTES, new KeyBytes().int64(chunk.high()).int64(chunk.low()).build());
+    return new KeyBytes().chunk(chunk).key(Table.INLINE_BYTES);
   }
 
   @Override

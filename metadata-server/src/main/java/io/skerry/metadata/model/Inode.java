@@ -73,7 +73,7 @@ public record Inode(
 
   public static RowKey<Inode> key(int namespace, InodeId id) {
     KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES);
-    return new RowKey<>(Table.INODE, key.int32(namespace).int64(id.value()).build());
+    return key.inode(namespace, id).key(Table.INODE);
   }
 
   @Override
@@ -111,143 +111,62 @@ public record Inode(
   }
 
   public Inode withOwnership(Ownership changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        changed,
-        times,
-        size,
-        links,
-        version,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        extras);
+    Copy copy = new Copy();
+    copy.ownership = changed;
+    return copy.build();
   }
 
   public Inode withTimes(Times changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        changed,
-        size,
-        links,
-        version,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        extras);
+    Copy copy = new Copy();
+    copy.times = changed;
+    return copy.build();
   }
 
   public Inode withParent(InodeId changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        links,
-        version,
-        changed.value(),
-        linkTarget,
-        fileKey,
-        children,
-        extras);
+    Copy copy = new Copy();
+    copy.parent = changed.value();
+    return copy.build();
   }
 
   /// Returns a copy with another primary link. Directory 0 and an empty name mean no link.
   public Inode withName(long directory, String changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        links,
-        version,
-        directory,
-        linkTarget,
-        fileKey,
-        children,
-        extras.withName(changed));
+    Copy copy = new Copy();
+    copy.parent = directory;
+    copy.extras = extras.withName(changed);
+    return copy.build();
   }
 
   public Inode withLinks(int changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        changed,
-        version,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        extras);
+    Copy copy = new Copy();
+    copy.links = changed;
+    return copy.build();
   }
 
   /// Returns a copy with another key for future chunks.
   public Inode withFileKey(long changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        links,
-        version,
-        parent,
-        linkTarget,
-        changed,
-        children,
-        extras.withKeyExposed(false));
+    Copy copy = new Copy();
+    copy.fileKey = changed;
+    copy.extras = extras.withKeyExposed(false);
+    return copy.build();
   }
 
   /// Returns a copy with new entry and link counts, and with mtime and ctime set to `nanos`.
   public Inode withChildren(long changed, int changedLinks, long nanos) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        new Times(times.atimeNanos, nanos, nanos),
-        size,
-        changedLinks,
-        version,
-        parent,
-        linkTarget,
-        fileKey,
-        changed,
-        extras);
+    Copy copy = new Copy();
+    copy.times = new Times(times.atimeNanos, nanos, nanos);
+    copy.links = changedLinks;
+    copy.children = changed;
+    return copy.build();
   }
 
   /// Returns a copy with the next data version and the given size and timestamps.
   public Inode withContent(long changedSize, long mtimeNanos, long ctimeNanos) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        new Times(times.atimeNanos, mtimeNanos, ctimeNanos),
-        changedSize,
-        links,
-        version + 1,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        extras.withAppends(0));
+    Copy copy = new Copy();
+    copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
+    copy.size = changedSize;
+    copy.version = version + 1;
+    copy.extras = extras.withAppends(0);
+    return copy.build();
   }
 
   /// Like {@link #withContent}, for a change that only appends.
@@ -264,37 +183,16 @@ public record Inode(
 
   /// Returns a copy with a version that does not count as an extension of any earlier one.
   public Inode withVersion(long changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        links,
-        changed,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        extras.withAppends(0));
+    Copy copy = new Copy();
+    copy.version = changed;
+    copy.extras = extras.withAppends(0);
+    return copy.build();
   }
 
   public Inode withExtras(InodeExtras changed) {
-    return new Inode(
-        namespace,
-        id,
-        type,
-        ownership,
-        times,
-        size,
-        links,
-        version,
-        parent,
-        linkTarget,
-        fileKey,
-        children,
-        changed);
+    Copy copy = new Copy();
+    copy.extras = changed;
+    return copy.build();
   }
 
   /// Returns a copy that records that the same data now resides in other chunks.
@@ -304,5 +202,35 @@ public record Inode(
 
   public Inode withCtime(long nanos) {
     return withTimes(new Times(times.atimeNanos, times.mtimeNanos, nanos));
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    Ownership ownership = ownership();
+    Times times = times();
+    long size = size();
+    int links = links();
+    long version = version();
+    long parent = parent();
+    long fileKey = fileKey();
+    long children = children();
+    InodeExtras extras = extras();
+
+    Inode build() {
+      return new Inode(
+          namespace,
+          id,
+          type,
+          ownership,
+          times,
+          size,
+          links,
+          version,
+          parent,
+          linkTarget,
+          fileKey,
+          children,
+          extras);
+    }
   }
 }

@@ -35,152 +35,91 @@ public record InodeExtras(
   }
 
   public InodeExtras withAcl(long changed) {
-    return new InodeExtras(
-        device,
-        changed,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.acl = changed;
+    return copy.build();
   }
 
   public InodeExtras withDefaultAcl(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        changed,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.defaultAcl = changed;
+    return copy.build();
   }
 
   public InodeExtras withAttributeBytes(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        changed,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.attributeBytes = changed;
+    return copy.build();
   }
 
   InodeExtras withName(String changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        changed,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.name = changed;
+    return copy.build();
   }
 
   public InodeExtras withTrashWatermark(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        changed,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.trashWatermark = changed;
+    return copy.build();
   }
 
   public InodeExtras withQuota(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        changed,
-        layout,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.quota = changed;
+    return copy.build();
   }
 
   public InodeExtras withKeyExposed(boolean changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        changed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.keyExposed = changed;
+    return copy.build();
   }
 
   InodeExtras withNextLayout() {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout + 1,
-        keyExposed,
-        appends,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.layout = layout + 1;
+    return copy.build();
   }
 
   InodeExtras withAppends(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        changed,
-        holeBytes);
+    Copy copy = new Copy();
+    copy.appends = changed;
+    return copy.build();
   }
 
   public InodeExtras withHoleBytes(long changed) {
-    return new InodeExtras(
-        device,
-        acl,
-        defaultAcl,
-        attributeBytes,
-        name,
-        trashWatermark,
-        quota,
-        layout,
-        keyExposed,
-        appends,
-        changed);
+    Copy copy = new Copy();
+    copy.holeBytes = changed;
+    return copy.build();
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    long acl = acl();
+    long defaultAcl = defaultAcl();
+    long attributeBytes = attributeBytes();
+    String name = name();
+    long trashWatermark = trashWatermark();
+    long quota = quota();
+    long layout = layout();
+    boolean keyExposed = keyExposed();
+    long appends = appends();
+    long holeBytes = holeBytes();
+
+    InodeExtras build() {
+      return new InodeExtras(
+          device,
+          acl,
+          defaultAcl,
+          attributeBytes,
+          name,
+          trashWatermark,
+          quota,
+          layout,
+          keyExposed,
+          appends,
+          holeBytes);
+    }
   }
 }

@@ -44,9 +44,6 @@ public enum Job {
 
   /// @throws IllegalArgumentException if no job has this number
   public static Job ofNumber(int number) {
-    return Stream.of(values())
-        .filter(job -> job.number == number)
-        .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("unknown job " + number));
+    return EnumNumbers.find(values(), Job::number, number, "job");
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.model;
 
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.InodeId;
 import java.util.Arrays;
 
 /// Builds big-endian row keys.
@@ -28,11 +30,28 @@ final class KeyBytes {
     return int32((int) (value >>> 32)).int32((int) value);
   }
 
+  KeyBytes inode(int namespace, InodeId id) {
+    return int32(namespace).int64(id.value());
+  }
+
+  KeyBytes chunk(ChunkId id) {
+    return int64(id.high()).int64(id.low());
+  }
+
   KeyBytes raw(byte[] tail) {
     ensureCapacity(tail.length);
     System.arraycopy(tail, 0, bytes, length, tail.length);
     length += tail.length;
     return this;
+  }
+
+  <R extends Row> RowKey<R> key(Table table) {
+    return new RowKey<>(table, build());
+  }
+
+  /// Returns the range of rows that have these bytes as a prefix.
+  <R extends Row> RowRange<R> range(Table table) {
+    return RowRange.all(table, build());
   }
 
   byte[] build() {

@@ -12,19 +12,15 @@ public record LinkName(int namespace, InodeId inode, InodeId parent, Name name) 
 
   /// Returns the range of a file's links other than the primary one.
   public static RowRange<LinkName> of(int namespace, InodeId inode) {
-    return RowRange.all(
-        Table.LINK_NAME, new KeyBytes().int32(namespace).int64(inode.value()).build());
+    return new KeyBytes().inode(namespace, inode).range(Table.LINK_NAME);
   }
 
   @Override
   public RowKey<LinkName> key() {
-    return new RowKey<>(
-        Table.LINK_NAME,
-        new KeyBytes()
-            .int32(namespace)
-            .int64(inode.value())
-            .int64(parent.value())
-            .raw(name.utf8())
-            .build());
+    return new KeyBytes()
+        .inode(namespace, inode)
+        .int64(parent.value())
+        .raw(name.utf8())
+        .key(Table.LINK_NAME);
   }
 }

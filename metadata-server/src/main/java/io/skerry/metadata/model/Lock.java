@@ -37,12 +37,7 @@ public record Lock(
     }
 
     public static Kind ofNumber(int number) {
-      for (Kind kind : values()) {
-        if (kind.number == number) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("unknown lock kind " + number);
+      return EnumNumbers.find(values(), Kind::number, number, "lock kind");
     }
   }
 
@@ -79,27 +74,23 @@ public record Lock(
   }
 
   public static RowKey<Lock> key(int namespace, InodeId inode, Owner owner, long start) {
-    return new RowKey<>(
-        Table.LOCK,
-        new KeyBytes()
-            .int32(namespace)
-            .int64(inode.value())
-            .int64(owner.session)
-            .int32(owner.kind.number)
-            .int64(owner.number)
-            .int64(start)
-            .build());
+    return new KeyBytes()
+        .inode(namespace, inode)
+        .int64(owner.session)
+        .int32(owner.kind.number)
+        .int64(owner.number)
+        .int64(start)
+        .key(Table.LOCK);
   }
 
   /// Returns the range of all locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode) {
-    return RowRange.all(Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).build());
+    return new KeyBytes().inode(namespace, inode).range(Table.LOCK);
   }
 
   /// Returns the range of one session's locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode, long session) {
-    return RowRange.all(
-        Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).int64(session).build());
+    return new KeyBytes().inode(namespace, inode).int64(session).range(Table.LOCK);
   }
 
   /// Returns whether this lock blocks the given request on the same file.

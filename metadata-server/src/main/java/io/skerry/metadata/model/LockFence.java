@@ -12,11 +12,11 @@ public record LockFence(long session, long number, int namespace, InodeId inode,
     implements Row {
 
   public static RowKey<LockFence> key(long session, long number) {
-    return new RowKey<>(Table.LOCK_FENCE, new KeyBytes().int64(session).int64(number).build());
+    return new KeyBytes().int64(session).int64(number).key(Table.LOCK_FENCE);
   }
 
   public static RowRange<LockFence> of(long session) {
-    return RowRange.all(Table.LOCK_FENCE, new KeyBytes().int64(session).build());
+    return new KeyBytes().int64(session).range(Table.LOCK_FENCE);
   }
 
   @Override

@@ -29,11 +29,11 @@ public record MetadataGroup(int number, List<String> initialVoters, List<String>
   }
 
   public static RowKey<MetadataGroup> key(int number) {
-    return new RowKey<>(Table.METADATA_GROUP, new KeyBytes().int32(number).build());
+    return new KeyBytes().int32(number).key(Table.METADATA_GROUP);
   }
 
   public static RowRange<MetadataGroup> all() {
-    return RowRange.all(Table.METADATA_GROUP, new byte[0]);
+    return RowRange.all(Table.METADATA_GROUP);
   }
 
   @Override

@@ -14,17 +14,15 @@ public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace) i
   }
 
   public static RowKey<MissingReplica> key(int node, int pg, ChunkId chunk) {
-    return new RowKey<>(
-        Table.MISSING_REPLICA,
-        new KeyBytes().int32(node).int32(pg).int64(chunk.high()).int64(chunk.low()).build());
+    return new KeyBytes().int32(node).int32(pg).chunk(chunk).key(Table.MISSING_REPLICA);
   }
 
   public static RowRange<MissingReplica> of(int node) {
-    return RowRange.all(Table.MISSING_REPLICA, new KeyBytes().int32(node).build());
+    return new KeyBytes().int32(node).range(Table.MISSING_REPLICA);
   }
 
   public static RowRange<MissingReplica> of(int node, int pg) {
-    return RowRange.all(Table.MISSING_REPLICA, new KeyBytes().int32(node).int32(pg).build());
+    return new KeyBytes().int32(node).int32(pg).range(Table.MISSING_REPLICA);
   }
 
   /// Returns the range of a node's missing replicas in a placement group, starting at `chunk`.
@@ -34,7 +32,7 @@ public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace) i
   }
 
   public static RowRange<MissingReplica> all() {
-    return RowRange.all(Table.MISSING_REPLICA, new byte[0]);
+    return RowRange.all(Table.MISSING_REPLICA);
   }
 
   @Override

@@ -149,20 +149,10 @@ public record Namespace(
   }
 
   public Namespace withKey(byte[] wrapped, int version) {
-    return new Namespace(
-        id,
-        name,
-        uid,
-        gid,
-        mode,
-        group,
-        policy,
-        wrapped,
-        version,
-        quota,
-        trashSeconds,
-        leaderSite,
-        roles);
+    Copy copy = new Copy();
+    copy.wrappedKey = wrapped;
+    copy.keyVersion = version;
+    return copy.build();
   }
 
   /// Returns whether the key was destroyed, after which no data can be read or written.
@@ -171,54 +161,23 @@ public record Namespace(
   }
 
   private Namespace with(Policy newPolicy, Quota limits, long trash) {
-    return new Namespace(
-        id,
-        name,
-        uid,
-        gid,
-        mode,
-        group,
-        newPolicy,
-        wrappedKey,
-        keyVersion,
-        limits,
-        trash,
-        leaderSite,
-        roles);
+    Copy copy = new Copy();
+    copy.policy = newPolicy;
+    copy.quota = limits;
+    copy.trashSeconds = trash;
+    return copy.build();
   }
 
   public Namespace withLeaderSite(String changed) {
-    return new Namespace(
-        id,
-        name,
-        uid,
-        gid,
-        mode,
-        group,
-        policy,
-        wrappedKey,
-        keyVersion,
-        quota,
-        trashSeconds,
-        changed,
-        roles);
+    Copy copy = new Copy();
+    copy.leaderSite = changed;
+    return copy.build();
   }
 
   public Namespace withRoles(Roles changed) {
-    return new Namespace(
-        id,
-        name,
-        uid,
-        gid,
-        mode,
-        group,
-        policy,
-        wrappedKey,
-        keyVersion,
-        quota,
-        trashSeconds,
-        leaderSite,
-        changed);
+    Copy copy = new Copy();
+    copy.roles = changed;
+    return copy.build();
   }
 
   public Namespace withInlineBytes(int changed) {
@@ -244,11 +203,11 @@ public record Namespace(
   }
 
   public static RowKey<Namespace> key(int id) {
-    return new RowKey<>(Table.NAMESPACE, new KeyBytes().int32(id).build());
+    return new KeyBytes().int32(id).key(Table.NAMESPACE);
   }
 
   public static RowRange<Namespace> all() {
-    return RowRange.all(Table.NAMESPACE, new byte[0]);
+    return RowRange.all(Table.NAMESPACE);
   }
 
   @Override
@@ -282,5 +241,33 @@ public record Namespace(
   @Override
   public String toString() {
     return "Namespace[" + id + " " + name + "]";
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    Policy policy = policy();
+    byte[] wrappedKey = wrappedKey();
+    int keyVersion = keyVersion();
+    Quota quota = quota();
+    long trashSeconds = trashSeconds();
+    String leaderSite = leaderSite();
+    Roles roles = roles();
+
+    Namespace build() {
+      return new Namespace(
+          id,
+          name,
+          uid,
+          gid,
+          mode,
+          group,
+          policy,
+          wrappedKey,
+          keyVersion,
+          quota,
+          trashSeconds,
+          leaderSite,
+          roles);
+    }
   }
 }

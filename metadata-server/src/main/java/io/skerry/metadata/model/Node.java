@@ -48,12 +48,7 @@ public record Node(
 
     /// @throws IllegalArgumentException if the number is unknown
     public static AdminState ofNumber(int number) {
-      for (AdminState adminState : values()) {
-        if (adminState.number == number) {
-          return adminState;
-        }
-      }
-      throw new IllegalArgumentException("unknown node admin state " + number);
+      return EnumNumbers.find(values(), AdminState::number, number, "node admin state");
     }
   }
 
@@ -91,11 +86,11 @@ public record Node(
   }
 
   public static RowKey<Node> key(int id) {
-    return new RowKey<>(Table.NODE, new KeyBytes().int32(id).build());
+    return new KeyBytes().int32(id).key(Table.NODE);
   }
 
   public static RowRange<Node> all() {
-    return RowRange.all(Table.NODE, new byte[0]);
+    return RowRange.all(Table.NODE);
   }
 
   @Override
@@ -156,5 +151,9 @@ public record Node(
   /// Returns the principal name in the node's certificate.
   public String principal() {
     return role.label() + '/' + name;
+  }
+
+  public boolean isRemoved() {
+    return adminState == AdminState.REMOVED;
   }
 }

@@ -19,12 +19,12 @@ public record OutcomeRecord(
 
   public static RowKey<OutcomeRecord> key(long session, long number) {
     KeyBytes key = new KeyBytes(2 * Long.BYTES);
-    return new RowKey<>(Table.OUTCOME, key.int64(session).int64(number).build());
+    return key.int64(session).int64(number).key(Table.OUTCOME);
   }
 
   /// Returns the range of a session's outcomes, ordered by request number.
   public static RowRange<OutcomeRecord> of(long session) {
-    return RowRange.all(Table.OUTCOME, new KeyBytes().int64(session).build());
+    return new KeyBytes().int64(session).range(Table.OUTCOME);
   }
 
   /// Returns the range of a session's outcomes starting at request `number`.

@@ -38,12 +38,7 @@ public record Peer(
 
     /// @throws IllegalArgumentException if no state has this number
     public static State ofNumber(int number) {
-      for (State state : values()) {
-        if (state.number == number) {
-          return state;
-        }
-      }
-      throw new IllegalArgumentException("unknown metadata server state " + number);
+      return EnumNumbers.find(values(), State::number, number, "metadata server state");
     }
   }
 
@@ -52,7 +47,7 @@ public record Peer(
   }
 
   public static RowRange<Peer> all() {
-    return RowRange.all(Table.PEER, new byte[0]);
+    return RowRange.all(Table.PEER);
   }
 
   @Override

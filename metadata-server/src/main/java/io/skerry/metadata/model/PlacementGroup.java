@@ -73,12 +73,7 @@ public record PlacementGroup(
 
     /// @throws IllegalArgumentException if no state has this number
     public static State ofNumber(int number) {
-      for (State state : values()) {
-        if (state.number == number) {
-          return state;
-        }
-      }
-      throw new IllegalArgumentException("unknown member state " + number);
+      return EnumNumbers.find(values(), State::number, number, "member state");
     }
   }
 
@@ -92,11 +87,11 @@ public record PlacementGroup(
   }
 
   public static RowKey<PlacementGroup> key(int id) {
-    return new RowKey<>(Table.PLACEMENT_GROUP, new KeyBytes().int32(id).build());
+    return new KeyBytes().int32(id).key(Table.PLACEMENT_GROUP);
   }
 
   public static RowRange<PlacementGroup> all() {
-    return RowRange.all(Table.PLACEMENT_GROUP, new byte[0]);
+    return RowRange.all(Table.PLACEMENT_GROUP);
   }
 
   @Override

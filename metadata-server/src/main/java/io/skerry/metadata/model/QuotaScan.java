@@ -10,17 +10,15 @@ import java.util.Optional;
 /// @param after the last entry already scanned
 public record QuotaScan(int namespace, InodeId directory, Optional<Name> after) implements Row {
   public static RowRange<QuotaScan> of(int namespace) {
-    return RowRange.all(Table.QUOTA_SCAN, new KeyBytes().int32(namespace).build());
+    return new KeyBytes().int32(namespace).range(Table.QUOTA_SCAN);
   }
 
   @Override
   public RowKey<QuotaScan> key() {
-    return new RowKey<>(
-        Table.QUOTA_SCAN, new KeyBytes().int32(namespace).int64(directory.value()).build());
+    return new KeyBytes().inode(namespace, directory).key(Table.QUOTA_SCAN);
   }
 
   public RowRange<Dentry> remainingEntries() {
-    RowRange<Dentry> all = Dentry.of(namespace, directory);
-    return after.map(name -> all.after(Dentry.key(namespace, directory, name))).orElse(all);
+    return Dentry.after(namespace, directory, after);
   }
 }

@@ -10,13 +10,11 @@ import io.skerry.proto.types.ChunkId;
 public record RetainedChunk(long newestBackup, ChunkId chunk) implements Row {
   /// Returns the range of all retained chunks, ordered by `newestBackup`.
   public static RowRange<RetainedChunk> all() {
-    return RowRange.all(Table.RETAINED_CHUNK, new byte[0]);
+    return RowRange.all(Table.RETAINED_CHUNK);
   }
 
   @Override
   public RowKey<RetainedChunk> key() {
-    return new RowKey<>(
-        Table.RETAINED_CHUNK,
-        new KeyBytes().int64(newestBackup).int64(chunk.high()).int64(chunk.low()).build());
+    return new KeyBytes().int64(newestBackup).chunk(chunk).key(Table.RETAINED_CHUNK);
   }
 }

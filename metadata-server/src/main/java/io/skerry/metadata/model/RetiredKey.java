@@ -9,16 +9,16 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record RetiredKey(int namespace, int version, byte[] wrapped) implements Row {
   public static RowKey<RetiredKey> key(int namespace, int version) {
-    return new RowKey<>(Table.RETIRED_KEY, new KeyBytes().int32(namespace).int32(version).build());
+    return new KeyBytes().int32(namespace).int32(version).key(Table.RETIRED_KEY);
   }
 
   public static RowRange<RetiredKey> all() {
-    return RowRange.all(Table.RETIRED_KEY, new byte[0]);
+    return RowRange.all(Table.RETIRED_KEY);
   }
 
   /// Returns the range of a namespace's retired keys, oldest first.
   public static RowRange<RetiredKey> of(int namespace) {
-    return RowRange.all(Table.RETIRED_KEY, new KeyBytes().int32(namespace).build());
+    return new KeyBytes().int32(namespace).range(Table.RETIRED_KEY);
   }
 
   public boolean isDestroyed() {

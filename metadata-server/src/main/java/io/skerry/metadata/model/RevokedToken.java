@@ -7,12 +7,12 @@ import java.nio.charset.StandardCharsets;
 public record RevokedToken(long atMillis, String id) implements Row {
   /// Returns the range of all revoked tokens, oldest first.
   public static RowRange<RevokedToken> all() {
-    return RowRange.all(Table.REVOKED_TOKEN, new byte[0]);
+    return RowRange.all(Table.REVOKED_TOKEN);
   }
 
   @Override
   public RowKey<RevokedToken> key() {
     byte[] name = id.getBytes(StandardCharsets.US_ASCII);
-    return new RowKey<>(Table.REVOKED_TOKEN, new KeyBytes().int64(atMillis).raw(name).build());
+    return new KeyBytes().int64(atMillis).raw(name).key(Table.REVOKED_TOKEN);
   }
 }

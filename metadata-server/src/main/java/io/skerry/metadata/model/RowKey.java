@@ -1,6 +1,7 @@
 package io.skerry.metadata.model;
 
 import java.util.Arrays;
+import java.util.HexFormat;
 
 /// The key of a row: a table and bytes that define the scan order. Built by the rows' `key`
 /// methods. All layouts are big-endian and fixed-width, except for a trailing name.
@@ -69,10 +70,6 @@ public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
 
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder(table.name()).append(':');
-    for (byte b : bytes) {
-      text.append(Character.forDigit(b >> 4 & 15, 16)).append(Character.forDigit(b & 15, 16));
-    }
-    return text.toString();
+    return table.name() + ':' + HexFormat.of().formatHex(bytes);
   }
 }

@@ -8,6 +8,11 @@ import java.util.Arrays;
 /// @param from the inclusive start key, at or after the prefix
 @SuppressWarnings("ArrayRecordComponent") // the arrays are never mutated
 public record RowRange<R extends Row>(Table table, byte[] prefix, byte[] from) {
+  /// Returns the range of all rows of a table.
+  public static <R extends Row> RowRange<R> all(Table table) {
+    return all(table, new byte[0]);
+  }
+
   /// Returns the range of all rows with the prefix.
   public static <R extends Row> RowRange<R> all(Table table, byte[] prefix) {
     return new RowRange<>(table, prefix, prefix);

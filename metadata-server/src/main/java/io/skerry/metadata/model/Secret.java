@@ -25,22 +25,17 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
     }
 
     public static Kind ofNumber(int number) {
-      for (Kind kind : values()) {
-        if (kind.number == number) {
-          return kind;
-        }
-      }
-      throw new IllegalArgumentException("unknown secret kind " + number);
+      return EnumNumbers.find(values(), Kind::number, number, "secret kind");
     }
   }
 
   public static RowKey<Secret> key(Kind kind, int version) {
-    return new RowKey<>(Table.SECRET, new KeyBytes().int32(kind.number).int32(version).build());
+    return new KeyBytes().int32(kind.number).int32(version).key(Table.SECRET);
   }
 
   /// Returns the range of all versions of a secret, oldest first.
   public static RowRange<Secret> of(Kind kind) {
-    return RowRange.all(Table.SECRET, new KeyBytes().int32(kind.number).build());
+    return new KeyBytes().int32(kind.number).range(Table.SECRET);
   }
 
   @Override

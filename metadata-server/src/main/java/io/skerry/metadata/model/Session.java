@@ -42,11 +42,11 @@ public record Session(
   }
 
   public static RowKey<Session> key(long id) {
-    return new RowKey<>(Table.SESSION, new KeyBytes().int64(id).build());
+    return new KeyBytes().int64(id).key(Table.SESSION);
   }
 
   public static RowRange<Session> all() {
-    return RowRange.all(Table.SESSION, new byte[0]);
+    return RowRange.all(Table.SESSION);
   }
 
   public Session withPrincipal(String other) {

@@ -18,11 +18,11 @@ public record Sweep(int pg, int node, int since, ChunkId cursor, boolean needsRe
   }
 
   public static RowKey<Sweep> key(int pg, int node) {
-    return new RowKey<>(Table.SWEEP, new KeyBytes().int32(pg).int32(node).build());
+    return new KeyBytes().int32(pg).int32(node).key(Table.SWEEP);
   }
 
   public static RowRange<Sweep> all() {
-    return RowRange.all(Table.SWEEP, new byte[0]);
+    return RowRange.all(Table.SWEEP);
   }
 
   @Override

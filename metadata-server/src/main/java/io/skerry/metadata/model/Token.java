@@ -44,7 +44,7 @@ public record Token(
   }
 
   public static RowRange<Token> all() {
-    return RowRange.all(Table.TOKEN, new byte[0]);
+    return RowRange.all(Table.TOKEN);
   }
 
   public Token usedBy(Use applicant) {

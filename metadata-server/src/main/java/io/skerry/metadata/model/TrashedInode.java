@@ -21,7 +21,7 @@ public record TrashedInode(
     implements Row {
 
   public static RowKey<TrashedInode> key(int namespace, long number) {
-    return new RowKey<>(Table.TRASH, new KeyBytes().int32(namespace).int64(number).build());
+    return new KeyBytes().int32(namespace).int64(number).key(Table.TRASH);
   }
 
   /// Returns the range of a namespace's trash entries after `number`, oldest first.

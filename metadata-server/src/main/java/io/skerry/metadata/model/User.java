@@ -46,12 +46,11 @@ public record User(
   }
 
   public static RowKey<User> key(String name) {
-    return new RowKey<>(
-        Table.USER, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).build());
+    return new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).key(Table.USER);
   }
 
   public static RowRange<User> all() {
-    return RowRange.all(Table.USER, new byte[0]);
+    return RowRange.all(Table.USER);
   }
 
   @Override

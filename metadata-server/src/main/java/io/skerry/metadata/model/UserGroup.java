@@ -6,12 +6,11 @@ import java.nio.charset.StandardCharsets;
 public record UserGroup(String name, int gid) implements Row {
 
   public static RowKey<UserGroup> key(String name) {
-    return new RowKey<>(
-        Table.USER_GROUP, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).build());
+    return new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).key(Table.USER_GROUP);
   }
 
   public static RowRange<UserGroup> all() {
-    return RowRange.all(Table.USER_GROUP, new byte[0]);
+    return RowRange.all(Table.USER_GROUP);
   }
 
   @Override

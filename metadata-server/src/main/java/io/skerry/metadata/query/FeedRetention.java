@@ -21,12 +21,8 @@ public record FeedRetention(long ageNanos, long events) {
   public record Bounds(long trimmed, long last) {
     public static Bounds of(StateReader state, int namespace) {
       return new Bounds(
-          counterValue(state, Counter.Kind.FEED_TRIMMED, namespace),
-          counterValue(state, Counter.Kind.FEED, namespace));
-    }
-
-    private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
-      return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
+          state.counter(Counter.Kind.FEED_TRIMMED, namespace),
+          state.counter(Counter.Kind.FEED, namespace));
     }
 
     public long size() {

@@ -25,25 +25,18 @@ public record FileSystemSpace(int namespace) {
       Namespace.Quota quota) {}
 
   public Space execute(StateReader state) throws RejectedException {
-    Namespace row =
-        state
-            .get(Namespace.key(namespace))
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+    Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
     Set<Integer> members = new TreeSet<>();
-    state
-        .scan(PlacementGroup.all(), Integer.MAX_VALUE)
-        .forEach(group -> members.addAll(group.writers()));
+    state.scanAll(PlacementGroup.all()).forEach(group -> members.addAll(group.writers()));
     List<Node> nodes =
-        state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .filter(node -> members.contains(node.id()))
-            .toList();
+        state.scanAll(Node.all()).stream().filter(node -> members.contains(node.id())).toList();
     SiteReplicas sites = row.policy().sites();
     return new Space(
         usable(nodes, sites, node -> node.space().capacityBytes()),
         usable(nodes, sites, node -> node.up() ? node.space().freeBytes() : 0),
         row.policy().replicas(),
-        counterValue(state, Counter.Kind.INODES_LIVE),
-        counterValue(state, Counter.Kind.BYTES_LIVE),
+        state.counter(Counter.Kind.INODES_LIVE, namespace),
+        state.counter(Counter.Kind.BYTES_LIVE, namespace),
         row.quota());
   }
 
@@ -61,9 +54,5 @@ public record FileSystemSpace(int namespace) {
       perReplica = perReplica == 0 || (atSite > 0 && atSite < perReplica) ? atSite : perReplica;
     }
     return perReplica * sites.replicaSites().size();
-  }
-
-  private long counterValue(StateReader state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

@@ -5,12 +5,12 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +45,7 @@ public record ListDirectory(
   /// Resolves the directory and checks that the caller may list it.
   public Inode directory(StateReader state) throws RejectedException {
     Inode directory = new PathWalk(state, caller).resolve(target);
-    if (!directory.isDirectory()) {
-      throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
-    }
+    FileTypeChecks.requireDirectory(directory);
     // POSIX requires read permission for names, and search permission as well for attributes.
     int search = namesOnly ? 0 : Permissions.EXECUTE;
     Permissions.require(state, caller, directory, Permissions.READ | search);
@@ -56,12 +54,8 @@ public record ListDirectory(
 
   /// Reads the page without checking permissions. The result does not depend on the caller.
   public Page page(StateReader state, Inode directory) {
-    int pageSize = Math.max(1, Math.min(limit, MAX_LIMIT));
-    RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
-    RowRange<Dentry> range =
-        after.isEmpty()
-            ? all
-            : all.after(Dentry.key(directory.namespace(), directory.id(), after.get()));
+    int pageSize = Math.clamp(limit, 1, MAX_LIMIT);
+    RowRange<Dentry> range = Dentry.after(directory.namespace(), directory.id(), after);
     List<Dentry> rows = state.scan(range, pageSize + 1);
     List<Dentry> page = rows.subList(0, Math.min(pageSize, rows.size()));
     return new Page(entries(state, page), rows.size() > pageSize);
@@ -69,7 +63,7 @@ public record ListDirectory(
 
   private static List<Entry> entries(StateReader state, List<Dentry> page) {
     List<RowKey<Inode>> keys = new ArrayList<>(page.size());
-    page.forEach(row -> keys.add(Inode.key(row.namespace(), row.child())));
+    page.forEach(row -> keys.add(row.childKey()));
     List<Optional<Inode>> inodes = state.getAll(keys);
     List<Entry> entries = new ArrayList<>(page.size());
     for (int i = 0; i < page.size(); i++) {

@@ -33,10 +33,10 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
   public record Page(List<Entry> entries, long next) {}
 
   public Page execute(StateReader state) {
-    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED);
-    long high = Math.min(before - 1, counterValue(state, Counter.Kind.TRASH));
+    long trimmed = state.counter(Counter.Kind.TRASH_TRIMMED, namespace);
+    long high = Math.min(before - 1, state.counter(Counter.Kind.TRASH, namespace));
     long end = Math.max(trimmed, high - MAX_EXAMINED);
-    int pageSize = Math.max(1, Math.min(limit, MAX_LIMIT));
+    int pageSize = Math.clamp(limit, 1, MAX_LIMIT);
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
     List<Entry> entries = new ArrayList<>();
     while (high > end) {
@@ -72,9 +72,5 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
         .get(Inode.key(namespace, row.inode()))
         .filter(inode -> permissions.canList(row, inode))
         .map(inode -> new Entry(row, inode, originalPath, inPlace));
-  }
-
-  private long counterValue(StateReader state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

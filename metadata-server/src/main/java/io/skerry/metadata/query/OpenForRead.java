@@ -85,8 +85,8 @@ public record OpenForRead(
   /// Chunks have no back references to files, so erasure coding changes it for every file in the
   /// namespace.
   public static long layout(StateReader state, Inode file) {
-    RowKey<Counter> coded = Counter.key(Counter.Kind.ERASURE_CODED_BYTES, file.namespace());
-    return file.extras().layout() + (state.get(coded).map(Counter::value).orElse(0L) << 16);
+    long coded = state.counter(Counter.Kind.ERASURE_CODED_BYTES, file.namespace());
+    return file.extras().layout() + (coded << 16);
   }
 
   public Content execute(StateReader state) throws RejectedException {
@@ -95,7 +95,7 @@ public record OpenForRead(
     if (expectedVersion != 0 && !file.extendsVersion(expectedVersion)) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    int limit = Math.max(1, Math.min(maxExtents, MAX_EXTENTS));
+    int limit = Math.clamp(maxExtents, 1, MAX_EXTENTS);
     List<Extent> extents = extents(state, file, limit + 1);
     boolean more = extents.size() > limit;
     return content(state, file, more ? extents.subList(0, limit) : extents, more);
@@ -103,10 +103,7 @@ public record OpenForRead(
 
   private Inode file(StateReader state) throws RejectedException {
     if (alreadyOpen) {
-      return state
-          .get(Inode.key(target.namespace(), target.base()))
-          .filter(Inode::isAccessibleById)
-          .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+      return state.requireAccessible(target.namespace(), target.base());
     }
     return new PathWalk(state, caller).resolveToContinueReading(target);
   }

@@ -27,8 +27,7 @@ public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<
     ExtendedAttributes.requireName(name.get());
     Permissions.require(state, caller, inode, Permissions.READ);
     return List.of(
-        state
-            .get(ExtendedAttribute.key(inode.namespace(), inode.id(), name.get()))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NO_DATA)));
+        state.require(
+            ExtendedAttribute.key(inode.namespace(), inode.id(), name.get()), ErrorCode.NO_DATA));
   }
 }

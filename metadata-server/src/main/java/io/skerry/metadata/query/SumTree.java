@@ -2,7 +2,6 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -63,11 +62,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
 
     Optional<Dentry> next(StateReader state) {
       if (page.isEmpty()) {
-        RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
-        RowRange<Dentry> rest =
-            last.map(name -> all.after(Dentry.key(directory.namespace(), directory.id(), name)))
-                .orElse(all);
-        page.addAll(state.scan(rest, PAGE));
+        page.addAll(state.scan(Dentry.after(directory.namespace(), directory.id(), last), PAGE));
       }
       Optional<Dentry> next = Optional.ofNullable(page.poll());
       next.ifPresent(entry -> last = Optional.of(entry.name()));
@@ -135,7 +130,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
     }
 
     private Inode child(Dentry entry) {
-      return state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+      return state.get(entry.childKey()).orElseThrow();
     }
 
     private boolean canList(Inode directory) {

@@ -29,7 +29,7 @@ public record UnauthorizedLocks(
 
   public Set<Long> execute(StateReader state) {
     Set<Long> sessions = new TreeSet<>();
-    RowRange<LockFence> remaining = RowRange.all(Table.LOCK_FENCE, new byte[0]);
+    RowRange<LockFence> remaining = RowRange.all(Table.LOCK_FENCE);
     while (true) {
       List<LockFence> page = state.scan(remaining, PAGE);
       page.stream()

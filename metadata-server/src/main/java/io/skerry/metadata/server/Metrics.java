@@ -180,7 +180,7 @@ final class Metrics implements AutoCloseable {
 
   private static double inlineBytes(GroupReplica replica) {
     try (View view = replica.appliedView()) {
-      return view.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
+      return view.counter(Counter.Kind.INLINE_BYTES, 0);
     }
   }
 

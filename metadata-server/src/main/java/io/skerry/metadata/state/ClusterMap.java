@@ -12,8 +12,6 @@ public record ClusterMap(List<Node> nodes, List<PlacementGroup> groups) {
   }
 
   public static ClusterMap of(StateReader state) {
-    return new ClusterMap(
-        state.scan(Node.all(), Integer.MAX_VALUE),
-        state.scan(PlacementGroup.all(), Integer.MAX_VALUE));
+    return new ClusterMap(state.scanAll(Node.all()), state.scanAll(PlacementGroup.all()));
   }
 }

@@ -162,7 +162,7 @@ public final class Overlay implements StateReader {
 
   /// Adds to a counter and returns the new value.
   public long add(Counter.Kind kind, int scope, long delta) {
-    long value = get(Counter.key(kind, scope)).map(Counter::value).orElse(0L) + delta;
+    long value = counter(kind, scope) + delta;
     put(new Counter(kind, scope, value));
     return value;
   }

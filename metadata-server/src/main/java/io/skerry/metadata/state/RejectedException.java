@@ -20,6 +20,22 @@ public final class RejectedException extends Exception {
     this(code, code.text());
   }
 
+  public static RejectedException invalid(String message) {
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, message);
+  }
+
+  public static RejectedException notPermitted(String message) {
+    return new RejectedException(ErrorCode.NOT_PERMITTED, message);
+  }
+
+  public static RejectedException notFound(String message) {
+    return new RejectedException(ErrorCode.NOT_FOUND, message);
+  }
+
+  public static RejectedException alreadyExists(String message) {
+    return new RejectedException(ErrorCode.ALREADY_EXISTS, message);
+  }
+
   public ErrorCode code() {
     return code;
   }

@@ -1,9 +1,14 @@
 package io.skerry.metadata.state;
 
+import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,4 +39,36 @@ public interface StateReader {
 
   /// Returns up to `limit` rows from the start of the range, in key order.
   <R extends Row> List<R> scan(RowRange<R> range, int limit);
+
+  /// Returns all rows of a range that is known to be small, in key order.
+  default <R extends Row> List<R> scanAll(RowRange<R> range) {
+    return scan(range, Integer.MAX_VALUE);
+  }
+
+  /// Returns the row, or fails with `ifMissing`.
+  default <R extends Row> R require(RowKey<R> key, ErrorCode ifMissing) throws RejectedException {
+    return get(key).orElseThrow(() -> new RejectedException(ifMissing));
+  }
+
+  /// Returns the inode, or fails with STALE unless it is {@link Inode#isAccessibleById}.
+  default Inode requireAccessible(int namespace, InodeId id) throws RejectedException {
+    return get(Inode.key(namespace, id))
+        .filter(Inode::isAccessibleById)
+        .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+  }
+
+  /// Returns a counter's value, or 0 if it has no row.
+  default long counter(Counter.Kind kind, int scope) {
+    return get(Counter.key(kind, scope)).map(Counter::value).orElse(0L);
+  }
+
+  /// Returns the version of the applied cluster map, or 0 if there is none.
+  default long mapVersion() {
+    return get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
+  }
+
+  /// Returns the cluster's identity. The metadata group must have been initialized.
+  default ClusterIdentity clusterIdentity() {
+    return get(ClusterIdentity.singletonKey()).orElseThrow();
+  }
 }

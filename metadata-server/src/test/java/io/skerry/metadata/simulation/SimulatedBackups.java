@@ -123,9 +123,7 @@ final class SimulatedBackups {
       bytes += chunk.liveBytes() == 0 ? chunk.length() : 0;
     }
     assertEquals(Set.of(), retained);
-    assertEquals(
-        bytes,
-        store.get(Counter.key(Counter.Kind.RETAINED_BYTES, 0)).map(Counter::value).orElse(0L));
+    assertEquals(bytes, store.counter(Counter.Kind.RETAINED_BYTES, 0));
   }
 
   /// Returns commands that release all backups and all retained chunks.

@@ -177,10 +177,6 @@ final class SimulatedCompaction {
   }
 
   private long events() {
-    return fixture
-        .store()
-        .get(Counter.key(Counter.Kind.FEED, MetadataFixture.NAMESPACE))
-        .map(Counter::value)
-        .orElse(0L);
+    return fixture.store().counter(Counter.Kind.FEED, MetadataFixture.NAMESPACE);
   }
 }

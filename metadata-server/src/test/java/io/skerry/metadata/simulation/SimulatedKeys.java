@@ -39,11 +39,7 @@ final class SimulatedKeys {
       service.accept(
           importNamespace(
               currentNamespace(store).withKey(new byte[0], currentNamespace(store).keyVersion())));
-      model.lastErasedKey =
-          store
-              .get(Counter.key(Counter.Kind.FILE_KEY, MetadataFixture.NAMESPACE))
-              .map(Counter::value)
-              .orElse(0L);
+      model.lastErasedKey = store.counter(Counter.Kind.FILE_KEY, MetadataFixture.NAMESPACE);
       service.accept(rotate(store));
     } else if (random.nextInt(30) == 0) {
       service.accept(rotate(store));

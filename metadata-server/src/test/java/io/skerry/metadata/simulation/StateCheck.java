@@ -108,8 +108,7 @@ final class StateCheck {
     long live = store.get(Counter.key(Counter.Kind.INODES_LIVE, namespace)).orElseThrow().value();
     assertEquals(inodes.size(), live);
     long bytes = store.all(Extent.class).stream().mapToLong(Extent::length).sum();
-    long recorded =
-        store.get(Counter.key(Counter.Kind.BYTES_LIVE, namespace)).map(Counter::value).orElse(0L);
+    long recorded = store.counter(Counter.Kind.BYTES_LIVE, namespace);
     assertEquals(bytes, recorded, "bytes in extents");
   }
 
@@ -195,7 +194,7 @@ final class StateCheck {
           () -> "duplicate chunk ID: " + row);
       assertFalse(row.nodes().isEmpty());
     }
-    long issued = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    long issued = store.counter(Counter.Kind.CHUNK, 0);
     assertEquals(issued, all.size(), "leaked chunk IDs");
     for (MissingReplica row : store.all(MissingReplica.class)) {
       assertTrue(
@@ -217,8 +216,7 @@ final class StateCheck {
       assertEquals(chunk.length() + BlockLayout.TAG_BYTES, row.encrypted().length, row::toString);
       assertEquals(chunk.checksum(), BlockLayout.checksum(row.encrypted()), row::toString);
     }
-    long recorded =
-        store.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
+    long recorded = store.counter(Counter.Kind.INLINE_BYTES, 0);
     assertEquals(chunks.values().stream().mapToLong(Chunk::length).sum(), recorded);
   }
 
@@ -290,8 +288,7 @@ final class StateCheck {
       assertEquals(List.of(sum[0], sum[1]), List.of(row.bytes(), row.inodes()), row::toString);
       assertTrue(row.inodes() > 0, row::toString);
     }
-    long recorded =
-        store.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0)).map(Counter::value).orElse(0L);
+    long recorded = store.counter(Counter.Kind.DIRECTORY_QUOTAS, 0);
     assertEquals(rows.size(), recorded);
     for (Dentry entry : store.all(Dentry.class)) {
       Inode child = inode(entry.child());

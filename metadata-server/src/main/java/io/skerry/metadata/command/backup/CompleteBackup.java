@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.backup;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Marks a backup as complete and retains its chunks until `untilMillis`.
 public record CompleteBackup(Caller caller, long id, long untilMillis) implements Command {
@@ -20,8 +21,7 @@ public record CompleteBackup(Caller caller, long id, long untilMillis) implement
             .get(Backup.key(id))
             .orElseThrow(
                 () ->
-                    new RejectedException(
-                        ErrorCode.NOT_FOUND,
+                    notFound(
                         "Backup " + id + " was released before it completed; create a new backup"));
     state.put(backup.completed(untilMillis));
     MapVersions.bump(state);

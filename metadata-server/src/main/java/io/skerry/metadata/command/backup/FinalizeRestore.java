@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.backup;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
@@ -9,7 +11,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Confirms a restore, which allows unreferenced chunks of earlier incarnations to be deleted.
 /// Backups that reference those chunks become unusable.
@@ -17,10 +18,9 @@ public record FinalizeRestore(Caller caller) implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    ClusterIdentity cluster = state.clusterIdentity();
     if (cluster.orphanPolicy() == OrphanPolicy.NONE) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "This cluster was not restored from a backup");
+      throw notPermitted("This cluster was not restored from a backup");
     }
     state.put(cluster.withOrphanPolicy(OrphanPolicy.DELETE));
     MapVersions.bump(state);

@@ -6,7 +6,6 @@ import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.BackupPins.Pin;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -43,12 +42,12 @@ public record ImportBackups(int group, long mapVersion, List<Backup> backups) im
 
   @Override
   public Outcome execute(Overlay state) {
-    if (mapVersion < state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L)) {
+    if (mapVersion < state.mapVersion()) {
       return Outcome.done();
     }
     Optional<BackupPins> existing = state.get(BackupPins.singletonKey());
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    ClusterIdentity cluster = state.clusterIdentity();
+    long last = state.counter(Counter.Kind.CHUNK, 0);
     ChunkId newest = ChunkId.of(cluster.incarnation(), group, last);
     List<Pin> pins = new ArrayList<>();
     for (Backup backup : backups) {

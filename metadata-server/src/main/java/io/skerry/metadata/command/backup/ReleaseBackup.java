@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.backup;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Stops retaining data for a backup, on request or at its expiry.
 public record ReleaseBackup(Caller caller, long id) implements Command {
@@ -16,8 +17,7 @@ public record ReleaseBackup(Caller caller, long id) implements Command {
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (state.get(Backup.key(id)).isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_FOUND, "Backup " + id + " is not retained; see skerry backup list");
+      throw notFound("Backup " + id + " is not retained; see skerry backup list");
     }
     state.delete(Backup.key(id));
     MapVersions.bump(state);

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Node;
@@ -10,7 +12,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +31,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    ClusterIdentity cluster = state.clusterIdentity();
     int newest = supported.values().stream().max(Integer::compare).orElse(0);
     if (newest <= cluster.formatLevel()) {
       return Outcome.done();
@@ -41,8 +42,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
             .limit(MAX_LISTED)
             .toList();
     if (!outdated.isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "Not all servers are up and support format level %d; upgrade, start or remove %s"
               .formatted(newest, String.join(", ", outdated)));
     }
@@ -54,11 +54,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
   /// Reads the servers from the state, because one may have joined after `supported` was collected.
   private static Stream<String> servers(Overlay state) {
     return Stream.concat(
-        state.scan(Peer.all(), Integer.MAX_VALUE).stream()
-            .filter(Peer::isMember)
-            .map(Peer::principal),
-        state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .filter(node -> node.adminState() != Node.AdminState.REMOVED)
-            .map(Node::principal));
+        state.scanAll(Peer.all()).stream().filter(Peer::isMember).map(Peer::principal),
+        state.scanAll(Node.all()).stream().filter(node -> !node.isRemoved()).map(Node::principal));
   }
 }

@@ -31,7 +31,7 @@ public record ImportClusterMap(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     putIfChanged(state, cluster);
-    long current = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
+    long current = state.mapVersion();
     if (mapVersion >= current) {
       putIfChanged(state, new MapVersion(mapVersion));
       nodes.forEach(node -> putIfChanged(state, node));

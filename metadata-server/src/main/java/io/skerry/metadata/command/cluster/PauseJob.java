@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
 /// Pauses a background job for a limited time, or resumes it.
@@ -21,8 +22,7 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) i
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (pause.isNegative() || pause.compareTo(MAX_PAUSE) > 0) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A job can be paused for at most 7 days");
+      throw invalid("A job can be paused for at most 7 days");
     }
     if (pause.isZero()) {
       state.delete(JobPause.key(job));

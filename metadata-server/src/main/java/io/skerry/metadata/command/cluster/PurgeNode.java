@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.MissingReplica;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Drops a batch of a removed node's missing replicas and pending deletions. Outcome: the number of
@@ -23,12 +24,8 @@ public record PurgeNode(int node, List<Garbage> garbage, int maxMissingReplicas)
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (state
-        .get(Node.key(node))
-        .filter(row -> row.adminState() == Node.AdminState.REMOVED)
-        .isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Node " + node + " has not been removed");
+    if (state.get(Node.key(node)).filter(Node::isRemoved).isEmpty()) {
+      throw invalid("Node " + node + " has not been removed");
     }
     long rows = 0;
     for (MissingReplica missingReplica : state.scan(MissingReplica.of(node), maxMissingReplicas)) {

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Node;
@@ -24,19 +26,16 @@ public record RegisterNode(
   public Outcome execute(Overlay state) throws RejectedException {
     AccountName.requireAccount(name);
     Optional<Node> existing =
-        state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .filter(node -> node.name().equals(name))
-            .findFirst();
+        state.scanAll(Node.all()).stream().filter(node -> node.name().equals(name)).findFirst();
     if (existing.isPresent() && existing.get().role() != role) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS,
+      throw alreadyExists(
           "Node " + name + " is already registered with role " + existing.get().role().label());
     }
     if (existing.isEmpty()) {
       requireNotPeerName(state, name);
       requireSiteOfToken(state);
     }
-    if (existing.filter(node -> node.adminState() == Node.AdminState.REMOVED).isPresent()) {
+    if (existing.filter(Node::isRemoved).isPresent()) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
           "Node " + name + " was removed from the cluster; join under another name");
@@ -59,7 +58,7 @@ public record RegisterNode(
   /// token.
   private void requireSiteOfToken(Overlay state) throws RejectedException {
     List<String> sites =
-        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(Token.all()).stream()
             .filter(token -> token.role() == role && token.name().equals(name))
             .filter(token -> token.use().isPresent())
             .map(token -> token.location().site())
@@ -76,8 +75,7 @@ public record RegisterNode(
   /// Names must be unique across roles, because commands such as `node remove` take only a name.
   public static void requireNotPeerName(Overlay state, String name) throws RejectedException {
     if (state.get(Peer.key(name)).isPresent()) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, name + " is the name of a metadata server; choose another");
+      throw alreadyExists(name + " is the name of a metadata server; choose another");
     }
   }
 }

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
@@ -30,7 +33,7 @@ public record RegisterPeer(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     AccountName.requireAccount(name);
-    List<Peer> all = state.scan(Peer.all(), Integer.MAX_VALUE);
+    List<Peer> all = state.scanAll(Peer.all());
     requireSeeded(all);
     Optional<Peer> existing = state.get(Peer.key(name));
     if (existing.isPresent()) {
@@ -51,8 +54,7 @@ public record RegisterPeer(
   /// {@link SeedPeers} writes only to an empty table, so it must run first.
   static void requireSeeded(List<Peer> rows) throws RejectedException {
     if (rows.isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "The cluster has not recorded its initial metadata servers yet");
+      throw notPermitted("The cluster has not recorded its initial metadata servers yet");
     }
   }
 
@@ -63,8 +65,7 @@ public record RegisterPeer(
           "Metadata server " + name + " was removed from the cluster; join under another name");
     }
     if (!existing.address().equals(address)) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS,
+      throw alreadyExists(
           ("Metadata server %s is registered at %s, not %s, and its address cannot change; restore"
                   + " the address, or remove the server and join a new one")
               .formatted(name, existing.address(), address));
@@ -74,8 +75,7 @@ public record RegisterPeer(
   private void requireCanJoin(Overlay state, List<Peer> all) throws RejectedException {
     for (Peer other : all) {
       if (other.address().equals(address)) {
-        throw new RejectedException(
-            ErrorCode.ALREADY_EXISTS,
+        throw alreadyExists(
             other.isMember()
                 ? "Address %s is in use by metadata server %s".formatted(address, other.name())
                 : ("Address %s belonged to removed metadata server %s and cannot be reused; choose"
@@ -84,15 +84,12 @@ public record RegisterPeer(
       }
     }
     boolean nameInUse =
-        state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .anyMatch(node -> node.name().equals(name));
+        state.scanAll(Node.all()).stream().anyMatch(node -> node.name().equals(name));
     if (nameInUse) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
+      throw alreadyExists("Another node is already named " + name);
     }
     if (all.stream().filter(Peer::isMember).count() >= MAX_PEERS) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "The limit of " + MAX_PEERS + " metadata servers has been reached; remove one first");
     }
     if (!learner) {

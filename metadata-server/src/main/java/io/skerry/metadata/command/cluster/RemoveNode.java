@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.cluster.StorageNodes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Permanently removes a storage node or worker. Its row remains so that its certificate is
@@ -48,15 +49,13 @@ public record RemoveNode(int node, boolean lost, List<Integer> unneeded) impleme
 
   private void requireLost(Node existing, int groups) throws RejectedException {
     if (existing.up()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("Node %s is up and still needed in %d placement groups; drain it and wait for"
                   + " the drain to finish")
               .formatted(existing.name(), groups));
     }
     if (!lost) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("Node %s is down and still needed in %d placement groups; start it, or use --lost if it"
                   + " is permanently lost")
               .formatted(existing.name(), groups));

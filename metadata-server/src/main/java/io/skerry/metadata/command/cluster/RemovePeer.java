@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -10,7 +12,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Starts the permanent removal of a metadata server; each metadata group's leader then removes it
 /// from its configuration. Rejected unless the remaining voters have a live majority.
@@ -26,8 +27,7 @@ public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness
       return Outcome.done();
     }
     if (!lost && !liveness.up().contains(name)) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "Metadata server %s is down; start it, or use --lost if it is permanently lost"
               .formatted(name));
     }

@@ -16,7 +16,7 @@ public record RevokeNode(int node, long nowMillis) implements Command {
   public Outcome execute(Overlay state) throws RejectedException {
     Node existing = StorageNodes.requirePresent(state, node);
     state.put(existing.revokedAt(Math.max(nowMillis, existing.revokedAtMillis())));
-    for (Token token : state.scan(Token.all(), Integer.MAX_VALUE)) {
+    for (Token token : state.scanAll(Token.all())) {
       if (token.role() == existing.role() && token.name().equals(existing.name())) {
         state.delete(token.key());
       }

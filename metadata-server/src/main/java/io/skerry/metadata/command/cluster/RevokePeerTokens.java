@@ -1,11 +1,12 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Revokes the unused join tokens of a registered metadata server. Its certificates can be
@@ -14,13 +15,12 @@ public record RevokePeerTokens(String name) implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     List<Token> unused =
-        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(Token.all()).stream()
             .filter(token -> token.role().isServer() && token.name().equals(name))
             .filter(token -> token.use().isEmpty())
             .toList();
     if (unused.isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s"
                   + " and join a new server")
               .formatted(name, name));

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Node;
@@ -10,7 +12,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Set;
@@ -27,20 +28,19 @@ public record RevokeUnregisteredNode(String name) implements Command {
       return servers;
     }
     Set<String> registered = new TreeSet<>();
-    state.scan(Node.all(), Integer.MAX_VALUE).forEach(node -> registered.add(node.name()));
-    state.scan(Peer.all(), Integer.MAX_VALUE).forEach(peer -> registered.add(peer.name()));
+    state.scanAll(Node.all()).forEach(node -> registered.add(node.name()));
+    state.scanAll(Peer.all()).forEach(peer -> registered.add(peer.name()));
     return servers.stream().filter(token -> !registered.contains(token.name())).toList();
   }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     List<Token> tokens =
-        unregisteredTokens(state, state.scan(Token.all(), Integer.MAX_VALUE)).stream()
+        unregisteredTokens(state, state.scanAll(Token.all())).stream()
             .filter(token -> token.name().equals(name))
             .toList();
     if (tokens.isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_FOUND,
+      throw notFound(
           "No server or join token named \"%s\"; nothing was revoked; see skerry node list"
               .formatted(name));
     }

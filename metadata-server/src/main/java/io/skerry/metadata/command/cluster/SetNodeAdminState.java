@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -11,7 +14,6 @@ import io.skerry.metadata.rules.cluster.StorageNodes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 
@@ -21,8 +23,7 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (adminState == Node.AdminState.REMOVED) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Use skerry node remove to remove a node");
+      throw invalid("Use skerry node remove to remove a node");
     }
     Node existing = StorageNodes.require(state, node);
     boolean serves = adminState == Node.AdminState.SERVING;
@@ -53,8 +54,7 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
             .max()
             .orElse(0);
     if (others < replicas) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("Node %s cannot be drained: %d replicas need %d other storage nodes, but"
                   + " there are only %d; add a node")
               .formatted(node.name(), replicas, replicas, others));
@@ -62,8 +62,7 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
     for (List<PlacementGroup> stripe : Stripes.of(state.clusterMap().groups())) {
       if (others < stripe.size()
           && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
-        throw new RejectedException(
-            ErrorCode.NOT_PERMITTED,
+        throw notPermitted(
             ("Node %s cannot be drained: %d shards need as many other storage nodes, but there are"
                     + " only %d; add a node, or change the erasure scheme and see skerry namespace"
                     + " transcode --help")
@@ -79,8 +78,7 @@ public record SetNodeAdminState(int node, Node.AdminState adminState) implements
       SiteReplicas required =
           group.stripeConstraint().map(SiteErasureCoding::shardsPerSite).orElse(group.sites());
       if (others < required.replicasAt(site)) {
-        throw new RejectedException(
-            ErrorCode.NOT_PERMITTED,
+        throw notPermitted(
             "Node %s cannot be drained: it stores %s with the site constraint %s; add a node at %s"
                 .formatted(node.name(), group.isStriped() ? "shards" : "data", required, site));
       }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -9,7 +11,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Sets whether a metadata server should be a voter or a learner; each metadata group's leader then
 /// applies the change. A demotion is rejected unless the remaining voters have a live majority.
@@ -20,14 +21,13 @@ public record SetPeerVote(Caller caller, String name, boolean votes, VoterLivene
     Permissions.requireSuperuser(caller);
     Peer peer = VoterLiveness.requirePeer(state, name);
     if (!peer.isActive()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Metadata server " + name + " is leaving the cluster");
+      throw notPermitted("Metadata server " + name + " is leaving the cluster");
     }
     if (peer.isVoter() == votes) {
       return Outcome.done();
     }
     if (votes) {
-      VoterLiveness.requireBelowVoterLimit(state.scan(Peer.all(), Integer.MAX_VALUE));
+      VoterLiveness.requireBelowVoterLimit(state.scanAll(Peer.all()));
     } else {
       liveness.requireQuorumWithout(state, name);
     }

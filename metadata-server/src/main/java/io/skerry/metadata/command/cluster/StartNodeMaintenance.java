@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -8,7 +11,6 @@ import io.skerry.metadata.rules.cluster.StorageNodes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -25,8 +27,7 @@ public record StartNodeMaintenance(int node, Duration duration, long nowMillis) 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(MAX_DURATION) > 0) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "Maintenance must last between 1 minute and 7 days; drain the node for a longer outage");
     }
     Node existing = StorageNodes.require(state, node);
@@ -38,8 +39,7 @@ public record StartNodeMaintenance(int node, Duration duration, long nowMillis) 
       int available = availableMembers(state, group);
       int needed = requiredMembers(group, stripes);
       if (available < needed) {
-        throw new RejectedException(
-            ErrorCode.NOT_PERMITTED,
+        throw notPermitted(
             ("Without node %s, some chunks would have only %d of %d replicas available; wait until"
                     + " skerry health is ok and service one node at a time")
                 .formatted(existing.name(), available, group.replicas()));

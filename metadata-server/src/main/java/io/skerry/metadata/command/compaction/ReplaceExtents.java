@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.compaction;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
@@ -42,17 +44,12 @@ public record ReplaceExtents(
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     if (extents.isEmpty() || extents.size() > CompactionRange.MAX_EXTENTS) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           extents.size()
               + " extents given; the count must be between 1 and "
               + CompactionRange.MAX_EXTENTS);
     }
-    Inode file =
-        state
-            .get(Inode.key(namespace, inode))
-            .filter(Inode::isAccessibleById)
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+    Inode file = state.requireAccessible(namespace, inode);
     long start = extents.get(0).offset();
     long end = extents.get(extents.size() - 1).end();
     List<Extent> current = state.scan(Extent.from(namespace, inode, start), extents.size());
@@ -85,13 +82,11 @@ public record ReplaceExtents(
   /// Checks that the chunk covers exactly the extents and that there are no holes between them.
   private void requireSameRange(long start, long end) throws RejectedException {
     if (!chunk.mappings().isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A compacted chunk must not have extent mappings");
+      throw invalid("A compacted chunk must not have extent mappings");
     }
     long bytes = extents.stream().mapToLong(Extent::length).sum();
     if (bytes != end - start || chunk.offset() != start || chunk.length() != bytes) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "A chunk of "
               + chunk.length()
               + " bytes at "

@@ -17,15 +17,8 @@ public record SplitExtent(Extent extent, int maxBytes) implements Command {
     if (file.isEmpty() || state.get(extent.key()).filter(extent::equals).isEmpty()) {
       return Outcome.done(0L);
     }
-    for (int position = 0; position < extent.length(); position += maxBytes) {
-      state.put(
-          new Extent(
-              extent.namespace(),
-              extent.inode(),
-              extent.offset() + position,
-              extent.chunk(),
-              extent.chunkOffset() + position,
-              Math.min(maxBytes, extent.length() - position)));
+    for (long from = extent.offset(); from < extent.end(); from += maxBytes) {
+      state.put(extent.slice(from, Math.min(from + maxBytes, extent.end())));
     }
     state.put(file.get().withNextLayout());
     return Outcome.done(1L);

@@ -4,7 +4,6 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -104,7 +103,7 @@ public record CommitErasureCoding(
             .get(Allocation.key(session, receipt.chunk()))
             .filter(row -> row.namespace() == parent.namespace() && row.isChunk())
             .orElseThrow(() -> ChunkCommitter.notAllocated(receipt.chunk()));
-    long incarnation = state.get(ClusterIdentity.singletonKey()).orElseThrow().incarnation();
+    long incarnation = state.clusterIdentity().incarnation();
     WriteQuorumCheck.Verified verified =
         new WriteQuorumCheck(state, incarnation, SINGLE_REPLICA)
             .verify(allocation, new NewChunk(0, receipt.chunk(), length, List.of(receipt)));

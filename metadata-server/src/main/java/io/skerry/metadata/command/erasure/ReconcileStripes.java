@@ -16,9 +16,7 @@ public record ReconcileStripes() implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     List<PlacementGroup> changed =
-        Stripes.reconcile(
-            state.scan(PlacementGroup.all(), Integer.MAX_VALUE),
-            state.scan(Namespace.all(), Integer.MAX_VALUE));
+        Stripes.reconcile(state.scanAll(PlacementGroup.all()), state.scanAll(Namespace.all()));
     changed.forEach(state::put);
     if (!changed.isEmpty()) {
       MapVersions.bump(state);

@@ -22,11 +22,7 @@ public record StartTranscode(Caller caller, Transcode transcode) implements Comm
           ErrorCode.RETRY,
           "the namespace's metadata group has not received the new erasure scheme yet");
     }
-    long erasureCodedBytes =
-        state
-            .get(Counter.key(Counter.Kind.ERASURE_CODED_BYTES, transcode.namespace()))
-            .map(Counter::value)
-            .orElse(0L);
+    long erasureCodedBytes = state.counter(Counter.Kind.ERASURE_CODED_BYTES, transcode.namespace());
     transcode.setBytesLeft(state, erasureCodedBytes);
     return Outcome.done(erasureCodedBytes);
   }

@@ -23,17 +23,14 @@ public record Transcode(int namespace, Optional<ErasureScheme> targetScheme) {
 
   /// Returns the metadata group's running transcodes, ordered by namespace.
   public static List<Transcode> all(StateReader state) {
-    return state.scan(Counter.of(Counter.Kind.TRANSCODE_REMAINING), Integer.MAX_VALUE).stream()
+    return state.scanAll(Counter.of(Counter.Kind.TRANSCODE_REMAINING)).stream()
         .map(row -> of(state.get(Namespace.key(row.scope())).orElseThrow()))
         .toList();
   }
 
   /// Returns the bytes left at the last count, or 0 if the transcode is not running.
   public long bytesLeft(StateReader state) {
-    return state
-        .get(Counter.key(Counter.Kind.TRANSCODE_REMAINING, namespace))
-        .map(Counter::value)
-        .orElse(0L);
+    return state.counter(Counter.Kind.TRANSCODE_REMAINING, namespace);
   }
 
   /// Returns whether a chunk must be rewritten. Workers cannot rewrite chunks that only a backup

@@ -1,6 +1,5 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.FileKeys;
@@ -32,16 +31,13 @@ public record CloneFile(
     implements NamespaceCommand {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (source.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    source.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
     Inode original = FileTypeChecks.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     int namespace = target.namespace();
-    long key = state.next(Counter.Kind.FILE_KEY, namespace);
-    FileKeys.add(state, namespace, key, wrappedKey);
+    long key = FileKeys.add(state, namespace, wrappedKey);
     Inodes.Spec spec = new Inodes.Spec(FileType.REGULAR, mode, "", key, 0);
     Inode created = new Inodes(state, nowNanos).create(caller, slot, spec);
     var _ = new FileContent(state, original, nowNanos).cloneInto(created);

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -31,9 +33,7 @@ public record CloneRange(
     implements NamespaceCommand {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (source.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    source.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
     Inode original = FileTypeChecks.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
@@ -52,8 +52,7 @@ public record CloneRange(
 
   private void requireRange(Inode original, Inode file) throws RejectedException {
     if (offset < 0 || length <= 0 || length > original.size() - offset) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "The source has "
               + original.size()
               + " bytes; cannot clone "
@@ -65,8 +64,7 @@ public record CloneRange(
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
     if (original.id().equals(file.id()) && Math.abs(targetOffset - offset) < length) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "The source and target ranges overlap");
+      throw invalid("The source and target ranges overlap");
     }
   }
 }

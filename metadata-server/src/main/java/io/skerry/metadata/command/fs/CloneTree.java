@@ -1,9 +1,12 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -30,18 +33,13 @@ public record CloneTree(
     implements NamespaceCommand {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (source.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    source.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
     Inode original = walk.resolve(source);
-    if (!original.isDirectory()) {
-      throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
-    }
+    FileTypeChecks.requireDirectory(original);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     if (walk.isSameOrAncestor(original, slot.directory())) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A directory cannot be cloned into itself");
+      throw invalid("A directory cannot be cloned into itself");
     }
     new Inodes(state, nowNanos).requireCreatable(caller, slot);
     return new TreeCopy(state, this).copy(original, slot);

@@ -32,6 +32,6 @@ public record CloseForWrite(Caller caller, long session, int namespace, List<Ino
         state.put(handle.withOpenCount(opens - 1));
       }
     }
-    return new Outcome.Done(List.of(), List.of());
+    return Outcome.done();
   }
 }

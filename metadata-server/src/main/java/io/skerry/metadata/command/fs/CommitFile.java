@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
@@ -70,11 +72,7 @@ public record CommitFile(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
-    Inode file =
-        state
-            .get(Inode.key(namespace, inode))
-            .filter(Inode::isAccessibleById)
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+    Inode file = state.requireAccessible(namespace, inode);
     FileTypeChecks.requireRegular(file);
     requireWriter(state, file);
     if (ifVersion != 0 && ifVersion != file.version()) {
@@ -134,7 +132,7 @@ public record CommitFile(
     }
     extents.sort(Comparator.comparingLong(Extent::offset));
     requireDisjoint(extents, base);
-    extents.replaceAll(extent -> FileContent.relocate(extent, file, base + extent.offset()));
+    extents.replaceAll(extent -> extent.movedTo(file, base + extent.offset()));
     return extents;
   }
 
@@ -189,9 +187,5 @@ public record CommitFile(
     long mtime = attributes.mtimeNanos() != 0 ? attributes.mtimeNanos() : times.mtimeNanos();
     return file.withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode))
         .withTimes(new Inode.Times(atime, mtime, nowNanos));
-  }
-
-  private static RejectedException invalid(String message) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, message);
   }
 }

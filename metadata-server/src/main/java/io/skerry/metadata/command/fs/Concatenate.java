@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
@@ -33,9 +35,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (sources.isEmpty() || sources.size() > MAX_SOURCES) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
-          "Between 1 and " + MAX_SOURCES + " source files are required");
+      throw invalid("Between 1 and " + MAX_SOURCES + " source files are required");
     }
     PathWalk walk = new PathWalk(state, caller);
     Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
@@ -44,8 +44,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     int extents = 0;
     for (FileTarget source : sources) {
       if (walk.steps() > MAX_STEPS) {
-        throw new RejectedException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw invalid(
             "The source paths have too many components in total; concatenate fewer files at once");
       }
       Inode moved = removeSource(state, walk, source, file);
@@ -67,20 +66,15 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   /// Validates a source and removes its directory entry.
   private Inode removeSource(Overlay state, PathWalk walk, FileTarget source, Inode file)
       throws RejectedException {
-    if (source.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    source.requireSameNamespace(target);
     PathWalk.Slot slot = walk.resolveSlot(source, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Dentry entry = slot.requireEntry();
     Inode moved = FileTypeChecks.requireRegular(walk.inode(entry));
     if (moved.id().equals(file.id())) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A file cannot be appended to itself");
+      throw invalid("A file cannot be appended to itself");
     }
     if (moved.links() > 1) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
-          "A file with multiple hard links cannot be a concatenation source");
+      throw invalid("A file with multiple hard links cannot be a concatenation source");
     }
     Permissions.require(state, caller, moved, Permissions.READ);
     Permissions.requireRemovable(state, caller, slot.directory(), moved);

@@ -1,7 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -58,8 +57,7 @@ public record CreateFile(
   private Outcome createEmpty(Overlay state, PathWalk.Slot slot, Empty empty)
       throws RejectedException {
     int namespace = target.namespace();
-    long key = state.next(Counter.Kind.FILE_KEY, namespace);
-    FileKeys.add(state, namespace, key, empty.wrappedKey());
+    long key = FileKeys.add(state, namespace, empty.wrappedKey());
     Inode file = create(state, slot, key);
     state.leases().recordCreate(namespace, file.id(), empty.allocation().session());
     List<ChunkId> chunks =

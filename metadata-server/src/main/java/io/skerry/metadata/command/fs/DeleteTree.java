@@ -94,7 +94,7 @@ public record DeleteTree(
   private TreeRoot resolveRoot(StateReader state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Dentry entry = slot.requireEntry();
     Inode child = walk.inode(entry);
     Permissions.requireRemovable(state, caller, slot.directory(), child);
     if (child.isDirectory() && child.children() > 0) {

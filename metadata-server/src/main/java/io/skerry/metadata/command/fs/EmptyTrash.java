@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
@@ -9,7 +11,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -30,8 +31,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (numbers.size() > MAX_ENTRIES) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           numbers.size() + " trash entries exceed the per-request limit of " + MAX_ENTRIES);
     }
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);

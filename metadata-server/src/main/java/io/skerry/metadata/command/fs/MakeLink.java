@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -22,9 +25,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (existing.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    existing.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
     Inode file = resolveSource(walk);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
@@ -34,12 +35,10 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     requireSafe(state, file);
     Permissions.require(state, caller, slot.directory(), Permissions.WRITE | Permissions.EXECUTE);
     if (file.isDirectory()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
-          "Hard links to directories are not allowed; use a symbolic link");
+      throw notPermitted("Hard links to directories are not allowed; use a symbolic link");
     }
     if (file.links() == 0) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "The file has been deleted");
+      throw notFound("The file has been deleted");
     }
     if (file.links() >= MAX_LINKS) {
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
@@ -77,8 +76,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
             || (mode & SETGID_EXECUTABLE) == SETGID_EXECUTABLE;
     if (special
         || !Permissions.isAllowed(state, caller, file, Permissions.READ | Permissions.WRITE)) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "Linking to another user's file requires a regular, non-setuid file and read and write"
               + " permission");
     }

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -21,14 +24,13 @@ public record MakeNode(
   public Outcome execute(Overlay state) throws RejectedException {
     boolean isDevice = type == FileType.CHARACTER_DEVICE || type == FileType.BLOCK_DEVICE;
     if (!isDevice && type != FileType.FIFO && type != FileType.SOCKET) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, type + " is not a special file type");
+      throw invalid(type + " is not a special file type");
     }
     PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     Inodes inodes = new Inodes(state, nowNanos);
     inodes.requireCreatable(caller, slot);
     if (isDevice && !caller.superuser()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Only an administrator may create device files");
+      throw notPermitted("Only an administrator may create device files");
     }
     Inodes.Spec spec = new Inodes.Spec(type, mode, "", 0, isDevice ? device : 0);
     return Outcome.done(inodes.create(caller, slot, spec).id().value());

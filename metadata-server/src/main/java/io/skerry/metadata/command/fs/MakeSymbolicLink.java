@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -24,8 +26,7 @@ public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, 
   public Outcome execute(Overlay state) throws RejectedException {
     int length = linkTarget.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || linkTarget.indexOf('\0') >= 0) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "The link target is not a valid path");
+      throw invalid("The link target is not a valid path");
     }
     if (length > MAX_TARGET_BYTES) {
       throw new RejectedException(ErrorCode.NAME_TOO_LONG, "The link target is too long");

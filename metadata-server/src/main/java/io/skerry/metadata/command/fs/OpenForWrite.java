@@ -1,6 +1,5 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -46,8 +45,7 @@ public record OpenForWrite(
       key = 0;
     }
     if (key == 0) {
-      key = state.next(Counter.Kind.FILE_KEY, file.namespace());
-      FileKeys.add(state, file.namespace(), key, wrappedKey);
+      key = FileKeys.add(state, file.namespace(), wrappedKey);
       state.put(file.withFileKey(key));
     }
     state.whenMerged(

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -34,8 +36,7 @@ public record PunchHole(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (offset < 0 || length < (extend ? 0 : 1)) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Invalid hole: " + length + " bytes at offset " + offset);
+      throw invalid("Invalid hole: " + length + " bytes at offset " + offset);
     }
     if (extend && length > CommitFile.MAX_FILE_BYTES - offset) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);

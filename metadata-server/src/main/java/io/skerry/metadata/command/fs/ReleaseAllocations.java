@@ -41,7 +41,7 @@ public record ReleaseAllocations(
           .get(Allocation.fileKey(session, namespace, key).key())
           .ifPresent(row -> release(state, row, nowMillis));
     }
-    return new Outcome.Done(List.of(), List.of());
+    return Outcome.done();
   }
 
   /// Releases one allocation. Changes at most two rows.

@@ -20,7 +20,7 @@ public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
   public Outcome execute(Overlay state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Dentry entry = slot.requireEntry();
     Inode child = walk.inode(entry);
     Permissions.requireRemovable(state, caller, slot.directory(), child);
     FileTypeChecks.requireDirectory(child);

@@ -20,9 +20,8 @@ public record RemoveExtendedAttribute(long nowNanos, Caller caller, FileTarget t
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
     ExtendedAttribute row =
-        state
-            .get(ExtendedAttribute.key(inode.namespace(), inode.id(), name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NO_DATA));
+        state.require(
+            ExtendedAttribute.key(inode.namespace(), inode.id(), name), ErrorCode.NO_DATA);
     long bytes = inode.extras().attributeBytes() - ExtendedAttributes.bytes(row);
     state.delete(row.key());
     state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).withCtime(nowNanos));

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.inode.Dentries;
@@ -36,9 +38,7 @@ public record Rename(
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    if (source.namespace() != target.namespace()) {
-      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
-    }
+    source.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
     Pair pair = resolve(walk);
     requireNoCycle(walk, pair);
@@ -62,7 +62,7 @@ public record Rename(
         target.isSiblingOf(source) && !target.isPinned()
             ? walk.resolveSlot(from.directory(), target.names().getLast())
             : walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = from.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    Dentry entry = from.requireEntry();
     if (mode == RenameMode.NO_REPLACE && to.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
@@ -75,14 +75,12 @@ public record Rename(
   private void requireNoCycle(PathWalk walk, Pair pair) throws RejectedException {
     Inode moved = pair.moved();
     if (moved.isDirectory() && walk.isSameOrAncestor(moved, pair.to().directory())) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A directory cannot be moved into itself");
+      throw invalid("A directory cannot be moved into itself");
     }
     Optional<Inode> other = pair.other().filter(Inode::isDirectory);
     if (other.isPresent() && walk.isSameOrAncestor(other.get(), pair.from().directory())) {
       throw mode == RenameMode.EXCHANGE
-          ? new RejectedException(
-              ErrorCode.INVALID_ARGUMENT, "A directory cannot be moved into itself")
+          ? invalid("A directory cannot be moved into itself")
           : new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);
     }
   }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.Dentries;
@@ -30,10 +32,10 @@ public record RestoreTrash(
     TrashedInode row =
         state
             .get(TrashedInode.key(namespace, number))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, notFoundMessage()));
+            .orElseThrow(() -> notFound(notFoundMessage()));
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     if (!permissions.canManage(row, inode)) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, notFoundMessage());
+      throw notFound(notFoundMessage());
     }
     PathWalk walk = new PathWalk(state, caller);
     PathWalk.Slot slot = destination(permissions, walk, row);
@@ -65,8 +67,7 @@ public record RestoreTrash(
       return walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
     }
     if (permissions.ancestryOf(row).filter(TrashPermissions.Ancestry::inPlace).isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_FOUND,
+      throw notFound(
           "The parent directory of \""
               + row.name()
               + "\" was also deleted; restore it first or specify a destination");

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.AttributeChange;
@@ -41,7 +44,7 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     int uid = change.uid().orElse(ownership.uid());
     int gid = change.gid().orElse(ownership.gid());
     if (uid < 0 || gid < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
+      throw invalid("IDs must not be negative");
     }
     if (uid != ownership.uid()) {
       requireSuperuser("Only an administrator may change a file's owner");
@@ -83,7 +86,7 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
 
   private void requireSuperuser(String message) throws RejectedException {
     if (!caller.superuser()) {
-      throw new RejectedException(ErrorCode.NOT_PERMITTED, message);
+      throw notPermitted(message);
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.fs;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.Inode;
@@ -28,12 +30,11 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (limits.bytes() < 0 || limits.inodes() < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota must not be negative");
+      throw invalid("A quota must not be negative");
     }
     Inode inode = FileTypeChecks.requireDirectory(new PathWalk(state, caller).resolve(directory));
     if (inode.id().equals(InodeId.ROOT)) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "Use the namespace quota for a root directory: skerry namespace set NAME"
               + " quota-bytes=SIZE");
     }
@@ -62,9 +63,7 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
       return;
     }
     if (QuotaScanWalk.scannedDirectory(state, top.namespace()) != 0) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
-          "Another quota scan is running in this namespace; try again later");
+      throw invalid("Another quota scan is running in this namespace; try again later");
     }
     state.put(new Counter(Counter.Kind.QUOTA_SCAN_DIRECTORY, top.namespace(), quota));
   }

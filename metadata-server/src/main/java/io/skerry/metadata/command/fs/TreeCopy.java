@@ -1,7 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
@@ -51,7 +50,7 @@ final class TreeCopy {
     while (!pending.isEmpty()) {
       Pair next = pending.remove();
       for (Dentry entry : entries(next.original())) {
-        Inode child = state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+        Inode child = state.get(entry.childKey()).orElseThrow();
         var _ = copyOne(child, new PathWalk.Slot(next.copy(), entry.name(), Optional.empty()));
       }
       copyMtime(next.copy(), next.original());
@@ -104,8 +103,7 @@ final class TreeCopy {
   private Inode copyFile(Inode original, PathWalk.Slot slot) throws RejectedException {
     require(original, Permissions.READ);
     int namespace = original.namespace();
-    long key = state.next(Counter.Kind.FILE_KEY, namespace);
-    FileKeys.add(state, namespace, key, command.keys().get());
+    long key = FileKeys.add(state, namespace, command.keys().get());
     Inode created =
         inodes.createUnchecked(
             command.caller(), slot, new Inodes.Spec(FileType.REGULAR, mode(original), "", key, 0));

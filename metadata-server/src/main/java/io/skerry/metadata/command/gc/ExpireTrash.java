@@ -40,7 +40,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
     if (TrashEviction.isTrashEmpty(state, namespace)) {
       return Optional.empty();
     }
-    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace);
+    long trimmed = state.counter(Counter.Kind.TRASH_TRIMMED, namespace);
     return state.scan(TrashedInode.after(namespace, trimmed), 1).stream().findFirst();
   }
 
@@ -50,7 +50,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
     if (TrashEviction.isTrashEmpty(state, namespace.id())) {
       return Optional.empty();
     }
-    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace.id());
+    long trimmed = state.counter(Counter.Kind.TRASH_TRIMMED, namespace.id());
     long before = nowNanos - namespace.trashSeconds() * NANOS_PER_SECOND;
     List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace.id(), trimmed), 1);
     long witness =
@@ -77,7 +77,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
       StateReader state, TrashedInode futureDated, long nowNanos) {
     Optional<TrashedInode> past = Optional.empty();
     long low = futureDated.number();
-    long high = counterValue(state, Counter.Kind.TRASH, futureDated.namespace());
+    long high = state.counter(Counter.Kind.TRASH, futureDated.namespace());
     while (low < high) {
       long middle = low + (high - low) / 2;
       Optional<TrashedInode> found =
@@ -99,7 +99,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
             .get(Namespace.key(namespace))
             .filter(row -> TrashEviction.needsEviction(state, row))
             .isEmpty();
-    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace);
+    long trimmed = state.counter(Counter.Kind.TRASH_TRIMMED, namespace);
     Trash trash = new Trash(state, nowNanos);
     List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace, trimmed), maxRows);
     boolean reachedEnd = oldest.size() < maxRows;
@@ -115,7 +115,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
     }
     long through =
         reachedEnd
-            ? counterValue(state, Counter.Kind.TRASH, namespace)
+            ? state.counter(Counter.Kind.TRASH, namespace)
             : oldest.get(oldest.size() - 1).number();
     return advanceTrimPosition(state, trimmed, through, reachedEnd ? 0 : 1);
   }
@@ -131,9 +131,5 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
       state.put(new Counter(Counter.Kind.TRASH_TRIMMED, namespace, through));
     }
     return Outcome.done(more);
-  }
-
-  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

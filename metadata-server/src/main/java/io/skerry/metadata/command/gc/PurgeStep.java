@@ -110,7 +110,7 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
     long left = directory.children();
     List<Dentry> names = state.scan(from, limit);
     state.prefetch(names.stream().map(Dentry::key).toList());
-    state.prefetch(names.stream().map(it -> Inode.key(it.namespace(), it.child())).toList());
+    state.prefetch(names.stream().map(Dentry::childKey).toList());
     for (Dentry entry : names) {
       if (state.size() - rows >= budget) {
         return false;

@@ -13,17 +13,13 @@ import io.skerry.metadata.state.Overlay;
 public record TrimFeed(int namespace, long through) implements Command {
   @Override
   public Outcome execute(Overlay state) {
-    long trimmed = counterValue(state, Counter.Kind.FEED_TRIMMED);
-    long end = Math.min(through, counterValue(state, Counter.Kind.FEED));
+    long trimmed = state.counter(Counter.Kind.FEED_TRIMMED, namespace);
+    long end = Math.min(through, state.counter(Counter.Kind.FEED, namespace));
     if (end <= trimmed) {
       return Outcome.done(trimmed);
     }
     state.deleteRange(FeedBatch.key(namespace, trimmed), FeedBatch.key(namespace, end + 1));
     state.put(new Counter(Counter.Kind.FEED_TRIMMED, namespace, end));
     return Outcome.done(end);
-  }
-
-  private long counterValue(Overlay state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

@@ -1,11 +1,12 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
 /// Logic shared by the access token commands.
@@ -22,8 +23,7 @@ public final class AccessTokens {
 
   static void requireOwnerOrAdmin(Caller caller, int uid) throws RejectedException {
     if (caller.uid() != uid && !caller.superuser()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, caller.principal() + " may not manage other users' tokens");
+      throw notPermitted(caller.principal() + " may not manage other users' tokens");
     }
   }
 

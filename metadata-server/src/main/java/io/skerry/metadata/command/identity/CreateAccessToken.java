@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.User;
@@ -25,13 +28,12 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
     boolean userExists =
         state.get(User.key(user)).filter(row -> row.uid() == token.uid()).isPresent();
     if (!userExists) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + user);
+      throw notFound("No such user: " + user);
     }
     if (token.hash().length() != HASH_LENGTH
         || token.note().length() > MAX_NOTE_LENGTH
         || !token.isValidAt(token.createdAtMillis())) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "An access token needs a positive TTL, and its note is limited to "
               + MAX_NOTE_LENGTH
               + " characters");

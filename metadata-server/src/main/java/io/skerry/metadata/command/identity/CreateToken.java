@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RegisterNode;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
@@ -13,7 +17,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
@@ -35,19 +38,17 @@ public record CreateToken(
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (hash.length != HASH_BYTES) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A token hash must be 32 bytes long");
+      throw invalid("A token hash must be 32 bytes long");
     }
     if (role == Role.METADATA
         && state.get(Peer.key(name)).filter(peer -> !peer.isMember()).isPresent()) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS,
-          "Metadata server " + name + " was removed; its name cannot be reused");
+      throw alreadyExists("Metadata server " + name + " was removed; its name cannot be reused");
     }
     if (role.isServer()) {
       requireNameUnusedByOtherRoles(state);
     }
     if (!role.isServer() && state.get(User.key(name)).isEmpty()) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name);
+      throw notFound("No such user: " + name);
     }
     state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty()));
     return Outcome.done();
@@ -57,23 +58,19 @@ public record CreateToken(
   /// certificate from `health` and `node revoke`.
   private void requireNameUnusedByOtherRoles(Overlay state) throws RejectedException {
     Optional<Node> node =
-        state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .filter(it -> it.name().equals(name))
-            .findFirst();
+        state.scanAll(Node.all()).stream().filter(it -> it.name().equals(name)).findFirst();
     if (node.filter(it -> it.role() != role).isPresent()) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
+      throw alreadyExists("Another node is already named " + name);
     }
     if (node.isEmpty() && role != Role.METADATA) {
       RegisterNode.requireNotPeerName(state, name);
     }
     List<Token> others =
-        state.scan(Token.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(Token.all()).stream()
             .filter(token -> token.name().equals(name) && token.role() != role)
             .toList();
     if (!RevokeUnregisteredNode.unregisteredTokens(state, others).isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS,
+      throw alreadyExists(
           ("%s already has a join token for another role; choose another name, or run"
                   + " skerry node revoke %s")
               .formatted(name, name));

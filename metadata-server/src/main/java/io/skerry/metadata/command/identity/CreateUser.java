@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
@@ -9,7 +11,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Creates a user and a primary group of the same name. Outcome: uid, gid.
@@ -23,11 +24,10 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(User.key(name)).isPresent()) {
-      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "User " + name + " already exists");
+      throw alreadyExists("User " + name + " already exists");
     }
     if (state.get(UserGroup.key(name)).isPresent()) {
-      throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS,
+      throw alreadyExists(
           "Group " + name + " already exists; a new user needs that name for its primary group");
     }
     List<Integer> supplementary = SetUserGroups.resolveGids(state, groups);

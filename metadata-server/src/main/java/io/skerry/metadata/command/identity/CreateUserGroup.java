@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.cluster.AccountName;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Creates a user group. Outcome: gid.
 ///
@@ -19,7 +20,7 @@ public record CreateUserGroup(Caller caller, String name, int gid) implements Co
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(UserGroup.key(name)).isPresent()) {
-      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Group " + name + " already exists");
+      throw alreadyExists("Group " + name + " already exists");
     }
     int newGid = PosixIds.allocateGid(state, gid);
     state.put(new UserGroup(name, newGid));

@@ -1,11 +1,13 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -16,7 +18,7 @@ final class PosixIds {
 
   static int allocateUid(Overlay state, int requested) throws RejectedException {
     Set<Integer> taken = new TreeSet<>();
-    state.scan(User.all(), Integer.MAX_VALUE).forEach(user -> taken.add(user.uid()));
+    state.scanAll(User.all()).forEach(user -> taken.add(user.uid()));
     return allocate(state, Counter.Kind.UID, taken, requested);
   }
 
@@ -32,19 +34,18 @@ final class PosixIds {
 
   private static Set<Integer> gids(Overlay state) {
     Set<Integer> taken = new TreeSet<>();
-    state.scan(UserGroup.all(), Integer.MAX_VALUE).forEach(group -> taken.add(group.gid()));
+    state.scanAll(UserGroup.all()).forEach(group -> taken.add(group.gid()));
     return taken;
   }
 
   private static int allocate(Overlay state, Counter.Kind kind, Set<Integer> taken, int requested)
       throws RejectedException {
     if (requested < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
+      throw invalid("IDs must not be negative");
     }
     if (requested > 0) {
       if (taken.contains(requested)) {
-        throw new RejectedException(
-            ErrorCode.ALREADY_EXISTS, "ID " + requested + " is already in use");
+        throw alreadyExists("ID " + requested + " is already in use");
       }
       return requested;
     }

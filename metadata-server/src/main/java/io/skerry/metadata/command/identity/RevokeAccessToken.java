@@ -1,12 +1,13 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Revokes an access token and all certificates issued for it.
@@ -19,7 +20,7 @@ public record RevokeAccessToken(long nowMillis, Caller caller, int uid, String i
     AccessTokens.requireOwnerOrAdmin(caller, uid);
     List<AccessToken> found = state.scan(AccessToken.of(uid, id), 1);
     if (found.isEmpty()) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No such access token: " + id);
+      throw notFound("No such access token: " + id);
     }
     AccessTokens.revoke(state, found.get(0), nowMillis);
     return Outcome.done();

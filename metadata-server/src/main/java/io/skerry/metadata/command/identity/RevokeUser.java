@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Token;
@@ -9,7 +12,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Revokes all current certificates, join tokens and access tokens of a user. The account and its
 /// files remain, and the user can rejoin with a new token. Outcome: the revocation time in
@@ -18,24 +20,20 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user =
-        state
-            .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
+    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
     if (caller.principal().endsWith("/" + name)) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "You cannot revoke your own credentials; create a token for another administrator and run"
               + " the command as that user");
     }
     long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(revokedAtMillis));
-    for (Token token : state.scan(Token.all(), Integer.MAX_VALUE)) {
+    for (Token token : state.scanAll(Token.all())) {
       if (!token.role().isServer() && token.name().equals(name)) {
         state.delete(token.key());
       }
     }
-    for (AccessToken token : state.scan(AccessToken.of(user.uid(), ""), Integer.MAX_VALUE)) {
+    for (AccessToken token : state.scanAll(AccessToken.of(user.uid(), ""))) {
       state.delete(token.key());
     }
     return Outcome.done(revokedAtMillis);

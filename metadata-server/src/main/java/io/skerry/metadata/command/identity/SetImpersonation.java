@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.User;
@@ -8,7 +11,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Sets the uids that a user may impersonate in file operations, as a multi-user mount does (ADR
@@ -26,17 +28,12 @@ public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user =
-        state
-            .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
+    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
     if (ranges.size() > MAX_RANGES) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "At most " + MAX_RANGES + " uid ranges are allowed");
+      throw invalid("At most " + MAX_RANGES + " uid ranges are allowed");
     }
     if (ranges.stream().anyMatch(range -> range.contains(0))) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "The initial administrator (uid 0) cannot be impersonated");
+      throw invalid("The initial administrator (uid 0) cannot be impersonated");
     }
     state.put(user.withImpersonatedUids(ranges));
     return Outcome.done();

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.identity;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
@@ -8,7 +10,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,10 +26,7 @@ public record SetUserGroups(Caller caller, String name, List<String> groups) imp
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user =
-        state
-            .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
+    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
     state.put(user.withGroups(resolveGids(state, groups)));
     return Outcome.done();
   }
@@ -38,10 +36,7 @@ public record SetUserGroups(Caller caller, String name, List<String> groups) imp
     List<Integer> gids = new ArrayList<>();
     for (String group : new LinkedHashSet<>(groups)) {
       UserGroup row =
-          state
-              .get(UserGroup.key(group))
-              .orElseThrow(
-                  () -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group));
+          state.get(UserGroup.key(group)).orElseThrow(() -> notFound("No such group: " + group));
       gids.add(row.gid());
     }
     return gids;

@@ -13,7 +13,7 @@ public record DropRetiredKeys(int namespace, int version) implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     long dropped = 0;
-    for (RetiredKey key : state.scan(RetiredKey.of(namespace), Integer.MAX_VALUE)) {
+    for (RetiredKey key : state.scanAll(RetiredKey.of(namespace))) {
       if (key.version() < version && !key.isDestroyed()) {
         state.delete(key.key());
         dropped++;

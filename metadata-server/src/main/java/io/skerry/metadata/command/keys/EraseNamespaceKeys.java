@@ -1,16 +1,16 @@
 package io.skerry.metadata.command.keys;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Destroys all versions of a namespace key, which makes all its file data unreadable. Directory
 /// entries remain until they are deleted. Outcome: the namespace ID.
@@ -23,15 +23,11 @@ public record EraseNamespaceKeys(Caller caller, String name, String confirmation
     Permissions.requireSuperuser(caller);
     Namespace namespace = Namespaces.requireByName(state, name);
     if (!confirmation.equals(name)) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
-          "Erasing " + name + " must be confirmed by repeating the namespace name");
+      throw invalid("Erasing " + name + " must be confirmed by repeating the namespace name");
     }
-    for (RetiredKey key : state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE)) {
+    for (RetiredKey key : state.scanAll(RetiredKey.of(namespace.id()))) {
       state.put(new RetiredKey(key.namespace(), key.version(), new byte[0]));
     }
-    state.put(namespace.withKey(new byte[0], namespace.keyVersion()));
-    MapVersions.bump(state);
-    return Outcome.done((long) namespace.id());
+    return Namespaces.update(state, namespace.withKey(new byte[0], namespace.keyVersion()));
   }
 }

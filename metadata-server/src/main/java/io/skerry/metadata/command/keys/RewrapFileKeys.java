@@ -56,7 +56,7 @@ public record RewrapFileKeys(
         || state.get(namespace.key()).filter(row -> row.keyVersion() == version).isEmpty()) {
       return Optional.empty();
     }
-    long through = counterValue(state, Counter.Kind.KEYS_REWRAPPED, id);
+    long through = state.counter(Counter.Kind.KEYS_REWRAPPED, id);
     List<FileKey> page = state.scan(FileKey.of(id).after(FileKey.key(id, through)), maxKeys);
     List<RewrappedKey> keys = new ArrayList<>();
     for (FileKey key : page) {
@@ -66,10 +66,6 @@ public record RewrapFileKeys(
     }
     long last = page.isEmpty() ? through : page.get(page.size() - 1).id();
     return Optional.of(new RewrapFileKeys(id, version, last, page.size() < maxKeys, keys));
-  }
-
-  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 
   @Override

@@ -41,16 +41,16 @@ public record RotateMasterKey(Caller caller, ActiveMasterKey newKey, List<Rewrap
     SortedMap<byte[], byte[]> replacements = new TreeMap<>(Arrays::compare);
     secrets.forEach(secret -> replacements.put(secret.before(), secret.after()));
     for (Secret.Kind kind : List.of(Secret.Kind.CA_KEY, Secret.Kind.MAC)) {
-      for (Secret row : state.scan(Secret.of(kind), Integer.MAX_VALUE)) {
+      for (Secret row : state.scanAll(Secret.of(kind))) {
         state.put(new Secret(kind, row.version(), after(replacements, row.wrapped())));
       }
     }
-    for (Namespace row : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
+    for (Namespace row : state.scanAll(Namespace.all())) {
       if (!row.isErased()) {
         state.put(row.withKey(after(replacements, row.wrappedKey()), row.keyVersion()));
       }
     }
-    for (RetiredKey row : state.scan(RetiredKey.all(), Integer.MAX_VALUE)) {
+    for (RetiredKey row : state.scanAll(RetiredKey.all())) {
       if (!row.isDestroyed()) {
         state.put(
             new RetiredKey(row.namespace(), row.version(), after(replacements, row.wrapped())));

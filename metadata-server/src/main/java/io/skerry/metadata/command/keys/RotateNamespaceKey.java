@@ -1,10 +1,11 @@
 package io.skerry.metadata.command.keys;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.WrappedKey;
-import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
@@ -12,7 +13,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 
 /// Rotates a namespace key. The previous version is retained until all file keys are rewrapped.
 /// Outcome: the namespace ID.
@@ -28,20 +28,17 @@ public record RotateNamespaceKey(Caller caller, String name, WrappedKey newKey) 
     MasterKeys.requireCurrent(state, newKey);
     Namespace namespace = Namespaces.requireByName(state, name);
     long retired =
-        state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE).stream()
+        state.scanAll(RetiredKey.of(namespace.id())).stream()
             .filter(key -> !key.isDestroyed())
             .count();
     if (retired >= MAX_RETIRED) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "File keys still depend on "
               + retired
               + " retired key versions; wait for rewrapping to finish, see skerry key list");
     }
     int version = namespace.keyVersion();
     state.put(new RetiredKey(namespace.id(), version, namespace.wrappedKey()));
-    state.put(namespace.withKey(newKey.bytes(), version + 1));
-    MapVersions.bump(state);
-    return Outcome.done((long) namespace.id());
+    return Namespaces.update(state, namespace.withKey(newKey.bytes(), version + 1));
   }
 }

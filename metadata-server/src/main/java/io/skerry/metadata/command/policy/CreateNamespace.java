@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.policy;
 
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
@@ -19,7 +23,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.Optional;
 
@@ -55,13 +58,12 @@ public record CreateNamespace(
     Permissions.requireSuperuser(caller);
     AccountName.requireNamespace(name);
     MasterKeys.requireCurrent(state, wrappedKey);
-    for (Namespace other : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
+    for (Namespace other : state.scanAll(Namespace.all())) {
       if (other.name().equals(name)) {
-        throw new RejectedException(
-            ErrorCode.ALREADY_EXISTS, "Namespace " + name + " already exists");
+        throw alreadyExists("Namespace " + name + " already exists");
       }
     }
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    ClusterIdentity cluster = state.clusterIdentity();
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
     Namespace.Policy effective = effectivePolicy();
@@ -82,9 +84,7 @@ public record CreateNamespace(
   }
 
   private User user(Overlay state) throws RejectedException {
-    return state
-        .get(User.key(owner))
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + owner));
+    return state.get(User.key(owner)).orElseThrow(() -> notFound("No such user: " + owner));
   }
 
   private int gid(Overlay state) throws RejectedException {
@@ -93,7 +93,7 @@ public record CreateNamespace(
     }
     return state
         .get(UserGroup.key(group))
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group))
+        .orElseThrow(() -> notFound("No such group: " + group))
         .gid();
   }
 
@@ -107,7 +107,7 @@ public record CreateNamespace(
         policy.blockBytes() == 0 ? BlockLayout.DEFAULT_BLOCK_BYTES : policy.blockBytes();
     int chunkBytes = policy.chunkBytes() == 0 ? CHUNK_BYTES_DEFAULT : policy.chunkBytes();
     if (replicas < 1 || replicas > MAX_REPLICAS || minReplicas < 1 || minReplicas > replicas) {
-      throw invalid(
+      throw invalidPolicy(
           "replicas must be between 1 and "
               + MAX_REPLICAS
               + ", and min-replicas between 1 and replicas");
@@ -115,12 +115,12 @@ public record CreateNamespace(
     if (blockBytes < BlockLayout.MIN_BLOCK_BYTES
         || blockBytes > BlockLayout.MAX_BLOCK_BYTES
         || Integer.bitCount(blockBytes) != 1) {
-      throw invalid("the block size must be a power of two between 4 KiB and 1 MiB");
+      throw invalidPolicy("the block size must be a power of two between 4 KiB and 1 MiB");
     }
     if (chunkBytes < blockBytes
         || chunkBytes > BlockLayout.MAX_CHUNK_BYTES
         || chunkBytes % blockBytes != 0) {
-      throw invalid("the chunk size must be a multiple of the block size and at most 64 MiB");
+      throw invalidPolicy("the chunk size must be a multiple of the block size and at most 64 MiB");
     }
     int defaultInline = sites.isUnconstrained() ? INLINE_BYTES_DEFAULT : 0;
     int inline =
@@ -144,7 +144,7 @@ public record CreateNamespace(
     }
     int implied = policy.sites().replicaSites().size();
     if (policy.replicas() != 0 && policy.replicas() != implied) {
-      throw invalid(
+      throw invalidPolicy(
           "the site constraint specifies "
               + implied
               + " replicas in total, not "
@@ -153,7 +153,7 @@ public record CreateNamespace(
     return implied;
   }
 
-  private static RejectedException invalid(String rule) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid storage policy: " + rule);
+  private static RejectedException invalidPolicy(String rule) {
+    return invalid("Invalid storage policy: " + rule);
   }
 }

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.policy;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Roles;
@@ -12,7 +15,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 
 /// Sets a grantee's role in a namespace, replacing any previous one. Outcome: the namespace ID.
@@ -70,10 +72,6 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   }
 
   private RejectedException unknown() {
-    return new RejectedException(ErrorCode.NOT_FOUND, "No such " + grantee.replace(":", ": "));
-  }
-
-  private static RejectedException invalid(String reason) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
+    return notFound("No such " + grantee.replace(":", ": "));
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.policy;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.SiteErasureCoding;
@@ -7,7 +9,6 @@ import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
@@ -116,7 +117,7 @@ final class ReplicationChange {
           "These namespaces share placement groups and must be raised together: "
               + names(affected));
     }
-    for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+    for (PlacementGroup group : state.scanAll(PlacementGroup.all())) {
       if (!group.isStriped() && group.sites().isUnconstrained() && grows.test(group.replicas())) {
         state.put(group.withReplicas(replicas));
       }
@@ -140,7 +141,7 @@ final class ReplicationChange {
 
   private void moveGroups(SiteReplicas before, SiteReplicas sites) throws RejectedException {
     List<PlacementGroup> groups =
-        state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(PlacementGroup.all()).stream()
             .filter(group -> group.dataSites().equals(before))
             .toList();
     for (SiteErasureCoding old :
@@ -161,9 +162,5 @@ final class ReplicationChange {
 
   private static String names(List<Namespace> list) {
     return list.stream().map(Namespace::name).collect(Collectors.joining(","));
-  }
-
-  private static RejectedException invalid(String reason) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
   }
 }

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.policy;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
@@ -16,7 +19,6 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -144,8 +146,7 @@ public record UpdateNamespace(
     }
     for (String voter : voters) {
       if (!VoterLiveness.requirePeer(state, voter).isActive() || !liveness.up().contains(voter)) {
-        throw new RejectedException(
-            ErrorCode.NOT_PERMITTED, "Metadata server " + voter + " is down or being removed");
+        throw notPermitted("Metadata server " + voter + " is down or being removed");
       }
     }
     MetadataGroup group = MetadataGroups.of(state, namespace);
@@ -157,7 +158,7 @@ public record UpdateNamespace(
   private static void requireVoterAt(Overlay state, Namespace namespace, String site)
       throws RejectedException {
     List<Peer> voters =
-        state.scan(Peer.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(Peer.all()).stream()
             .filter(MetadataGroups.of(state, namespace)::isVoter)
             .toList();
     if (voters.stream().noneMatch(peer -> peer.location().site().equals(site))) {
@@ -172,9 +173,5 @@ public record UpdateNamespace(
   private static String siteOf(Peer peer) {
     String site = peer.location().site();
     return site.isEmpty() ? "unknown (" + peer.name() + " has not reported yet)" : site;
-  }
-
-  private static RejectedException invalid(String reason) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, reason);
   }
 }

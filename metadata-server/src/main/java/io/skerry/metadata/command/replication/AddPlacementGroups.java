@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.replication;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.Counter;
@@ -11,7 +13,6 @@ import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,8 +69,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
             && new TreeSet<>(members).size() == members.size()
             && members.stream().allMatch(node -> isStorageNode(state, node));
     if (!valid) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, members + " are not distinct serving storage nodes");
+      throw invalid(members + " are not distinct serving storage nodes");
     }
   }
 

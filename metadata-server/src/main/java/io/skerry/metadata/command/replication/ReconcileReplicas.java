@@ -34,10 +34,7 @@ public record ReconcileReplicas(
 
   @Override
   public Outcome execute(Overlay state) {
-    if (state
-        .get(Node.key(node))
-        .filter(row -> row.adminState() != Node.AdminState.REMOVED)
-        .isEmpty()) {
+    if (state.get(Node.key(node)).filter(row -> !row.isRemoved()).isEmpty()) {
       return Outcome.done(0L, 0L);
     }
     long missingReplicas =
@@ -84,11 +81,11 @@ public record ReconcileReplicas(
   /// Returns whether this incarnation issued the ID. IDs of older incarnations qualify only after
   /// an administrator has finalized the restore.
   private static boolean isCollectable(Overlay state, ChunkId id) {
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    ClusterIdentity cluster = state.clusterIdentity();
     if (id.incarnation() < cluster.incarnation()) {
       return cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
     }
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    long last = state.counter(Counter.Kind.CHUNK, 0);
     return id.incarnation() == cluster.incarnation()
         && id.low() != 0
         && Long.compareUnsigned(id.low(), last) <= 0;

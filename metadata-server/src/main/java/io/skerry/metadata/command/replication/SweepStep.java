@@ -85,7 +85,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     int perGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
     Map<Integer, Boolean> nodes = new TreeMap<>();
     List<RowKey<Sweep>> busy = new ArrayList<>();
-    for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+    for (PlacementGroup group : state.scanAll(PlacementGroup.all())) {
       for (int node : group.in(State.BACKFILLING)) {
         if (nodes.computeIfAbsent(
                 node,
@@ -151,7 +151,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
   /// Returns the unfinished sweeps, ordered by urgency and then by cursor. Deletes the sweeps of
   /// members whose state has changed.
   private List<Job> jobs(Overlay state) {
-    List<PlacementGroup> groups = state.scan(PlacementGroup.all(), Integer.MAX_VALUE);
+    List<PlacementGroup> groups = state.scanAll(PlacementGroup.all());
     Set<RowKey<Sweep>> waiting = new TreeSet<>(busy);
     List<Job> jobs = new ArrayList<>();
     for (PlacementGroup group : groups) {
@@ -169,7 +169,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
         }
       }
     }
-    for (Sweep sweep : state.scan(Sweep.all(), Integer.MAX_VALUE)) {
+    for (Sweep sweep : state.scanAll(Sweep.all())) {
       Optional<Member> member =
           state.get(PlacementGroup.key(sweep.pg())).flatMap(group -> group.member(sweep.node()));
       if (member.filter(current -> needsSweep(current) && sweep.appliesTo(current)).isEmpty()) {

@@ -2,7 +2,6 @@ package io.skerry.metadata.command.session;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -32,8 +31,7 @@ public record AllocateChunks(
     List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace, request);
     List<Long> keys = new ArrayList<>(wrappedKeys.size());
     for (WrappedKey wrapped : wrappedKeys) {
-      long key = state.next(Counter.Kind.FILE_KEY, namespace);
-      FileKeys.add(state, namespace, key, wrapped);
+      long key = FileKeys.add(state, namespace, wrapped);
       state.put(Allocation.fileKey(request.session(), namespace, key));
       keys.add(key);
     }

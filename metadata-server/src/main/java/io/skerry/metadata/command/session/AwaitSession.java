@@ -22,6 +22,6 @@ public record AwaitSession(Caller caller, long session, List<Integer> groups) im
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     state.put(state.get(Session.key(session)).orElseThrow().withAwaitedIn(groups));
-    return new Outcome.Done(List.of(), List.of());
+    return Outcome.done();
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.command.session;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.model.Allocation;
@@ -11,7 +13,6 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +27,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   public Outcome execute(Overlay state) throws RejectedException {
     Optional<Session> row = state.get(Session.key(session));
     if (row.isPresent() && !mayEnd(row.get())) {
-      throw new RejectedException(ErrorCode.NOT_PERMITTED, "The session belongs to another user");
+      throw notPermitted("The session belongs to another user");
     }
     int rows = releaseLocks(state) ? MAX_ROWS : releaseAllocations(state);
     if (rows < MAX_ROWS) {
@@ -64,7 +65,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
       }
       state.delete(fence.key());
       state
-          .scan(Lock.of(fence.namespace(), fence.inode(), session), Integer.MAX_VALUE)
+          .scanAll(Lock.of(fence.namespace(), fence.inode(), session))
           .forEach(lock -> state.delete(lock.key()));
       rows += fence.locks() + 1;
       locks += fence.locks();

@@ -30,7 +30,7 @@ public record DigestSnapshot(
     if (cluster.isEmpty()) {
       return Optional.empty();
     }
-    long last = rows.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    long last = rows.counter(Counter.Kind.CHUNK, 0);
     Map<Integer, PlacementGroup> groups = new TreeMap<>();
     rows.scan(PlacementGroup.all(), Integer.MAX_VALUE).forEach(row -> groups.put(row.id(), row));
     ChunkId bound = ChunkId.of(cluster.get().incarnation(), group, last + 1);

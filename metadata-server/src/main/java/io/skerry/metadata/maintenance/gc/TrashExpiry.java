@@ -91,7 +91,7 @@ public final class TrashExpiry {
     long before = Long.MAX_VALUE;
     long detached;
     try (View view = replica.appliedView()) {
-      detached = readCounter(view, Counter.Kind.DETACHED, 0);
+      detached = view.counter(Counter.Kind.DETACHED, 0);
       if (TrashEviction.needsEviction(view, namespace)) {
         remaining =
             isPurgePending(view, namespace.id()) ? 0 : nextEvictionCount(view, namespace.id());
@@ -107,8 +107,7 @@ public final class TrashExpiry {
       rounds.put(namespace.id(), new Round(detached, Long.MAX_VALUE));
       evict(namespace, before, remaining);
       try (View view = replica.appliedView()) {
-        rounds.put(
-            namespace.id(), new Round(detached, readCounter(view, Counter.Kind.DETACHED, 0)));
+        rounds.put(namespace.id(), new Round(detached, view.counter(Counter.Kind.DETACHED, 0)));
       }
     }
   }
@@ -136,16 +135,12 @@ public final class TrashExpiry {
   private int nextEvictionCount(StateReader view, int namespace) {
     UsageSnapshot last =
         lastUsage.getOrDefault(namespace, new UsageSnapshot(0, 0, INITIAL_EVICTIONS / 2));
-    long bytes = readCounter(view, Counter.Kind.BYTES_LIVE, namespace);
-    long inodes = readCounter(view, Counter.Kind.INODES_LIVE, namespace);
+    long bytes = view.counter(Counter.Kind.BYTES_LIVE, namespace);
+    long inodes = view.counter(Counter.Kind.INODES_LIVE, namespace);
     boolean shrinking = bytes < last.bytes() || inodes < last.inodes();
     boolean skip = shrinking || TrashEviction.isTrashEmpty(view, namespace);
     int entries = skip ? last.entries() : Math.min(2 * last.entries(), MAX_EVICTIONS);
     lastUsage.put(namespace, new UsageSnapshot(bytes, inodes, entries));
     return skip ? 0 : entries;
-  }
-
-  private static long readCounter(StateReader view, Counter.Kind kind, int namespace) {
-    return view.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

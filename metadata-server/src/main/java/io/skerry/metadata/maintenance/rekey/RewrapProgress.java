@@ -24,14 +24,10 @@ public record RewrapProgress(long through, long last, boolean done) {
     }
     try (View view = replica.get().appliedView()) {
       return new RewrapProgress(
-          count(view, Counter.Kind.KEYS_REWRAPPED, namespace),
-          count(view, Counter.Kind.FILE_KEY, namespace),
+          view.counter(Counter.Kind.KEYS_REWRAPPED, namespace.id()),
+          view.counter(Counter.Kind.FILE_KEY, namespace.id()),
           RewrapFileKeys.isComplete(view, namespace));
     }
-  }
-
-  private static long count(View view, Counter.Kind kind, Namespace namespace) {
-    return view.get(Counter.key(kind, namespace.id())).map(Counter::value).orElse(0L);
   }
 
   public int percent() {

@@ -54,7 +54,7 @@ public final class RepairBacklog {
   }
 
   private double unscheduled(StateReader state) {
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    long last = state.counter(Counter.Kind.CHUNK, 0);
     long width = last / PARTITIONS + 1;
     double replicas = 0;
     RowRange<Chunk> unscanned = Chunk.all();

@@ -114,7 +114,7 @@ final class NamespaceAdministration {
         .map(
             replica -> {
               try (View view = replica.appliedView()) {
-                return view.get(Counter.key(kind, namespace.id())).map(Counter::value).orElse(0L);
+                return view.counter(kind, namespace.id());
               }
             })
         .orElse(0L);

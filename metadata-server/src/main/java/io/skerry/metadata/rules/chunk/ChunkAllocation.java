@@ -1,11 +1,12 @@
 package io.skerry.metadata.rules.chunk;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Session;
@@ -40,19 +41,15 @@ public final class ChunkAllocation {
   /// allocates chunks that can only be stored inline.
   public List<ChunkId> allocate(int namespace, AllocationRequest request) throws RejectedException {
     if (request.count() < 0 || request.count() > MAX_COUNT) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           request.count() + " chunks requested; the count must be between 0 and " + MAX_COUNT);
     }
     if (request.count() == 0) {
       return List.of();
     }
     requireSession(state, caller, request.session());
-    Namespace namespaceRow =
-        state
-            .get(Namespace.key(namespace))
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    Namespace namespaceRow = state.require(Namespace.key(namespace), ErrorCode.STALE);
+    ClusterIdentity cluster = state.clusterIdentity();
     List<PlacementGroup> candidates =
         Placement.candidates(state.clusterMap(), namespaceRow.policy(), request.avoidNodes());
     List<ChunkId> chunks = new ArrayList<>(request.count());
@@ -77,11 +74,8 @@ public final class ChunkAllocation {
   public List<ChunkId> allocateStripe(
       int namespace, ErasureScheme scheme, AllocationRequest request) throws RejectedException {
     requireSession(state, caller, request.session());
-    Namespace namespaceRow =
-        state
-            .get(Namespace.key(namespace))
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    Namespace namespaceRow = state.require(Namespace.key(namespace), ErrorCode.STALE);
+    ClusterIdentity cluster = state.clusterIdentity();
     List<PlacementGroup> stripe =
         Stripes.choose(
             state.clusterMap(),
@@ -132,7 +126,7 @@ public final class ChunkAllocation {
 
   /// Builds the error for a failed placement. It is retryable if a cluster map change is pending.
   private RejectedException placementFailure(Namespace.Policy policy, AllocationRequest request) {
-    long localVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
+    long localVersion = state.mapVersion();
     if (localVersion < request.mapVersion()) {
       return new RejectedException(
           ErrorCode.RETRY,

@@ -53,7 +53,9 @@ public final class FileKeys {
 
   /// Stores a new file key. Fails with RETRY if it is wrapped by an outdated namespace key, because
   /// rewrapping could miss it and it would be lost with that version.
-  public static void add(Overlay state, int namespace, long id, WrappedKey wrapped)
+  ///
+  /// @return the ID of the key
+  public static long add(Overlay state, int namespace, WrappedKey wrapped)
       throws RejectedException {
     boolean current =
         state
@@ -63,16 +65,14 @@ public final class FileKeys {
     if (!current) {
       throw new RejectedException(ErrorCode.RETRY, "The namespace key changed during the request");
     }
+    long id = state.next(Counter.Kind.FILE_KEY, namespace);
     state.put(new FileKey(namespace, id, wrapped, 0, true));
+    return id;
   }
 
   /// Returns the oldest namespace key version that may still wrap a usable file key.
   public static int oldestKeyVersion(StateReader state, int namespace) {
-    long version =
-        state
-            .get(Counter.key(Counter.Kind.OLDEST_KEY_VERSION, namespace))
-            .map(Counter::value)
-            .orElse(0L);
+    long version = state.counter(Counter.Kind.OLDEST_KEY_VERSION, namespace);
     return Math.max(1, (int) version);
   }
 }

@@ -21,6 +21,6 @@ public record InlineCapacity(int replicas, long bytes) {
   }
 
   private static long used(StateReader state) {
-    return state.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
+    return state.counter(Counter.Kind.INLINE_BYTES, 0);
   }
 }

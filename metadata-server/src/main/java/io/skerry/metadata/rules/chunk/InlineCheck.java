@@ -1,5 +1,7 @@
 package io.skerry.metadata.rules.chunk;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -19,8 +21,7 @@ public record InlineCheck(StateReader state, Namespace.Policy policy) {
           "A file of " + fileBytes + " bytes cannot be stored inline; the current limit is " + max);
     }
     if (!isValidLength(inline.encrypted().length, chunk.length())) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "Chunk of "
               + chunk.length()
               + " bytes has an invalid encrypted length of "

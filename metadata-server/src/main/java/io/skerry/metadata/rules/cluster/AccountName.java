@@ -1,7 +1,8 @@
 package io.skerry.metadata.rules.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.regex.Pattern;
 
 /// Validates the names of users, user groups, nodes and namespaces.
@@ -27,8 +28,7 @@ public final class AccountName {
 
   private static void require(Pattern pattern, String name, String rule) throws RejectedException {
     if (!pattern.matcher(name).matches()) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "\"" + sanitize(name) + "\" is not a valid name: " + rule);
+      throw invalid("\"" + sanitize(name) + "\" is not a valid name: " + rule);
     }
   }
 

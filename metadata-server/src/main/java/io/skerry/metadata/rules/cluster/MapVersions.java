@@ -8,7 +8,7 @@ public final class MapVersions {
   private MapVersions() {}
 
   public static void bump(Overlay state) {
-    long version = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
+    long version = state.mapVersion();
     state.put(new MapVersion(version + 1));
   }
 }

@@ -1,12 +1,13 @@
 package io.skerry.metadata.rules.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Rules for dedicated data groups and custom voter sets (ADR 0005).
@@ -25,25 +26,19 @@ public final class MetadataGroups {
 
   /// Creates a data group with the cluster's current voters and returns its number.
   public static int create(Overlay state, VoterLiveness liveness) throws RejectedException {
-    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
-    int number =
-        1
-            + MetadataGroup.highestNumber(
-                cluster, state.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+    ClusterIdentity cluster = state.clusterIdentity();
+    int number = 1 + MetadataGroup.highestNumber(cluster, state.scanAll(MetadataGroup.all()));
     if (number > Math.min(cluster.dataGroups() + MAX_DEDICATED, MetadataGroup.MAX_NUMBER)) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "The limit of "
               + (number - 1)
               + " data groups has been reached; create the namespace without --dedicated-group");
     }
-    List<Peer> initialVoters =
-        state.scan(Peer.all(), Integer.MAX_VALUE).stream().filter(Peer::isVoter).toList();
+    List<Peer> initialVoters = state.scanAll(Peer.all()).stream().filter(Peer::isVoter).toList();
     // A group that cannot elect a leader would block repair, which waits for all groups.
     if (initialVoters.stream().map(Peer::name).filter(liveness.up()::contains).count()
         <= initialVoters.size() / 2) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           "Too few metadata servers are up to create a metadata group; see skerry health");
     }
     state.put(
@@ -53,10 +48,9 @@ public final class MetadataGroups {
 
   /// Fails if the server is in any group's custom voter set.
   public static void requireNotCustomVoter(Overlay state, String server) throws RejectedException {
-    for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
+    for (Namespace namespace : state.scanAll(Namespace.all())) {
       if (of(state, namespace).voters().contains(server)) {
-        throw new RejectedException(
-            ErrorCode.NOT_PERMITTED,
+        throw notPermitted(
             "%s is a voter of /%s; replace it first: skerry namespace set %s voters=..."
                 .formatted(server, namespace.name(), namespace.name()));
       }

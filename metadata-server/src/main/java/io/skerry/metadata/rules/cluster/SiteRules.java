@@ -1,11 +1,12 @@
 package io.skerry.metadata.rules.cluster;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +23,7 @@ public final class SiteRules {
     for (String site : sites.names()) {
       long available = nodesAt(state, site);
       if (available < sites.replicasAt(site)) {
-        throw new RejectedException(
-            ErrorCode.INVALID_ARGUMENT,
+        throw invalid(
             "Site %s has %d serving storage nodes but needs %d, one per %s; see skerry node list"
                 .formatted(site, available, sites.replicasAt(site), unit));
       }
@@ -32,7 +32,7 @@ public final class SiteRules {
 
   /// Returns the namespaces with this constraint, which share placement groups.
   public static List<Namespace> namespacesWith(Overlay state, SiteReplicas sites) {
-    return state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
+    return state.scanAll(Namespace.all()).stream()
         .filter(namespace -> namespace.policy().sites().equals(sites))
         .toList();
   }
@@ -57,8 +57,7 @@ public final class SiteRules {
             .flatMap(node -> state.get(Node.key(node)).stream())
             .allMatch(node -> sites.allows(node.location().site()));
     if (!complete) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           "Data of other namespaces is still moving to "
               + sites
               + "; retry when skerry health shows that it has finished");
@@ -77,8 +76,7 @@ public final class SiteRules {
   public static void requireCompatiblePolicy(Overlay state, Namespace.Policy policy)
       throws RejectedException {
     if (!policy.sites().isUnconstrained() && policy.inlineBytes() > 0) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           ("A site constraint (%s) cannot be combined with inline files, because metadata may be"
                   + " stored at any site")
               .formatted(policy.sites()));
@@ -92,8 +90,7 @@ public final class SiteRules {
 
   private static void requireSurvivesSiteLoss(SiteErasureCoding layout) throws RejectedException {
     if (layout.isWeakerThanReplicas()) {
-      throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT,
+      throw invalid(
           ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of"
                + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry"
                + " namespace set NAME erasure-coding=...")

@@ -1,10 +1,11 @@
 package io.skerry.metadata.rules.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
@@ -16,17 +17,16 @@ public final class StorageNodes {
   public static Node require(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
-        .filter(node -> node.role() == Role.STORAGE && node.adminState() != Node.AdminState.REMOVED)
-        .orElseThrow(
-            () -> new RejectedException(ErrorCode.NOT_FOUND, "No such storage node: " + id));
+        .filter(node -> node.role() == Role.STORAGE && !node.isRemoved())
+        .orElseThrow(() -> notFound("No such storage node: " + id));
   }
 
   /// Returns the storage node or worker, or fails if it is unknown or removed.
   public static Node requirePresent(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
-        .filter(node -> node.adminState() != Node.AdminState.REMOVED)
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such node: " + id));
+        .filter(node -> !node.isRemoved())
+        .orElseThrow(() -> notFound("No such node: " + id));
   }
 
   /// Returns the placement groups that include the node in any state.

@@ -1,9 +1,11 @@
 package io.skerry.metadata.rules.cluster;
 
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// The leader's view of the metadata servers, used to decide whether a voter can safely be removed.
@@ -29,20 +31,18 @@ public record VoterLiveness(List<String> up, List<String> voting) {
     return state
         .get(Peer.key(name))
         .filter(Peer::isMember)
-        .orElseThrow(
-            () -> new RejectedException(ErrorCode.NOT_FOUND, "No such metadata server: " + name));
+        .orElseThrow(() -> notFound("No such metadata server: " + name));
   }
 
   /// Fails unless the remaining voters have a live majority.
   public void requireQuorumWithout(Overlay state, String name) throws RejectedException {
     List<String> others =
-        state.scan(Peer.all(), Integer.MAX_VALUE).stream()
+        state.scanAll(Peer.all()).stream()
             .filter(peer -> peer.isVoter() && !peer.name().equals(name))
             .map(Peer::name)
             .toList();
     if (others.isEmpty()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           name
               + " is the last voting metadata server; add another one first: skerry token create"
               + " metadata");
@@ -50,8 +50,7 @@ public record VoterLiveness(List<String> up, List<String> voting) {
     int needed = others.size() / 2 + 1;
     long live = others.stream().filter(this::isLiveVoter).count();
     if (live < needed) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("Without %s, %d voters would remain; %d must be up and voting in every metadata group,"
                + " but only %d are; start the others, or add a server and wait until it is a voter")
               .formatted(name, others.size(), needed, live));
@@ -60,8 +59,7 @@ public record VoterLiveness(List<String> up, List<String> voting) {
 
   public static void requireBelowVoterLimit(List<Peer> all) throws RejectedException {
     if (all.stream().filter(Peer::isVoter).count() >= MAX_VOTERS) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
+      throw notPermitted(
           ("The limit of %d voting metadata servers has been reached; remove one first, or add this"
                   + " one as a learner: skerry join --learner")
               .formatted(MAX_VOTERS));

@@ -2,7 +2,6 @@ package io.skerry.metadata.rules.extent;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.MissingReplica;
@@ -45,7 +44,7 @@ public record ChunkCommitter(
   /// Verifies the write quorum and records a missing replica for each member without a receipt.
   private Chunk commitReplicated(Namespace.Policy policy, NewChunk chunk, Allocation allocation)
       throws RejectedException {
-    long incarnation = state.get(ClusterIdentity.singletonKey()).orElseThrow().incarnation();
+    long incarnation = state.clusterIdentity().incarnation();
     WriteQuorumCheck.Verified replicas =
         new WriteQuorumCheck(state, incarnation, policy).verify(allocation, chunk);
     int pg = allocation.pg();

@@ -16,6 +16,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /// Edits a file's extents and maintains the dependent state: live bytes of chunks, garbage rows and
 /// file key references. All extent removal goes through this class.
@@ -76,15 +77,11 @@ public final class FileContent {
         "The operation would change too many extents; split it into smaller ranges");
   }
 
-  private interface ExtentVisitor {
-    void visit(Extent extent);
-  }
-
   /// Visits every extent that overlaps `[start, end)`.
   ///
   /// @param maxExtents limit, checked after each page, above which the command is rejected
   /// @return the number of extents visited
-  private int forEachOverlapping(long start, long end, int maxExtents, ExtentVisitor visitor)
+  private int forEachOverlapping(long start, long end, int maxExtents, Consumer<Extent> visitor)
       throws RejectedException {
     if (start >= file.size()) {
       return 0; // fast path for appends: there are no extents past end of file
@@ -96,7 +93,7 @@ public final class FileContent {
         if (extent.offset() >= end) {
           return visited;
         }
-        visitor.visit(extent);
+        visitor.accept(extent);
         visited++;
       }
       if (search.isExhausted()) {
@@ -130,7 +127,7 @@ public final class FileContent {
   public int cloneInto(Inode target) throws RejectedException {
     List<Extent> extents = extentsWithinLimit(0);
     for (Extent extent : extents) {
-      state.put(relocate(extent, target, extent.offset()));
+      state.put(extent.movedTo(target, extent.offset()));
       addLiveBytes(extent.chunk(), extent.length());
     }
     return extents.size();
@@ -145,18 +142,9 @@ public final class FileContent {
         end,
         MAX_COPIED,
         extent -> {
-          long from = Math.max(start, extent.offset());
-          int skipped = (int) (from - extent.offset());
-          int length = (int) (Math.min(end, extent.end()) - from);
-          state.put(
-              new Extent(
-                  target.namespace(),
-                  target.id(),
-                  from + shift,
-                  extent.chunk(),
-                  extent.chunkOffset() + skipped,
-                  length));
-          addLiveBytes(extent.chunk(), length);
+          Extent part = extent.slice(Math.max(start, extent.offset()), Math.min(end, extent.end()));
+          state.put(part.movedTo(target, part.offset() + shift));
+          addLiveBytes(part.chunk(), part.length());
         });
   }
 
@@ -173,7 +161,7 @@ public final class FileContent {
     List<Extent> extents = extentsWithinLimit(alreadyMoved);
     for (Extent extent : extents) {
       state.delete(extent.key());
-      state.put(relocate(extent, to, end + extent.offset()));
+      state.put(extent.movedTo(to, end + extent.offset()));
     }
     return extents.size();
   }
@@ -192,12 +180,6 @@ public final class FileContent {
     return extents;
   }
 
-  /// Returns a copy of the extent for another file and offset.
-  public static Extent relocate(Extent extent, Inode file, long offset) {
-    return new Extent(
-        file.namespace(), file.id(), offset, extent.chunk(), extent.chunkOffset(), extent.length());
-  }
-
   public boolean hasAtMostExtents(int maxExtents) {
     return file.size() == 0
         || state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
@@ -206,26 +188,10 @@ public final class FileContent {
   private void removeRange(Extent extent, long start, long end) {
     state.delete(extent.key());
     if (extent.offset() < start) {
-      int headLength = (int) (start - extent.offset());
-      state.put(
-          new Extent(
-              extent.namespace(),
-              extent.inode(),
-              extent.offset(),
-              extent.chunk(),
-              extent.chunkOffset(),
-              headLength));
+      state.put(extent.slice(extent.offset(), start));
     }
     if (extent.end() > end) {
-      int skipped = (int) (end - extent.offset());
-      state.put(
-          new Extent(
-              extent.namespace(),
-              extent.inode(),
-              end,
-              extent.chunk(),
-              extent.chunkOffset() + skipped,
-              (int) (extent.end() - end)));
+      state.put(extent.slice(end, extent.end()));
     }
     release(extent.chunk(), Math.min(extent.end(), end) - Math.max(extent.offset(), start));
   }

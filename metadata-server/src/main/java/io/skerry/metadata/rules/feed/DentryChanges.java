@@ -61,7 +61,7 @@ public record DentryChanges(List<Dentry> removed, List<Dentry> added) {
   }
 
   private static Optional<Inode> inode(Overlay overlay, Dentry entry) {
-    return overlay.get(Inode.key(entry.namespace(), entry.child()));
+    return overlay.get(entry.childKey());
   }
 
   private static void removeLink(Overlay overlay, Inode inode, Dentry entry) {
@@ -78,7 +78,7 @@ public record DentryChanges(List<Dentry> removed, List<Dentry> added) {
   /// Removes a back reference of a deleted inode, which may have lost several links at once.
   private static void removeLinkOfDeleted(Overlay overlay, StateReader before, Dentry entry) {
     before
-        .get(Inode.key(entry.namespace(), entry.child()))
+        .get(entry.childKey())
         .filter(inode -> !inode.isDirectory() && inode.links() > 1)
         .ifPresent(inode -> overlay.delete(LinkName.of(entry).key()));
   }

@@ -59,10 +59,7 @@ public final class FeedRecorder {
   /// Returns whether the inode had no links, as in the trash. Watchers see linking it as a
   /// creation.
   private static boolean wasUnlinked(StateReader before, Dentry entry) {
-    return before
-        .get(Inode.key(entry.namespace(), entry.child()))
-        .filter(inode -> inode.links() == 0)
-        .isPresent();
+    return before.get(entry.childKey()).filter(inode -> inode.links() == 0).isPresent();
   }
 
   private FeedWriter writerFor(int namespace) {
@@ -106,8 +103,7 @@ public final class FeedRecorder {
       return newInodes;
     }
     int namespace = entries.added().get(0).namespace();
-    long last =
-        before.get(Counter.key(Counter.Kind.INODE, namespace)).map(Counter::value).orElse(0L);
+    long last = before.counter(Counter.Kind.INODE, namespace);
     for (Dentry entry : entries.added()) {
       if (entry.child().value() > last) {
         newInodes.add(entry.child());
@@ -182,8 +178,7 @@ public final class FeedRecorder {
     writers.forEach(
         (namespace, writer) -> {
           if (writer.eventCount() > 0) {
-            long previousLast =
-                state.get(Counter.key(Counter.Kind.FEED, namespace)).map(Counter::value).orElse(0L);
+            long previousLast = state.counter(Counter.Kind.FEED, namespace);
             long last = previousLast + writer.eventCount();
             counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
             batches.add(new Change.Put(writer.batch(last)));

@@ -1,5 +1,8 @@
 package io.skerry.metadata.rules.inode;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.permission.Caller;
@@ -33,7 +36,7 @@ public final class ExtendedAttributes {
           "Only extended attributes with the prefix \"user.\" are supported");
     }
     if (name.length() == PREFIX.length() || name.indexOf('\0') >= 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid extended attribute name");
+      throw invalid("Invalid extended attribute name");
     }
     if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
       throw new RejectedException(
@@ -56,9 +59,7 @@ public final class ExtendedAttributes {
 
   private static void requireSupportedType(Inode inode) throws RejectedException {
     if (inode.type() != FileType.REGULAR && !inode.isDirectory()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED,
-          "Extended attributes are supported only on regular files and directories");
+      throw notPermitted("Extended attributes are supported only on regular files and directories");
     }
   }
 

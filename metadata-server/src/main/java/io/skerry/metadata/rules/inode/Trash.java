@@ -65,11 +65,7 @@ public final class Trash {
   /// changing. The new permissions alone must not grant access to entries deleted from its subtree
   /// earlier.
   public static Inode withWatermark(Overlay state, Inode directory) {
-    long last =
-        state
-            .get(Counter.key(Counter.Kind.TRASH, directory.namespace()))
-            .map(Counter::value)
-            .orElse(0L);
+    long last = state.counter(Counter.Kind.TRASH, directory.namespace());
     return last == 0 || !directory.isDirectory()
         ? directory
         : directory.withExtras(directory.extras().withTrashWatermark(last));

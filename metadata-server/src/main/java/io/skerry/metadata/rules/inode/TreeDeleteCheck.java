@@ -4,7 +4,6 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -54,18 +53,18 @@ public record TreeDeleteCheck(
     int namespace = top.namespace();
     return previous
         .filter(it -> it.namespace == namespace && it.tree.equals(top.id()))
-        .filter(it -> it.event >= counterValue(state, Counter.Kind.FEED_TRIMMED, namespace))
+        .filter(it -> it.event >= state.counter(Counter.Kind.FEED_TRIMMED, namespace))
         .orElseGet(
             () ->
                 new TreeDeleteCheck(
                     namespace,
                     top.id(),
-                    counterValue(state, Counter.Kind.FEED, namespace),
+                    state.counter(Counter.Kind.FEED, namespace),
                     List.of(DirectoryCursor.at(top.id()))));
   }
 
   public boolean isFinished(StateReader state) {
-    return pending.isEmpty() && event >= counterValue(state, Counter.Kind.FEED, namespace);
+    return pending.isEmpty() && event >= state.counter(Counter.Kind.FEED, namespace);
   }
 
   /// Adds directories with changes that are not in the feed yet.
@@ -81,10 +80,6 @@ public record TreeDeleteCheck(
     return new Step(state, caller).run();
   }
 
-  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
-  }
-
   private final class Step {
     private final StateReader state;
     private final Caller caller;
@@ -98,7 +93,7 @@ public record TreeDeleteCheck(
     }
 
     TreeDeleteCheck run() throws RejectedException {
-      long last = counterValue(state, Counter.Kind.FEED, namespace);
+      long last = state.counter(Counter.Kind.FEED, namespace);
       while (rows < MAX_ROWS && (!stack.isEmpty() || feedPosition < last)) {
         rows++;
         if (stack.isEmpty()) {
@@ -120,9 +115,7 @@ public record TreeDeleteCheck(
           .isEmpty()) {
         return;
       }
-      RowRange<Dentry> all = Dentry.of(namespace, cursor.directory());
-      RowRange<Dentry> range =
-          cursor.after().map(name -> all.after(key(cursor.directory(), name))).orElse(all);
+      RowRange<Dentry> range = Dentry.after(namespace, cursor.directory(), cursor.after());
       List<Dentry> page = state.scan(range, ENTRY_PAGE);
       rows += page.size();
       if (page.size() == ENTRY_PAGE) {
@@ -193,14 +186,10 @@ public record TreeDeleteCheck(
       Optional<Dentry> entry =
           directory
               .filter(this::isRestrictedBySticky)
-              .flatMap(it -> state.get(key(it.id(), new Name(location.name()))));
+              .flatMap(it -> state.get(Dentry.key(namespace, it.id(), new Name(location.name()))));
       if (entry.isPresent()) {
         requireRemovable(directory.get(), entry.get());
       }
-    }
-
-    private RowKey<Dentry> key(InodeId directory, Name name) {
-      return Dentry.key(namespace, directory, name);
     }
 
     private boolean isInTree(FeedBatch batch, FeedBatch.Location location) {

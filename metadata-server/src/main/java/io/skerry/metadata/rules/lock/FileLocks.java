@@ -31,7 +31,7 @@ public final class FileLocks {
   public FileLocks(StateReader state, int namespace, InodeId inode) {
     this.namespace = namespace;
     this.inode = inode;
-    this.all = state.scan(Lock.of(namespace, inode), Integer.MAX_VALUE);
+    this.all = state.scanAll(Lock.of(namespace, inode));
   }
 
   /// Returns the locks of other owners that block the request.

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rules.path;
 
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
@@ -86,5 +88,12 @@ public record FileTarget(
         && namespace == other.namespace
         && base.equals(other.base)
         && names.subList(0, parentDepth).equals(other.names.subList(0, parentDepth));
+  }
+
+  /// Fails with CROSS_NAMESPACE unless both targets are in the same namespace.
+  public void requireSameNamespace(FileTarget other) throws RejectedException {
+    if (namespace != other.namespace) {
+      throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rules.path;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
@@ -37,7 +39,12 @@ public final class PathWalk {
   }
 
   /// A name in a directory, with its entry if it exists.
-  public record Slot(Inode directory, Name name, Optional<Dentry> entry) {}
+  public record Slot(Inode directory, Name name, Optional<Dentry> entry) {
+    /// Returns the entry, or fails with NOT_FOUND.
+    public Dentry requireEntry() throws RejectedException {
+      return entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    }
+  }
 
   /// The end of a walk: a name in a directory, or the directory itself if a link's target ends in
   /// "." or "..".
@@ -182,14 +189,14 @@ public final class PathWalk {
   /// Returns an entry's inode, which must exist.
   public Inode inode(Dentry entry) {
     return state
-        .get(Inode.key(entry.namespace(), entry.child()))
+        .get(entry.childKey())
         .orElseThrow(() -> new IllegalStateException("no inode for " + entry));
   }
 
   /// Like {@link #inode}, for a directory that is only traversed.
   Inode inodeForTraversal(Dentry entry) {
     return state
-        .getForTraversal(Inode.key(entry.namespace(), entry.child()))
+        .getForTraversal(entry.childKey())
         .orElseThrow(() -> new IllegalStateException("no inode for " + entry));
   }
 
@@ -227,7 +234,7 @@ public final class PathWalk {
       }
       current = parent(current);
     }
-    throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Directories are nested too deeply");
+    throw invalid("Directories are nested too deeply");
   }
 
   /// Checks search permission and looks up a name.
@@ -238,9 +245,7 @@ public final class PathWalk {
   }
 
   void requireSearch(Inode directory) throws RejectedException {
-    if (!directory.isDirectory()) {
-      throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
-    }
+    FileTypeChecks.requireDirectory(directory);
     Permissions.require(state, caller, directory, Permissions.EXECUTE);
   }
 
@@ -268,8 +273,7 @@ public final class PathWalk {
     Inode current = start;
     for (int depth = 0; !current.id().equals(InodeId.ROOT); depth++) {
       if (depth == MAX_DEPTH) {
-        throw new RejectedException(
-            ErrorCode.INVALID_ARGUMENT, "Directories are nested too deeply");
+        throw invalid("Directories are nested too deeply");
       }
       current = parent(current);
       Permissions.require(state, caller, current, Permissions.EXECUTE);

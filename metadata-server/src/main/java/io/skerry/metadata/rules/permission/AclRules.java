@@ -1,5 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
+import static io.skerry.metadata.state.RejectedException.invalid;
+
 import io.skerry.metadata.model.Acl.Entry;
 import io.skerry.metadata.model.Acl.Tag;
 import io.skerry.metadata.model.Inode;
@@ -38,21 +40,21 @@ public final class AclRules {
     boolean named = false;
     for (Entry entry : entries) {
       if (!seen.add(entry)) {
-        throw invalid("duplicate entry");
+        throw invalidAcl("duplicate entry");
       }
       if (entry.permissions() < 0 || entry.permissions() > 7 || entry.id() < 0) {
-        throw invalid(
+        throw invalidAcl(
             "permissions must be a combination of r, w and x, and IDs must not be negative");
       }
       named |= entry.tag().isNamed();
     }
     for (Tag tag : List.of(Tag.OWNER, Tag.OWNING_GROUP, Tag.OTHER)) {
       if (find(entries, tag).isEmpty()) {
-        throw invalid("entries for the owner, the owning group and others are required");
+        throw invalidAcl("entries for the owner, the owning group and others are required");
       }
     }
     if (named && find(entries, Tag.MASK).isEmpty()) {
-      throw invalid("named user or group entries require a mask");
+      throw invalidAcl("named user or group entries require a mask");
     }
     return List.copyOf(seen);
   }
@@ -132,7 +134,7 @@ public final class AclRules {
     return acl.stream().filter(entry -> entry.tag() == tag).map(Entry::permissions).findFirst();
   }
 
-  private static RejectedException invalid(String reason) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid ACL: " + reason);
+  private static RejectedException invalidAcl(String reason) {
+    return invalid("Invalid ACL: " + reason);
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
@@ -100,8 +102,7 @@ public final class Permissions {
 
   public static void requireSuperuser(Caller caller) throws RejectedException {
     if (!caller.superuser()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, caller.principal() + " is not a cluster administrator");
+      throw notPermitted(caller.principal() + " is not a cluster administrator");
     }
   }
 
@@ -113,8 +114,7 @@ public final class Permissions {
     if (sticky
         && !isOwnerOrSuperuser(caller, child)
         && caller.uid() != directory.ownership().uid()) {
-      throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "The directory is sticky and the entry belongs to another user");
+      throw notPermitted("The directory is sticky and the entry belongs to another user");
     }
   }
 

@@ -62,10 +62,7 @@ public final class DirectoryUsage {
   /// @throws RejectedException if usage grows beyond a limit, or too many rows would change quota
   public static void apply(Overlay overlay, StateReader before, boolean enforce)
       throws RejectedException {
-    if (overlay
-        .get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0))
-        .filter(n -> n.value() > 0)
-        .isEmpty()) {
+    if (overlay.counter(Counter.Kind.DIRECTORY_QUOTAS, 0) <= 0) {
       return;
     }
     DirectoryUsage usage = new DirectoryUsage(overlay, before);
@@ -81,7 +78,7 @@ public final class DirectoryUsage {
     DentryChanges entries = DentryChanges.of(overlay.changed(Table.DENTRY), before);
     for (Dentry entry : entries.added()) {
       long quota = quotaOfParent(entry);
-      Inode child = overlay.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+      Inode child = overlay.get(entry.childKey()).orElseThrow();
       // A file that already had links on both sides of a new quota boundary may be renamed within
       // either side.
       boolean stays =
@@ -133,7 +130,7 @@ public final class DirectoryUsage {
 
   /// Returns the total length of a file's extents.
   private static long bytes(StateReader state, Inode inode) {
-    return state.scan(Extent.of(inode.namespace(), inode.id()), Integer.MAX_VALUE).stream()
+    return state.scanAll(Extent.of(inode.namespace(), inode.id())).stream()
         .mapToLong(Extent::length)
         .sum();
   }

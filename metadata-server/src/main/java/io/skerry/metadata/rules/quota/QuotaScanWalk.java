@@ -71,7 +71,7 @@ public final class QuotaScanWalk {
   private void scanPage(QuotaScan scan, long targetQuota) throws RejectedException {
     int seen = 0;
     for (Dentry entry : state.scan(scan.remainingEntries(), PAGE)) {
-      Inode child = state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+      Inode child = state.get(entry.childKey()).orElseThrow();
       boolean enter = assignInode(child, targetQuota);
       if (enter || ++seen == PAGE || rowsLeft <= 0) {
         path.push(new QuotaScan(scan.namespace(), scan.directory(), Optional.of(entry.name())));
@@ -122,9 +122,6 @@ public final class QuotaScanWalk {
 
   /// Returns the inode ID of the directory being scanned in a namespace, or 0 if there is none.
   public static long scannedDirectory(StateReader state, int namespace) {
-    return state
-        .get(Counter.key(Counter.Kind.QUOTA_SCAN_DIRECTORY, namespace))
-        .map(Counter::value)
-        .orElse(0L);
+    return state.counter(Counter.Kind.QUOTA_SCAN_DIRECTORY, namespace);
   }
 }

@@ -92,7 +92,7 @@ public final class QuotaTrees {
       throw limitExceeded();
     }
     for (Dentry entry : entries) {
-      pending.push(state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow());
+      pending.push(state.get(entry.childKey()).orElseThrow());
     }
   }
 

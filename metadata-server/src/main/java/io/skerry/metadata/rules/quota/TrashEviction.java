@@ -25,19 +25,18 @@ public final class TrashEviction {
       return;
     }
     Counter.Kind kind = bytes ? Counter.Kind.BYTES_SHORTFALL : Counter.Kind.INODES_SHORTFALL;
-    state.put(
-        new Counter(kind, namespace, Math.max(requested, counterValue(state, kind, namespace))));
+    state.put(new Counter(kind, namespace, Math.max(requested, state.counter(kind, namespace))));
   }
 
   public static boolean needsEviction(StateReader state, Namespace namespace) {
     int id = namespace.id();
     return needsEviction(
-            counterValue(state, Counter.Kind.BYTES_LIVE, id),
-            counterValue(state, Counter.Kind.BYTES_SHORTFALL, id),
+            state.counter(Counter.Kind.BYTES_LIVE, id),
+            state.counter(Counter.Kind.BYTES_SHORTFALL, id),
             namespace.quota().bytes())
         || needsEviction(
-            counterValue(state, Counter.Kind.INODES_LIVE, id),
-            counterValue(state, Counter.Kind.INODES_SHORTFALL, id),
+            state.counter(Counter.Kind.INODES_LIVE, id),
+            state.counter(Counter.Kind.INODES_SHORTFALL, id),
             namespace.quota().inodes());
   }
 
@@ -46,8 +45,8 @@ public final class TrashEviction {
   }
 
   public static boolean hasShortfall(StateReader state, int namespace) {
-    return counterValue(state, Counter.Kind.BYTES_SHORTFALL, namespace) > 0
-        || counterValue(state, Counter.Kind.INODES_SHORTFALL, namespace) > 0;
+    return state.counter(Counter.Kind.BYTES_SHORTFALL, namespace) > 0
+        || state.counter(Counter.Kind.INODES_SHORTFALL, namespace) > 0;
   }
 
   public static void clearShortfall(Overlay state, int namespace) {
@@ -55,13 +54,9 @@ public final class TrashEviction {
     state.delete(Counter.key(Counter.Kind.INODES_SHORTFALL, namespace));
   }
 
-  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
-  }
-
   /// Returns whether the namespace's trash is known to be empty.
   public static boolean isTrashEmpty(StateReader state, int namespace) {
-    return counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace)
-        == counterValue(state, Counter.Kind.TRASH, namespace);
+    return state.counter(Counter.Kind.TRASH_TRIMMED, namespace)
+        == state.counter(Counter.Kind.TRASH, namespace);
   }
 }

@@ -60,11 +60,7 @@ class InlineFilesTest {
   }
 
   private long inlineUsage() {
-    return fixture
-        .store()
-        .get(Counter.key(Counter.Kind.INLINE_BYTES, 0))
-        .map(Counter::value)
-        .orElse(0L);
+    return fixture.store().counter(Counter.Kind.INLINE_BYTES, 0);
   }
 
   @Test

@@ -36,11 +36,7 @@ class TrashExpiryTest {
   }
 
   private long inodeShortfall() {
-    return fixture
-        .store()
-        .get(Counter.key(Counter.Kind.INODES_SHORTFALL, NAMESPACE))
-        .map(Counter::value)
-        .orElse(0L);
+    return fixture.store().counter(Counter.Kind.INODES_SHORTFALL, NAMESPACE);
   }
 
   private void assertMkdirFails(String directory) {

@@ -73,7 +73,7 @@ class TrashTest {
   }
 
   private long counter(Counter.Kind kind) {
-    return fixture.store().get(Counter.key(kind, NAMESPACE)).map(Counter::value).orElse(0L);
+    return fixture.store().counter(kind, NAMESPACE);
   }
 
   private Namespace namespace() {
