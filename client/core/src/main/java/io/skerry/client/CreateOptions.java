@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Options for opening a file for writing. Immutable; start from [#defaults].
 ///
@@ -59,100 +60,62 @@ public record CreateOptions(
 
   /// Returns options with these permission bits for a new file.
   public CreateOptions withMode(int value) {
-    return new CreateOptions(
-        value,
-        ifExists,
-        mtime,
-        waitForAllReplicas,
-        mustExist,
-        umask,
-        expected,
-        links,
-        failIfRemoved);
+    return with(it -> it.mode = value);
   }
 
   /// Returns options with this umask for a new file.
   public CreateOptions withUmask(int value) {
-    return new CreateOptions(
-        mode,
-        ifExists,
-        mtime,
-        waitForAllReplicas,
-        mustExist,
-        value,
-        expected,
-        links,
-        failIfRemoved);
+    return with(it -> it.umask = value);
   }
 
   /// Returns options that replace the data of an existing file or create a new one. The first
   /// commit replaces the old data atomically; a writer commits on its own after 2,000 extents.
   public CreateOptions overwriting() {
-    return with(IfExists.REPLACE);
+    return with(it -> it.ifExists = IfExists.REPLACE);
   }
 
   /// Returns options that replace the data only if it is unchanged since `status` was read.
   /// Otherwise the open or the first commit fails with VERSION_CONFLICT and changes nothing.
   public CreateOptions replacing(FileStatus status) {
-    return new CreateOptions(
-        mode,
-        IfExists.REPLACE,
-        mtime,
-        waitForAllReplicas,
-        true,
-        umask,
-        Optional.of(status),
-        links,
-        failIfRemoved);
+    return with(
+        it -> {
+          it.ifExists = IfExists.REPLACE;
+          it.mustExist = true;
+          it.expected = Optional.of(status);
+        });
   }
 
   /// Returns options that append to an existing file or create a new one.
   public CreateOptions appending() {
-    return with(IfExists.APPEND);
+    return with(it -> it.ifExists = IfExists.APPEND);
   }
 
   /// Returns options that update an existing file in place or create a new one.
   public CreateOptions updating() {
-    return with(IfExists.UPDATE);
+    return with(it -> it.ifExists = IfExists.UPDATE);
   }
 
   /// Returns options that fail with NOT_FOUND if the file does not exist.
   public CreateOptions withoutCreating() {
-    return new CreateOptions(
-        mode, ifExists, mtime, waitForAllReplicas, true, umask, expected, links, failIfRemoved);
+    return with(it -> it.mustExist = true);
   }
 
   /// Returns options that fail with SYMBOLIC_LINK_LOOP if the path is a symbolic link, like
   /// `O_NOFOLLOW`.
   public CreateOptions withoutFollowing() {
-    return new CreateOptions(
-        mode,
-        ifExists,
-        mtime,
-        waitForAllReplicas,
-        mustExist,
-        umask,
-        expected,
-        LinkPolicy.NO_FOLLOW,
-        failIfRemoved);
+    return with(it -> it.links = LinkPolicy.NO_FOLLOW);
   }
 
   /// Returns options under which a commit fails with STALE if the file or an ancestor was removed.
   /// By default, writes to an unlinked file succeed, as POSIX requires.
   public CreateOptions failingIfRemoved() {
-    return new CreateOptions(
-        mode, ifExists, mtime, waitForAllReplicas, mustExist, umask, expected, links, true);
+    return with(it -> it.failIfRemoved = true);
   }
 
   /// Returns options that make the file visible only with its first commit; see
   /// [IfExists#FAIL_AT_COMMIT].
   public CreateOptions creatingOnCommit() {
-    return with(IfExists.FAIL_AT_COMMIT);
-  }
-
-  private CreateOptions with(IfExists value) {
-    return new CreateOptions(
-        mode, value, mtime, waitForAllReplicas, mustExist, umask, expected, links, failIfRemoved);
+    return with(it -> it.ifExists = IfExists.FAIL_AT_COMMIT);
   }
 
   /// Returns whether these options accept an existing file.
@@ -165,21 +128,39 @@ public record CreateOptions(
 
   /// Returns options that set this modification time on commit.
   public CreateOptions withMtime(Instant value) {
-    return new CreateOptions(
-        mode,
-        ifExists,
-        Optional.of(value),
-        waitForAllReplicas,
-        mustExist,
-        umask,
-        expected,
-        links,
-        failIfRemoved);
+    return with(it -> it.mtime = Optional.of(value));
   }
 
   /// Returns options under which a commit waits for all responsive replicas.
   public CreateOptions waitingForAllReplicas() {
+    return with(it -> it.waitForAllReplicas = true);
+  }
+
+  private CreateOptions with(Consumer<Draft> change) {
+    Draft it = new Draft();
+    change.accept(it);
     return new CreateOptions(
-        mode, ifExists, mtime, true, mustExist, umask, expected, links, failIfRemoved);
+        it.mode,
+        it.ifExists,
+        it.mtime,
+        it.waitForAllReplicas,
+        it.mustExist,
+        it.umask,
+        it.expected,
+        it.links,
+        it.failIfRemoved);
+  }
+
+  /// A mutable copy for the `with` methods.
+  private final class Draft {
+    private int mode = mode();
+    private IfExists ifExists = ifExists();
+    private Optional<Instant> mtime = mtime();
+    private boolean waitForAllReplicas = waitForAllReplicas();
+    private boolean mustExist = mustExist();
+    private int umask = umask();
+    private Optional<FileStatus> expected = expected();
+    private LinkPolicy links = links();
+    private boolean failIfRemoved = failIfRemoved();
   }
 }

@@ -92,7 +92,9 @@ public interface FileSystem {
   ///
   /// @param mode permission bits, within 07777
   /// @throws SkerryException ALREADY_EXISTS if the path exists
-  FileStatus createDirectory(String path, int mode) throws SkerryException;
+  default FileStatus createDirectory(String path, int mode) throws SkerryException {
+    return createDirectory(path, mode, 0);
+  }
 
   /// Like [#createDirectory(String, int)], with a umask.
   ///

@@ -1,6 +1,7 @@
 package io.skerry.worker;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.worker.task.WorkerTasks;
 import io.skerry.worker.task.WorkerTasks.Step;
 import java.time.Duration;
@@ -43,25 +44,24 @@ final class TaskLoop implements AutoCloseable {
     thread.start();
   }
 
-  long rangesCompacted() {
-    return rangesCompacted.get();
-  }
-
-  long chunksEncoded() {
-    return chunksEncoded.get();
-  }
-
-  /// Returns the number of tasks discarded because of a concurrent write.
-  long conflicts() {
-    return conflicts.get();
-  }
-
-  long failures() {
-    return failures.get();
-  }
-
-  long bytesProcessed() {
-    return bytesProcessed.get();
+  void registerMetrics(ServerMetrics metrics) {
+    metrics.counter(
+        "skerry_worker_ranges_compacted_total",
+        "File ranges rewritten as one chunk.",
+        rangesCompacted::get);
+    metrics.counter(
+        "skerry_worker_chunks_encoded_total",
+        "Chunks erasure-coded into shards.",
+        chunksEncoded::get);
+    metrics.counter(
+        "skerry_worker_processed_bytes_total",
+        "File data read and rewritten by tasks.",
+        bytesProcessed::get);
+    metrics.counter(
+        "skerry_worker_task_conflicts_total",
+        "Tasks whose result was discarded because of a concurrent write.",
+        conflicts::get);
+    metrics.counter("skerry_worker_task_failures_total", "Tasks that failed.", failures::get);
   }
 
   private void run() {

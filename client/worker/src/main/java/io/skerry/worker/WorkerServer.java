@@ -103,23 +103,7 @@ public final class WorkerServer implements Daemon.Server {
         "skerry_worker_connected",
         "1 if the worker has a valid lease, otherwise 0.",
         () -> membership.isConnected() ? 1 : 0);
-    metrics.counter(
-        "skerry_worker_ranges_compacted_total",
-        "File ranges rewritten as one chunk.",
-        tasks::rangesCompacted);
-    metrics.counter(
-        "skerry_worker_chunks_encoded_total",
-        "Chunks erasure-coded into shards.",
-        tasks::chunksEncoded);
-    metrics.counter(
-        "skerry_worker_processed_bytes_total",
-        "File data read and rewritten by tasks.",
-        tasks::bytesProcessed);
-    metrics.counter(
-        "skerry_worker_task_conflicts_total",
-        "Tasks whose result was discarded because of a concurrent write.",
-        tasks::conflicts);
-    metrics.counter("skerry_worker_task_failures_total", "Tasks that failed.", tasks::failures);
+    tasks.registerMetrics(metrics);
     return metrics;
   }
 

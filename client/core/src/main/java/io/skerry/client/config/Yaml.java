@@ -22,7 +22,6 @@ import org.yaml.snakeyaml.representer.Representer;
 /// @param location file and key path, for error messages
 /// @param values the entries of the mapping
 public record Yaml(String location, Map<String, Object> values) {
-
   /// Reads a file whose root is a mapping.
   public static Yaml read(Path file) {
     try {
@@ -108,11 +107,14 @@ public record Yaml(String location, Map<String, Object> values) {
 
   /// Returns a list of strings, which is empty if the key is absent.
   public List<String> texts(String key) {
-    Object value = values.getOrDefault(key, List.of());
-    if (!(value instanceof List<?> list)) {
-      throw new ConfigurationException(location + ": \"" + key + "\" is not a list");
+    return list(key).stream().map(String::valueOf).toList();
+  }
+
+  private List<?> list(String key) {
+    if (values.getOrDefault(key, List.of()) instanceof List<?> list) {
+      return list;
     }
-    return list.stream().map(String::valueOf).toList();
+    throw new ConfigurationException(location + ": \"" + key + "\" is not a list");
   }
 
   /// Returns a nested mapping, which is empty if the key is absent.
@@ -124,12 +126,8 @@ public record Yaml(String location, Map<String, Object> values) {
 
   /// Returns a list of mappings, which is empty if the key is absent.
   public List<Yaml> sections(String key) {
-    Object value = values.getOrDefault(key, List.of());
-    if (!(value instanceof List<?> list)) {
-      throw new ConfigurationException(location + ": \"" + key + "\" is not a list");
-    }
     List<Yaml> sections = new ArrayList<>();
-    for (Object element : list) {
+    for (Object element : list(key)) {
       String nestedLocation = location + ": " + key + '[' + sections.size() + ']';
       sections.add(
           new Yaml(nestedLocation, mapping(nestedLocation, element == null ? "" : element)));

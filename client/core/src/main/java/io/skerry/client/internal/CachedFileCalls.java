@@ -1,6 +1,6 @@
 package io.skerry.client.internal;
 
-import static io.skerry.client.internal.path.CheckedPaths.parseInNamespace;
+import static io.skerry.client.internal.path.RemotePath.parseInNamespace;
 
 import com.google.protobuf.Message;
 import io.skerry.client.FileLocks;

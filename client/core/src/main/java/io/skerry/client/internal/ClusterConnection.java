@@ -45,7 +45,7 @@ public final class ClusterConnection implements Skerry {
   private final UnusedAllocationReleaser allocationReleaser;
   private final FileSystem files;
   private final ClusterAdmin cluster;
-  private final MetadataRouter router;
+  private final MetadataCalls calls;
   private final DataContext data;
 
   private ClusterConnection(ClientConfig config) {
@@ -53,7 +53,7 @@ public final class ClusterConnection implements Skerry {
     channels = new ChannelPool(config.tls());
     login = config.login();
     renewal = certificates(config).map(source -> new CertificateRenewal(channels, source));
-    router =
+    MetadataRouter router =
         new MetadataRouter(
             channels, config.servers(), config.leaderHints(), config.callTimeout(), renewal);
     boolean cacheEnabled = config.metadataCacheBytes() > 0;
@@ -61,7 +61,7 @@ public final class ClusterConnection implements Skerry {
     delegations =
         cacheEnabled ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
     nodes = new StorageNodeTracker(channels, config.site(), config.rack());
-    MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
+    calls = new MetadataCalls(router, sessions, delegations);
     cluster = new AdminCalls(calls);
     allocationReleaser = new UnusedAllocationReleaser(calls);
     ContentCalls content = new ContentCalls(calls, allocationReleaser);
@@ -138,12 +138,8 @@ public final class ClusterConnection implements Skerry {
     diskCache.ifPresent(DiskBlockCache::close);
   }
 
-  public MetadataRouter router() {
-    return router;
-  }
-
-  public Sessions sessions() {
-    return sessions;
+  public MetadataCalls calls() {
+    return calls;
   }
 
   public DataContext data() {

@@ -1,7 +1,7 @@
 package io.skerry.client.internal;
 
-import static io.skerry.client.internal.path.CheckedPaths.parseBelowRoot;
-import static io.skerry.client.internal.path.CheckedPaths.parseInNamespace;
+import static io.skerry.client.internal.path.RemotePath.parseBelowRoot;
+import static io.skerry.client.internal.path.RemotePath.parseInNamespace;
 
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.CreateOptions;
@@ -146,25 +146,21 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public DirectoryListing list(String path) throws SkerryException {
     RemotePath directory = RemotePath.parse(path);
-    if (directory.isClusterRoot()) {
-      return listNamespaces();
-    }
-    return new PagedListing(list(directory, ""), after -> list(directory, after));
-  }
-
-  private DirectoryPage list(RemotePath directory, String after) throws SkerryException {
-    return list(directory, after, /* namesOnly= */ false);
+    return new PagedListing(after -> list(directory, after, /* namesOnly= */ false));
   }
 
   private DirectoryPage list(RemotePath directory, String after, boolean namesOnly)
       throws SkerryException {
+    if (directory.isClusterRoot()) {
+      return listNamespaces();
+    }
     ListRequest request =
         DirectoryPage.request(directory, after).setLimit(PAGE_SIZE).setNamesOnly(namesOnly).build();
     return DirectoryPage.of(directory, after, calls.query(directory, CacheableQuery.LIST, request));
   }
 
   /// Lists the namespaces that the caller may access.
-  private DirectoryListing listNamespaces() throws SkerryException {
+  private DirectoryPage listNamespaces() throws SkerryException {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
       try {
@@ -175,26 +171,20 @@ final class RemoteFileSystem implements FileSystem {
         }
       }
     }
-    return new PagedListing(
-        new DirectoryPage(roots, false, ""), after -> new DirectoryPage(List.of(), false, after));
+    return new DirectoryPage(roots, false, "");
   }
 
   @Override
   public Iterator<TreeEntry> walk(String path, int levels, boolean withLocations)
       throws SkerryException {
-    TreeWalk.Pages pages = pages(withLocations);
+    TreeWalk.Pages pages =
+        (directory, after) -> {
+          RemotePath parsed = RemotePath.parse(directory);
+          return withLocations && !parsed.isClusterRoot()
+              ? listWithLocations(parsed, after)
+              : list(parsed, after, /* namesOnly= */ false);
+        };
     return new TreeWalk(pages, levels, TreeWalk.THREADS).begin(path);
-  }
-
-  /// Returns the page source for a tree walk, which may start at "/".
-  private TreeWalk.Pages pages(boolean withLocations) {
-    return (path, after) -> {
-      RemotePath directory = RemotePath.parse(path);
-      if (directory.isClusterRoot()) {
-        return new DirectoryPage(listNamespaces().toList(), false, "");
-      }
-      return withLocations ? listWithLocations(directory, after) : list(directory, after);
-    };
   }
 
   /// Fetches a page with storage locations, bypassing the cache.
@@ -212,32 +202,17 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public DirectoryListing listNames(String path) throws SkerryException {
     RemotePath directory = parseInNamespace(path);
-    return new PagedListing(listNamesPage(directory, ""), after -> listNamesPage(directory, after));
-  }
-
-  /// Fetches a page with only names, inode IDs and file types.
-  private DirectoryPage listNamesPage(RemotePath directory, String after) throws SkerryException {
-    return list(directory, after, /* namesOnly= */ true);
-  }
-
-  @Override
-  public FileStatus createDirectory(String path, int mode) throws SkerryException {
-    return makeDirectory(parseBelowRoot(path), mode, 0);
+    return new PagedListing(after -> list(directory, after, /* namesOnly= */ true));
   }
 
   private FileStatus makeDirectory(RemotePath path, int mode, int umask) throws SkerryException {
-    StatReply reply =
-        calls.mutate(
-            path,
-            NamespaceServiceGrpc.getCreateDirectoryMethod(),
-            id ->
-                CreateDirectoryRequest.newBuilder()
-                    .setId(id)
-                    .setDirectory(path.reference())
-                    .setMode(mode)
-                    .setUmask(umask)
-                    .build());
-    return FileStatusMapper.status(path, reply.getAttributes());
+    var request =
+        CreateDirectoryRequest.newBuilder()
+            .setDirectory(path.reference())
+            .setMode(mode)
+            .setUmask(umask);
+    return calls.mutateToStatus(
+        path, NamespaceServiceGrpc.getCreateDirectoryMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -335,13 +310,12 @@ final class RemoteFileSystem implements FileSystem {
 
   private void rename(RemotePath source, RemotePath target, RenameRequest.Builder request)
       throws SkerryException {
-    RenameRequest template =
-        request.setSource(source.reference()).setTarget(target.reference()).build();
+    request.setSource(source.reference()).setTarget(target.reference());
     calls.mutate(
         source,
         () -> source + " -> " + target,
         NamespaceServiceGrpc.getRenameMethod(),
-        id -> template.toBuilder().setId(id).build());
+        id -> request.setId(id).build());
   }
 
   @Override
@@ -363,11 +337,9 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public void removeDirectory(String path) throws SkerryException {
     RemotePath parsed = parseBelowRoot(path);
+    var request = RemoveDirectoryRequest.newBuilder().setDirectory(parsed.reference());
     calls.mutate(
-        parsed,
-        NamespaceServiceGrpc.getRemoveDirectoryMethod(),
-        id ->
-            RemoveDirectoryRequest.newBuilder().setId(id).setDirectory(parsed.reference()).build());
+        parsed, NamespaceServiceGrpc.getRemoveDirectoryMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -377,15 +349,8 @@ final class RemoteFileSystem implements FileSystem {
 
   /// @param permanent whether to bypass the trash
   private void deleteTree(RemotePath path, boolean permanent) throws SkerryException {
-    calls.mutate(
-        path,
-        NamespaceServiceGrpc.getDeleteTreeMethod(),
-        id ->
-            DeleteTreeRequest.newBuilder()
-                .setId(id)
-                .setTree(path.reference())
-                .setSkipTrash(permanent)
-                .build());
+    var request = DeleteTreeRequest.newBuilder().setTree(path.reference()).setSkipTrash(permanent);
+    calls.mutate(path, NamespaceServiceGrpc.getDeleteTreeMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -402,17 +367,16 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus createLink(String link, String existing) throws SkerryException {
     RemotePath existingPath = parseBelowRoot(existing);
     RemotePath linkPath = parseBelowRoot(link);
+    var request =
+        CreateHardLinkRequest.newBuilder()
+            .setExisting(existingPath.reference(LinkPolicy.NO_FOLLOW))
+            .setLink(linkPath.reference());
     StatReply reply =
         calls.mutate(
             existingPath,
             () -> linkPath + " -> " + existingPath,
             NamespaceServiceGrpc.getCreateHardLinkMethod(),
-            id ->
-                CreateHardLinkRequest.newBuilder()
-                    .setId(id)
-                    .setExisting(existingPath.reference(LinkPolicy.NO_FOLLOW))
-                    .setLink(linkPath.reference())
-                    .build());
+            id -> request.setId(id).build());
     return FileStatusMapper.status(linkPath, reply.getAttributes());
   }
 
@@ -420,36 +384,26 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus createSpecial(String path, FileType type, int mode, int umask, long device)
       throws SkerryException {
     RemotePath parsed = parseBelowRoot(path);
-    StatReply reply =
-        calls.mutate(
-            parsed,
-            NamespaceServiceGrpc.getCreateSpecialFileMethod(),
-            id ->
-                CreateSpecialFileRequest.newBuilder()
-                    .setId(id)
-                    .setFile(parsed.reference())
-                    .setTypeValue(type.number())
-                    .setMode(mode)
-                    .setUmask(umask)
-                    .setDevice(device)
-                    .build());
-    return FileStatusMapper.status(parsed, reply.getAttributes());
+    var request =
+        CreateSpecialFileRequest.newBuilder()
+            .setFile(parsed.reference())
+            .setTypeValue(type.number())
+            .setMode(mode)
+            .setUmask(umask)
+            .setDevice(device);
+    return calls.mutateToStatus(
+        parsed, NamespaceServiceGrpc.getCreateSpecialFileMethod(), id -> request.setId(id).build());
   }
 
   @Override
   public FileStatus createSymbolicLink(String link, String target) throws SkerryException {
     RemotePath parsed = parseBelowRoot(link);
-    StatReply reply =
-        calls.mutate(
-            parsed,
-            NamespaceServiceGrpc.getCreateSymbolicLinkMethod(),
-            id ->
-                CreateSymbolicLinkRequest.newBuilder()
-                    .setId(id)
-                    .setLink(parsed.reference())
-                    .setTarget(target)
-                    .build());
-    return FileStatusMapper.status(parsed, reply.getAttributes());
+    var request =
+        CreateSymbolicLinkRequest.newBuilder().setLink(parsed.reference()).setTarget(target);
+    return calls.mutateToStatus(
+        parsed,
+        NamespaceServiceGrpc.getCreateSymbolicLinkMethod(),
+        id -> request.setId(id).build());
   }
 
   @Override
@@ -462,13 +416,9 @@ final class RemoteFileSystem implements FileSystem {
   private FileStatus setAttributes(
       RemotePath path, LinkPolicy links, SetAttributesRequest.Builder request)
       throws SkerryException {
-    SetAttributesRequest template = request.setFile(path.reference(links)).build();
-    StatReply reply =
-        calls.mutate(
-            path,
-            NamespaceServiceGrpc.getSetAttributesMethod(),
-            id -> template.toBuilder().setId(id).build());
-    return FileStatusMapper.status(path, reply.getAttributes());
+    request.setFile(path.reference(links));
+    return calls.mutateToStatus(
+        path, NamespaceServiceGrpc.getSetAttributesMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -476,7 +426,7 @@ final class RemoteFileSystem implements FileSystem {
       String path, Optional<String> owner, Optional<String> group, LinkPolicy links)
       throws SkerryException {
     RemotePath parsed = parseInNamespace(path);
-    SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
+    var request = SetAttributesRequest.newBuilder();
     owner.ifPresent(request::setOwner);
     group.ifPresent(request::setGroup);
     return setAttributes(parsed, links, request);
@@ -487,7 +437,7 @@ final class RemoteFileSystem implements FileSystem {
       String path, Optional<Instant> atime, Optional<Instant> mtime, LinkPolicy links)
       throws SkerryException {
     RemotePath parsed = parseInNamespace(path);
-    SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
+    var request = SetAttributesRequest.newBuilder();
     atime.map(FileStatusMapper::nanos).ifPresent(request::setAtimeNanos);
     mtime.map(FileStatusMapper::nanos).ifPresent(request::setMtimeNanos);
     return setAttributes(parsed, links, request);
@@ -512,17 +462,10 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   private FileStatus sendTruncate(RemotePath path, long size) throws SkerryException {
-    StatReply reply =
-        calls.mutate(
-            path,
-            NamespaceServiceGrpc.getTruncateMethod(),
-            id ->
-                TruncateRequest.newBuilder()
-                    .setId(id)
-                    .setFile(path.reference(LinkPolicy.FOLLOW))
-                    .setSize(size)
-                    .build());
-    return FileStatusMapper.status(path, reply.getAttributes());
+    var request =
+        TruncateRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).setSize(size);
+    return calls.mutateToStatus(
+        path, NamespaceServiceGrpc.getTruncateMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -533,13 +476,9 @@ final class RemoteFileSystem implements FileSystem {
 
   private FileStatus sendPunchHole(RemotePath path, PunchHoleRequest.Builder request)
       throws SkerryException {
-    PunchHoleRequest template = request.setFile(path.reference(LinkPolicy.FOLLOW)).build();
-    StatReply reply =
-        calls.mutate(
-            path,
-            NamespaceServiceGrpc.getPunchHoleMethod(),
-            id -> template.toBuilder().setId(id).build());
-    return FileStatusMapper.status(path, reply.getAttributes());
+    request.setFile(path.reference(LinkPolicy.FOLLOW));
+    return calls.mutateToStatus(
+        path, NamespaceServiceGrpc.getPunchHoleMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -556,18 +495,17 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus cloneFile(String source, String target, int mode) throws SkerryException {
     RemotePath sourcePath = parseBelowRoot(source);
     RemotePath targetPath = parseBelowRoot(target);
+    var request =
+        CloneFileRequest.newBuilder()
+            .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
+            .setTarget(targetPath.reference())
+            .setMode(mode);
     StatReply reply =
         calls.mutate(
             sourcePath,
             () -> sourcePath + " -> " + targetPath,
             NamespaceServiceGrpc.getCloneFileMethod(),
-            id ->
-                CloneFileRequest.newBuilder()
-                    .setId(id)
-                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
-                    .setTarget(targetPath.reference())
-                    .setMode(mode)
-                    .build());
+            id -> request.setId(id).build());
     return FileStatusMapper.status(targetPath, reply.getAttributes());
   }
 
@@ -576,18 +514,17 @@ final class RemoteFileSystem implements FileSystem {
       throws SkerryException {
     RemotePath sourcePath = parseBelowRoot(source);
     RemotePath targetPath = parseBelowRoot(target);
+    var request =
+        CloneTreeRequest.newBuilder()
+            .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
+            .setTarget(targetPath.reference())
+            .setPreserveTimes(preserveTimes);
     CloneTreeReply reply =
         calls.mutate(
             sourcePath,
             () -> sourcePath + " -> " + targetPath,
             NamespaceServiceGrpc.getCloneTreeMethod(),
-            id ->
-                CloneTreeRequest.newBuilder()
-                    .setId(id)
-                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
-                    .setTarget(targetPath.reference())
-                    .setPreserveTimes(preserveTimes)
-                    .build());
+            id -> request.setId(id).build());
     return new TreeClone(
         FileStatusMapper.status(targetPath, reply.getDirectory().getAttributes()),
         reply.getFiles(),
@@ -602,20 +539,19 @@ final class RemoteFileSystem implements FileSystem {
       throws SkerryException {
     RemotePath sourcePath = parseBelowRoot(source);
     RemotePath targetPath = parseBelowRoot(target);
+    var request =
+        CloneRangeRequest.newBuilder()
+            .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
+            .setOffset(offset)
+            .setLength(length)
+            .setTarget(targetPath.reference(LinkPolicy.FOLLOW))
+            .setTargetOffset(targetOffset);
     StatReply reply =
         calls.mutate(
             targetPath,
             () -> sourcePath + " -> " + targetPath,
             NamespaceServiceGrpc.getCloneRangeMethod(),
-            id ->
-                CloneRangeRequest.newBuilder()
-                    .setId(id)
-                    .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
-                    .setOffset(offset)
-                    .setLength(length)
-                    .setTarget(targetPath.reference(LinkPolicy.FOLLOW))
-                    .setTargetOffset(targetOffset)
-                    .build());
+            id -> request.setId(id).build());
     return FileStatusMapper.status(targetPath, reply.getAttributes());
   }
 
@@ -626,23 +562,16 @@ final class RemoteFileSystem implements FileSystem {
       sourcePaths.add(parseBelowRoot(source));
     }
     RemotePath parsed = parseBelowRoot(path);
-    ConcatenateRequest.Builder request =
-        ConcatenateRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW));
+    var request = ConcatenateRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW));
     sourcePaths.forEach(source -> request.addSources(source.reference()));
-    ConcatenateRequest template = request.build();
-    StatReply reply =
-        calls.mutate(
-            parsed,
-            NamespaceServiceGrpc.getConcatenateMethod(),
-            id -> template.toBuilder().setId(id).build());
-    return FileStatusMapper.status(parsed, reply.getAttributes());
+    return calls.mutateToStatus(
+        parsed, NamespaceServiceGrpc.getConcatenateMethod(), id -> request.setId(id).build());
   }
 
   @Override
   public TreeUsage usage(String path, LinkPolicy links) throws SkerryException {
     RemotePath tree = parseInNamespace(path);
-    SummarizeTreeRequest.Builder request =
-        SummarizeTreeRequest.newBuilder().setTree(tree.reference(links));
+    var request = SummarizeTreeRequest.newBuilder().setTree(tree.reference(links));
     TreeUsage sum = new TreeUsage(0, 0, 0, 0);
     SummarizeTreeReply reply;
     do {
@@ -662,8 +591,7 @@ final class RemoteFileSystem implements FileSystem {
   public SpaceStatus space(String namespace) throws SkerryException {
     String path = namespace.startsWith("/") ? namespace : "/" + namespace;
     RemotePath parsed = parseInNamespace(path);
-    StatFileSystemRequest.Builder request =
-        StatFileSystemRequest.newBuilder().setNamespace(parsed.namespace());
+    var request = StatFileSystemRequest.newBuilder().setNamespace(parsed.namespace());
     if (!parsed.isNamespaceRoot()) {
       request.setBelow(parsed.reference(LinkPolicy.FOLLOW));
     }

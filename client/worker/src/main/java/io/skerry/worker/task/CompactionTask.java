@@ -138,7 +138,7 @@ final class CompactionTask {
           .awaitPlaintext()
           .orElseThrow(() -> taskFailure("no replica is readable (" + fetch.failures() + ')'));
     } catch (UnreadableBlockException e) {
-      throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
+      throw path.failure(e.code(), String.valueOf(e.getMessage()), e);
     }
   }
 
@@ -153,6 +153,6 @@ final class CompactionTask {
   }
 
   private SkerryException taskFailure(String reason) {
-    return new SkerryException(ErrorCode.UNAVAILABLE, path.toString(), path + ": " + reason);
+    return path.failure(ErrorCode.UNAVAILABLE, reason);
   }
 }

@@ -219,7 +219,7 @@ final class ErasureCodingTask {
       int[] checksum = {BlockLayout.checksum(block)};
       BlockRun run = new BlockRun(number++, checksum, block, 0, block.length);
       if (!upload.send(run.withLengths(new int[] {block.length}))) {
-        break; // receipts() reports the failure
+        break; // awaitReceipts() reports the failure
       }
     }
     ChunkUpload.Summary sum =

@@ -4,21 +4,26 @@ import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.ClusterConnection;
 import io.skerry.client.internal.content.DataContext;
+import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.session.Sessions;
 import io.skerry.proto.rpc.ClaimTaskReply;
+import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.EncodeTask;
+import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
-/// Claims and runs background tasks from the metadata service. Requires a worker certificate.
+/// Claims and runs background tasks from the metadata service. Requires a worker certificate. A
+/// session is open only while there is work, so an idle worker holds no allocations.
 public final class WorkerTasks {
-  private final TaskCalls calls;
+  private final MetadataCalls calls;
   private final DataContext context;
 
   /// @param skerry returned by [Skerry#connect] for a worker identity; the caller closes it
   public WorkerTasks(Skerry skerry) {
     ClusterConnection connection = (ClusterConnection) skerry;
-    this.calls = new TaskCalls(connection.router(), connection.sessions());
+    this.calls = connection.calls();
     this.context = connection.data();
   }
 
@@ -44,11 +49,9 @@ public final class WorkerTasks {
   ///
   /// @throws SkerryException if the task fails; it is reassigned when its one-minute lease expires
   public Step runNext(int group) throws SkerryException {
-    ClaimTaskReply polled = calls.poll(group);
-    ClaimTaskReply claimed =
-        polled.getPending() ? calls.claim(group, context.nodes().suspects()) : polled;
+    ClaimTaskReply claimed = claim(group);
     if (!claimed.hasCompact() && !claimed.hasEncode()) {
-      calls.endSession(group);
+      calls.sessions().end(Sessions.scope(group));
       return new Step(Result.IDLE, 0, Duration.ofMillis(claimed.getNextPollMillis()));
     }
     boolean committed = false;
@@ -69,20 +72,42 @@ public final class WorkerTasks {
       throw e;
     } finally {
       if (!committed) {
-        calls.endSession(group); // releases the task's uncommitted chunks
+        calls.sessions().end(Sessions.scope(group)); // releases the task's uncommitted chunks
       }
     }
   }
 
+  /// Claims the next task, if there is one. Polls first, which needs no session.
+  private ClaimTaskReply claim(int group) throws SkerryException {
+    var method = TaskServiceGrpc.getClaimTaskMethod();
+    var request = ClaimTaskRequest.newBuilder().setGroup(group);
+    ClaimTaskReply polled = calls.queryGroup(Sessions.scope(group), method, request.build());
+    if (!polled.getPending()) {
+      return polled;
+    }
+    request.addAllAvoidNodes(context.nodes().suspects());
+    return calls.administer(Sessions.scope(group), method, id -> request.setId(id).build());
+  }
+
+  /// @throws SkerryException VERSION_CONFLICT if the range was written concurrently
   private Step compact(int group, CompactTask task) throws SkerryException, InterruptedException {
     CompactionTask compaction = new CompactionTask(context, task);
-    calls.commitCompaction(compaction.write().toBuilder().setGroup(group).build());
+    var request = compaction.write().toBuilder().setGroup(group);
+    calls.administer(
+        Sessions.scope(group),
+        TaskServiceGrpc.getReplaceExtentsMethod(),
+        id -> request.setId(id).build());
     return new Step(Result.COMPACTED, compaction.bytes(), Duration.ZERO);
   }
 
+  /// @throws SkerryException STALE if the chunk was deleted or is already erasure-coded
   private Step encode(int group, EncodeTask task) throws SkerryException, InterruptedException {
     ErasureCodingTask encoding = new ErasureCodingTask(context, task);
-    calls.commitErasureCoding(encoding.write().toBuilder().setGroup(group).build());
+    var request = encoding.write().toBuilder().setGroup(group);
+    calls.administer(
+        Sessions.scope(group),
+        TaskServiceGrpc.getCommitShardsMethod(),
+        id -> request.setId(id).build());
     return new Step(Result.ENCODED, encoding.bytes(), Duration.ZERO);
   }
 }

@@ -41,8 +41,13 @@ public final class BlockLayout {
 
   /// Returns the CRC-32C of an encrypted block.
   public static int checksum(byte[] encrypted) {
+    return checksum(encrypted, 0, encrypted.length);
+  }
+
+  /// Like [#checksum(byte[])], for a block within a larger array.
+  public static int checksum(byte[] bytes, int offset, int length) {
     CRC32C crc = new CRC32C();
-    crc.update(encrypted);
+    crc.update(bytes, offset, length);
     return (int) crc.getValue();
   }
 

@@ -34,7 +34,6 @@ import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.ListGroupsRequest;
-import io.skerry.proto.rpc.ListJobsReply;
 import io.skerry.proto.rpc.ListJobsRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.ListUsersRequest;
@@ -44,7 +43,6 @@ import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
-import io.skerry.proto.rpc.RevokeAccessTokenReply;
 import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
@@ -130,34 +128,27 @@ public final class AdminCalls implements ClusterAdmin {
     }
     spec.inlineBytes().ifPresent(namespace::setInlineBytes);
     spec.compression().ifPresent(compression -> namespace.setCompression(compression.number()));
-    return ClusterMapper.namespace(
-        calls
-            .mutateCluster(
-                "namespace " + spec.name(),
-                ClusterServiceGrpc.getCreateNamespaceMethod(),
-                id ->
-                    CreateNamespaceRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setDedicatedGroup(spec.dedicatedGroup())
-                        .build())
-            .getNamespace());
+    var request =
+        CreateNamespaceRequest.newBuilder()
+            .setNamespace(namespace)
+            .setDedicatedGroup(spec.dedicatedGroup());
+    var reply =
+        calls.mutateCluster(
+            "namespace " + spec.name(),
+            ClusterServiceGrpc.getCreateNamespaceMethod(),
+            id -> request.setId(id).build());
+    return ClusterMapper.namespace(reply.getNamespace());
   }
 
   @Override
   public NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
       throws SkerryException {
-    UpdateNamespaceRequest template =
-        UpdateNamespaceRequest.newBuilder()
-            .addAllNamespaces(names)
-            .setPatch(encode(update))
-            .build();
-    return ClusterMapper.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getUpdateNamespaceMethod(),
-                id -> template.toBuilder().setId(id).build())
-            .getNamespace());
+    var request =
+        UpdateNamespaceRequest.newBuilder().addAllNamespaces(names).setPatch(encode(update));
+    var reply =
+        calls.administer(
+            ClusterServiceGrpc.getUpdateNamespaceMethod(), id -> request.setId(id).build());
+    return ClusterMapper.namespace(reply.getNamespace());
   }
 
   private static NamespacePatch encode(NamespaceUpdate update) {
@@ -184,113 +175,85 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public long startTranscode(String namespace) throws SkerryException {
-    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace).build());
+    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace));
   }
 
-  private long transcode(TranscodeRequest template) throws SkerryException {
+  private long transcode(TranscodeRequest.Builder request) throws SkerryException {
     return calls
         .administer(
-            template.getNamespace(),
+            request.getNamespace(),
             ClusterServiceGrpc.getTranscodeMethod(),
-            id -> template.toBuilder().setId(id).build())
+            id -> request.setId(id).build())
         .getBytes();
   }
 
   @Override
   public long stopTranscode(String namespace) throws SkerryException {
-    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
+    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace).setStop(true));
   }
 
   @Override
   public NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException {
     RoleGrant grant = RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
-    return ClusterMapper.namespace(
-        calls
-            .administer(
-                ClusterServiceGrpc.getGrantRoleMethod(),
-                id ->
-                    GrantRoleRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .setGrant(grant)
-                        .build())
-            .getNamespace());
+    var request = GrantRoleRequest.newBuilder().setNamespace(namespace).setGrant(grant);
+    var reply =
+        calls.administer(ClusterServiceGrpc.getGrantRoleMethod(), id -> request.setId(id).build());
+    return ClusterMapper.namespace(reply.getNamespace());
   }
 
   @Override
   public List<NamespaceStatus> namespaces() throws SkerryException {
-    return calls
-        .queryCluster(
-            ClusterServiceGrpc.getListNamespacesMethod(),
-            ListNamespacesRequest.getDefaultInstance())
-        .getNamespacesList()
-        .stream()
-        .map(ClusterMapper::namespace)
-        .toList();
+    var request = ListNamespacesRequest.getDefaultInstance();
+    var reply = calls.queryCluster(ClusterServiceGrpc.getListNamespacesMethod(), request);
+    return reply.getNamespacesList().stream().map(ClusterMapper::namespace).toList();
   }
 
   @Override
   public UserAccount revokeUser(String name) throws SkerryException {
-    return ClusterMapper.user(
-        calls
-            .administer(
-                ClusterServiceGrpc.getRevokeUserMethod(),
-                id -> RevokeUserRequest.newBuilder().setId(id).setName(name).build())
-            .getUser());
+    var reply =
+        calls.administer(
+            ClusterServiceGrpc.getRevokeUserMethod(),
+            id -> RevokeUserRequest.newBuilder().setId(id).setName(name).build());
+    return ClusterMapper.user(reply.getUser());
   }
 
   @Override
   public UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException {
-    return ClusterMapper.user(
-        calls
-            .mutateCluster(
-                "user " + name,
-                ClusterServiceGrpc.getCreateUserMethod(),
-                id ->
-                    CreateUserRequest.newBuilder()
-                        .setId(id)
-                        .setName(name)
-                        .setUid(uid)
-                        .addAllGroups(groups)
-                        .build())
-            .getUser());
+    var request = CreateUserRequest.newBuilder().setName(name).setUid(uid).addAllGroups(groups);
+    var reply =
+        calls.mutateCluster(
+            "user " + name,
+            ClusterServiceGrpc.getCreateUserMethod(),
+            id -> request.setId(id).build());
+    return ClusterMapper.user(reply.getUser());
   }
 
   @Override
   public UserAccount setImpersonation(String name, List<IdRange> ranges) throws SkerryException {
-    SetImpersonationRequest.Builder template = SetImpersonationRequest.newBuilder().setName(name);
+    var request = SetImpersonationRequest.newBuilder().setName(name);
     ranges.forEach(
-        range -> template.addRangesBuilder().setFirst(range.first()).setLast(range.last()));
-    return ClusterMapper.user(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetImpersonationMethod(),
-                id -> template.clone().setId(id).build())
-            .getUser());
+        range -> request.addRangesBuilder().setFirst(range.first()).setLast(range.last()));
+    var reply =
+        calls.administer(
+            ClusterServiceGrpc.getSetImpersonationMethod(), id -> request.setId(id).build());
+    return ClusterMapper.user(reply.getUser());
   }
 
   @Override
   public UserAccount setUserGroups(String name, List<String> groups) throws SkerryException {
-    SetUserGroupsRequest.Builder template =
-        SetUserGroupsRequest.newBuilder().setName(name).addAllGroups(groups);
-    return ClusterMapper.user(
-        calls
-            .administer(
-                ClusterServiceGrpc.getSetUserGroupsMethod(),
-                id -> template.clone().setId(id).build())
-            .getUser());
+    var request = SetUserGroupsRequest.newBuilder().setName(name).addAllGroups(groups);
+    var reply =
+        calls.administer(
+            ClusterServiceGrpc.getSetUserGroupsMethod(), id -> request.setId(id).build());
+    return ClusterMapper.user(reply.getUser());
   }
 
   @Override
   public List<UserAccount> users() throws SkerryException {
-    return calls
-        .queryCluster(
-            ClusterServiceGrpc.getListUsersMethod(), ListUsersRequest.getDefaultInstance())
-        .getUsersList()
-        .stream()
-        .map(ClusterMapper::user)
-        .toList();
+    var request = ListUsersRequest.getDefaultInstance();
+    var reply = calls.queryCluster(ClusterServiceGrpc.getListUsersMethod(), request);
+    return reply.getUsersList().stream().map(ClusterMapper::user).toList();
   }
 
   @Override
@@ -307,11 +270,9 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public List<UserGroup> groups() throws SkerryException {
-    return calls
-        .queryCluster(
-            ClusterServiceGrpc.getListGroupsMethod(), ListGroupsRequest.getDefaultInstance())
-        .getGroupsList()
-        .stream()
+    var request = ListGroupsRequest.getDefaultInstance();
+    var reply = calls.queryCluster(ClusterServiceGrpc.getListGroupsMethod(), request);
+    return reply.getGroupsList().stream()
         .map(group -> new UserGroup(group.getName(), group.getGid()))
         .toList();
   }
@@ -320,17 +281,15 @@ public final class AdminCalls implements ClusterAdmin {
   public String createJoinToken(String role, String name, String site, String rack, Duration ttl)
       throws SkerryException {
     int ttlSeconds = Math.toIntExact(ttl.toSeconds());
-    CreateTokenRequest template =
+    var request =
         CreateTokenRequest.newBuilder()
             .setRole(role)
             .setName(name)
             .setSite(site)
             .setRack(rack)
-            .setTtlSeconds(ttlSeconds)
-            .build();
+            .setTtlSeconds(ttlSeconds);
     return calls
-        .administer(
-            ClusterServiceGrpc.getCreateTokenMethod(), id -> template.toBuilder().setId(id).build())
+        .administer(ClusterServiceGrpc.getCreateTokenMethod(), id -> request.setId(id).build())
         .getToken();
   }
 
@@ -338,44 +297,31 @@ public final class AdminCalls implements ClusterAdmin {
   public NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException {
     int ttlSeconds = Math.toIntExact(ttl.toSeconds());
-    CreateAccessTokenRequest template =
+    var request =
         CreateAccessTokenRequest.newBuilder()
             .setUser(user)
             .setNote(note)
             .setTtlSeconds(ttlSeconds)
             .setReadOnly(scope.readOnly())
-            .setNamespace(scope.namespace())
-            .build();
+            .setNamespace(scope.namespace());
     CreateAccessTokenReply reply =
         calls.administer(
-            AccessTokenServiceGrpc.getCreateAccessTokenMethod(),
-            id -> template.toBuilder().setId(id).build());
+            AccessTokenServiceGrpc.getCreateAccessTokenMethod(), id -> request.setId(id).build());
     return new NewAccessToken(reply.getToken(), ClusterMapper.accessToken(reply.getInfo()));
   }
 
   @Override
   public List<AccessTokenStatus> accessTokens(String user) throws SkerryException {
-    return calls
-        .queryCluster(
-            AccessTokenServiceGrpc.getListAccessTokensMethod(),
-            ListAccessTokensRequest.newBuilder().setUser(user).build())
-        .getTokensList()
-        .stream()
-        .map(ClusterMapper::accessToken)
-        .toList();
+    var request = ListAccessTokensRequest.newBuilder().setUser(user).build();
+    var reply = calls.queryCluster(AccessTokenServiceGrpc.getListAccessTokensMethod(), request);
+    return reply.getTokensList().stream().map(ClusterMapper::accessToken).toList();
   }
 
   @Override
   public void revokeAccessToken(String user, String tokenId) throws SkerryException {
-    RevokeAccessTokenReply unused =
-        calls.administer(
-            AccessTokenServiceGrpc.getRevokeAccessTokenMethod(),
-            id ->
-                RevokeAccessTokenRequest.newBuilder()
-                    .setId(id)
-                    .setUser(user)
-                    .setTokenId(tokenId)
-                    .build());
+    var request = RevokeAccessTokenRequest.newBuilder().setUser(user).setTokenId(tokenId);
+    calls.administer(
+        AccessTokenServiceGrpc.getRevokeAccessTokenMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -393,23 +339,15 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public void startNodeMaintenance(String name, Duration duration) throws SkerryException {
-    NodeReply unused =
-        calls.administer(
-            ClusterServiceGrpc.getMaintainNodeMethod(),
-            id ->
-                NodeRequest.newBuilder()
-                    .setId(id)
-                    .setName(name)
-                    .setMaintenanceMillis(duration.toMillis())
-                    .build());
+    var request = NodeRequest.newBuilder().setName(name).setMaintenanceMillis(duration.toMillis());
+    calls.administer(ClusterServiceGrpc.getMaintainNodeMethod(), id -> request.setId(id).build());
   }
 
   @Override
   public void setNodeVote(String name, boolean voter) throws SkerryException {
-    NodeReply unused =
-        calls.administer(
-            ClusterServiceGrpc.getSetNodeVoteMethod(),
-            id -> NodeRequest.newBuilder().setId(id).setName(name).setVoter(voter).build());
+    calls.administer(
+        ClusterServiceGrpc.getSetNodeVoteMethod(),
+        id -> NodeRequest.newBuilder().setId(id).setName(name).setVoter(voter).build());
   }
 
   @Override
@@ -428,15 +366,8 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public void pauseJob(String name, Duration duration) throws SkerryException {
-    ListJobsReply unused =
-        calls.administer(
-            ClusterServiceGrpc.getPauseJobMethod(),
-            id ->
-                PauseJobRequest.newBuilder()
-                    .setId(id)
-                    .setJob(name)
-                    .setDurationMillis(duration.toMillis())
-                    .build());
+    var request = PauseJobRequest.newBuilder().setJob(name).setDurationMillis(duration.toMillis());
+    calls.administer(ClusterServiceGrpc.getPauseJobMethod(), id -> request.setId(id).build());
   }
 
   @Override
@@ -451,20 +382,20 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public void resumeNode(String name) throws SkerryException {
-    NodeReply unused = sendNodeRequest(name, ClusterServiceGrpc.getResumeNodeMethod(), false);
+    sendNodeRequest(name, ClusterServiceGrpc.getResumeNodeMethod(), false);
   }
 
   @Override
   public void removeNode(String name, boolean lost) throws SkerryException {
-    NodeReply unused = sendNodeRequest(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
+    sendNodeRequest(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
   }
 
   @Override
   public UserAccount whoAmI() throws SkerryException {
-    return ClusterMapper.user(
-        calls
-            .queryCluster(ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
-            .getUser());
+    var reply =
+        calls.queryCluster(
+            ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+    return ClusterMapper.user(reply.getUser());
   }
 
   @Override

@@ -14,13 +14,11 @@ import io.skerry.proto.rpc.CheckDataRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
 import io.skerry.proto.rpc.CompleteBackupRequest;
-import io.skerry.proto.rpc.FinalizeRestoreReply;
 import io.skerry.proto.rpc.FinalizeRestoreRequest;
 import io.skerry.proto.rpc.ListBackupsReply;
 import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
 import io.skerry.proto.rpc.ReadBackupRequest;
-import io.skerry.proto.rpc.ReleaseBackupReply;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -63,11 +61,11 @@ final class BackupCalls implements Backups {
     if (retention.isNegative() || retention.compareTo(MAX_RETENTION) > 0) {
       throw new IllegalArgumentException("retention must be between 0 and 3650 days: " + retention);
     }
-    long id =
+    long backup =
         calls
             .administer(
                 BackupServiceGrpc.getBeginMethod(),
-                request -> BeginBackupRequest.newBuilder().setId(request).build())
+                id -> BeginBackupRequest.newBuilder().setId(id).build())
             .getBackup()
             .getId();
     // A random suffix separates concurrent backups to the same path.
@@ -75,16 +73,13 @@ final class BackupCalls implements Backups {
     Path tempFile = file.resolveSibling(file.getFileName() + part);
     boolean complete = false;
     try {
-      downloadWithRetry(id, tempFile, ATTEMPTS);
+      downloadWithRetry(backup, tempFile, ATTEMPTS);
+      var request =
+          CompleteBackupRequest.newBuilder()
+              .setBackup(backup)
+              .setRetentionSeconds(Math.toIntExact(retention.toSeconds()));
       BackupReply reply =
-          calls.administer(
-              BackupServiceGrpc.getCompleteMethod(),
-              request ->
-                  CompleteBackupRequest.newBuilder()
-                      .setId(request)
-                      .setBackup(id)
-                      .setRetentionSeconds(Math.toIntExact(retention.toSeconds()))
-                      .build());
+          calls.administer(BackupServiceGrpc.getCompleteMethod(), id -> request.setId(id).build());
       // Replace the previous backup only after the new one's data is retained.
       moveTo(file, tempFile);
       complete = true;
@@ -92,15 +87,15 @@ final class BackupCalls implements Backups {
     } finally {
       if (!complete) {
         Files.deleteIfExists(tempFile);
-        releaseQuietly(id);
+        releaseQuietly(backup);
       }
     }
   }
 
   /// Releases a failed backup. If that fails too, its retention expires automatically.
-  private void releaseQuietly(long id) {
+  private void releaseQuietly(long backup) {
     try {
-      release(id);
+      release(backup);
     } catch (SkerryException e) {
       // the caller reports the original failure
     }
@@ -122,7 +117,7 @@ final class BackupCalls implements Backups {
     }
   }
 
-  private void downloadWithRetry(long id, Path tempFile, int attempts) throws IOException {
+  private void downloadWithRetry(long backup, Path tempFile, int attempts) throws IOException {
     Files.deleteIfExists(tempFile);
     Set<StandardOpenOption> options =
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -131,7 +126,7 @@ final class BackupCalls implements Backups {
             tempFile,
             options,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      download(id, out);
+      download(backup, out);
       out.force(true);
       return;
     } catch (SkerryException e) {
@@ -139,10 +134,10 @@ final class BackupCalls implements Backups {
         throw e;
       }
     }
-    downloadWithRetry(id, tempFile, attempts - 1);
+    downloadWithRetry(backup, tempFile, attempts - 1);
   }
 
-  private void download(long id, FileChannel out) throws IOException {
+  private void download(long backup, FileChannel out) throws IOException {
     long scanId = random.nextLong();
     boolean last = false;
     for (long partNumber = 0; !last; partNumber++) {
@@ -150,7 +145,7 @@ final class BackupCalls implements Backups {
           calls.queryCluster(
               BackupServiceGrpc.getReadMethod(),
               ReadBackupRequest.newBuilder()
-                  .setBackup(id)
+                  .setBackup(backup)
                   .setCursorId(scanId)
                   .setPartNumber(partNumber)
                   .build());
@@ -183,19 +178,17 @@ final class BackupCalls implements Backups {
   }
 
   @Override
-  public void release(long id) throws SkerryException {
-    ReleaseBackupReply unused =
-        calls.administer(
-            BackupServiceGrpc.getReleaseMethod(),
-            request -> ReleaseBackupRequest.newBuilder().setId(request).setBackup(id).build());
+  public void release(long backup) throws SkerryException {
+    calls.administer(
+        BackupServiceGrpc.getReleaseMethod(),
+        id -> ReleaseBackupRequest.newBuilder().setId(id).setBackup(backup).build());
   }
 
   @Override
   public void finalizeRestore() throws SkerryException {
-    FinalizeRestoreReply unused =
-        calls.administer(
-            BackupServiceGrpc.getFinalizeRestoreMethod(),
-            request -> FinalizeRestoreRequest.newBuilder().setId(request).build());
+    calls.administer(
+        BackupServiceGrpc.getFinalizeRestoreMethod(),
+        id -> FinalizeRestoreRequest.newBuilder().setId(id).build());
   }
 
   /// Runs a metadata check, which advances one page per request.

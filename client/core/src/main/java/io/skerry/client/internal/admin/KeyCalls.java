@@ -65,16 +65,11 @@ final class KeyCalls implements Keys {
 
   @Override
   public KeyStatus rotate(String namespace) throws SkerryException {
-    return status(
-        calls
-            .administer(
-                KeyServiceGrpc.getRotateNamespaceKeyMethod(),
-                id ->
-                    RotateNamespaceKeyRequest.newBuilder()
-                        .setId(id)
-                        .setNamespace(namespace)
-                        .build())
-            .getKey());
+    var request = RotateNamespaceKeyRequest.newBuilder().setNamespace(namespace);
+    var reply =
+        calls.administer(
+            KeyServiceGrpc.getRotateNamespaceKeyMethod(), id -> request.setId(id).build());
+    return status(reply.getKey());
   }
 
   @Override
@@ -84,25 +79,22 @@ final class KeyCalls implements Keys {
 
   @Override
   public MasterKeyStatus rotateMaster() throws SkerryException {
-    return status(
-        calls
-            .administer(
-                KeyServiceGrpc.getRotateMasterKeyMethod(),
-                id -> RotateMasterKeyRequest.newBuilder().setId(id).build())
-            .getKey());
+    var reply =
+        calls.administer(
+            KeyServiceGrpc.getRotateMasterKeyMethod(),
+            id -> RotateMasterKeyRequest.newBuilder().setId(id).build());
+    return status(reply.getKey());
   }
 
   @Override
   public ErasedKeys erase(String namespace, String confirmation) throws SkerryException {
+    var request =
+        EraseNamespaceKeysRequest.newBuilder()
+            .setNamespace(namespace)
+            .setConfirmation(confirmation);
     EraseNamespaceKeysReply reply =
         calls.administer(
-            KeyServiceGrpc.getEraseNamespaceKeysMethod(),
-            id ->
-                EraseNamespaceKeysRequest.newBuilder()
-                    .setId(id)
-                    .setNamespace(namespace)
-                    .setConfirmation(confirmation)
-                    .build());
+            KeyServiceGrpc.getEraseNamespaceKeysMethod(), id -> request.setId(id).build());
     return new ErasedKeys(
         reply.getBackupsList().stream().map(BackupCalls::status).toList(),
         List.copyOf(reply.getServersList()));

@@ -5,13 +5,11 @@ import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.client.admin.DirectoryQuotas;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
-import io.skerry.client.internal.path.CheckedPaths;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SetDirectoryQuotaRequest;
-import io.skerry.proto.rpc.StatReply;
 import java.util.Optional;
 
 /// Implements [DirectoryQuotas] with metadata requests.
@@ -24,7 +22,7 @@ public final class QuotaCalls implements DirectoryQuotas {
 
   @Override
   public Optional<DirectoryQuotaStatus> lookup(String path) throws SkerryException {
-    RemotePath parsed = CheckedPaths.parseInNamespace(path);
+    RemotePath parsed = RemotePath.parseInNamespace(path);
     FindQuotaReply reply =
         calls.query(
             parsed,
@@ -46,17 +44,13 @@ public final class QuotaCalls implements DirectoryQuotas {
 
   @Override
   public void set(String directory, long bytes, long inodes) throws SkerryException {
-    RemotePath parsed = CheckedPaths.parseBelowRoot(directory);
-    SetDirectoryQuotaRequest template =
+    RemotePath parsed = RemotePath.parseBelowRoot(directory);
+    var request =
         SetDirectoryQuotaRequest.newBuilder()
             .setDirectory(parsed.reference(LinkPolicy.FOLLOW))
             .setMaxBytes(bytes)
-            .setMaxInodes(inodes)
-            .build();
-    StatReply unused =
-        calls.mutate(
-            parsed,
-            NamespaceServiceGrpc.getSetDirectoryQuotaMethod(),
-            id -> template.toBuilder().setId(id).build());
+            .setMaxInodes(inodes);
+    calls.mutate(
+        parsed, NamespaceServiceGrpc.getSetDirectoryQuotaMethod(), id -> request.setId(id).build());
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.client.internal.blockcache;
 
 import io.skerry.client.config.ContentCache;
+import io.skerry.client.internal.time.Timers;
 import io.skerry.client.stats.ContentCacheStatistics;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
@@ -18,7 +19,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,22 +61,8 @@ public final class DiskBlockCache implements AutoCloseable {
     this.evictor =
         new DiskCacheEvictor(
             directory, SUFFIX, settings.bytes(), DiskCacheEvictor.ofDisk(directory));
-    this.writer =
-        new ThreadPoolExecutor(
-            1,
-            1,
-            10,
-            TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
-            DiskBlockCache::thread,
-            new ThreadPoolExecutor.DiscardPolicy());
-    writer.allowCoreThreadTimeOut(true);
-  }
-
-  private static Thread thread(Runnable work) {
-    Thread thread = new Thread(work, "skerry-content-cache");
-    thread.setDaemon(true);
-    return thread;
+    this.writer = Timers.newPool("skerry-content-cache", 1, QUEUE_CAPACITY);
+    writer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
   /// @throws IllegalArgumentException if the directory cannot be used

@@ -10,6 +10,7 @@ import io.skerry.client.internal.rpc.RetryDecision;
 import io.skerry.client.internal.session.Session;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.time.SuspendAwareClock;
+import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.DelegationInfo;
@@ -85,9 +86,7 @@ final class DelegationStream {
       }
       starting = true;
     }
-    Thread starter = new Thread(this::start, "skerry-delegation");
-    starter.setDaemon(true);
-    starter.start();
+    Timers.newDaemon("skerry-delegation", this::start).start();
   }
 
   /// Returns whether the stream is open and has high latency.

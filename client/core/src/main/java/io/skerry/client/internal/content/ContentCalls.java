@@ -89,8 +89,7 @@ public final class ContentCalls {
       handles.add(WriteHandle.preallocated(reply.getKeys(i), initial, reply));
     }
     if (handles.isEmpty()) {
-      throw new SkerryException(
-          ErrorCode.INTERNAL, path.toString(), path + ": the server returned no file key");
+      throw path.failure(ErrorCode.INTERNAL, "the server returned no file key");
     }
     return handles;
   }
@@ -98,18 +97,15 @@ public final class ContentCalls {
   /// Creates a file together with its initial data.
   public Committed create(RemotePath path, CreateOptions options, InitialFileData content)
       throws SkerryException {
+    var request =
+        CreateFileRequest.newBuilder()
+            .setFile(path.reference(LinkPolicy.NO_FOLLOW))
+            .setMode(options.mode())
+            .setUmask(options.umask())
+            .setInitialData(content);
     WriteHandleReply reply =
         calls.mutate(
-            path,
-            NamespaceServiceGrpc.getCreateFileMethod(),
-            id ->
-                CreateFileRequest.newBuilder()
-                    .setId(id)
-                    .setFile(path.reference(LinkPolicy.NO_FOLLOW))
-                    .setMode(options.mode())
-                    .setUmask(options.umask())
-                    .setInitialData(content)
-                    .build());
+            path, NamespaceServiceGrpc.getCreateFileMethod(), id -> request.setId(id).build());
     long versionIncrement = content.getChunksCount() > 0 ? 1 : 0;
     return new Committed(
         FileStatusMapper.status(path, reply.getAttributes()),
@@ -192,45 +188,36 @@ public final class ContentCalls {
   }
 
   public FileStatus setMtime(RemotePath path, long inode, Instant mtime) throws SkerryException {
-    StatReply reply =
-        calls.mutate(
-            path,
-            NamespaceServiceGrpc.getSetAttributesMethod(),
-            id ->
-                SetAttributesRequest.newBuilder()
-                    .setId(id)
-                    .setFile(reference(path, inode))
-                    .setMtimeNanos(FileStatusMapper.nanos(mtime))
-                    .build());
-    return FileStatusMapper.status(path, reply.getAttributes());
+    var request =
+        SetAttributesRequest.newBuilder()
+            .setFile(reference(path, inode))
+            .setMtimeNanos(FileStatusMapper.nanos(mtime));
+    return calls.mutateToStatus(
+        path, NamespaceServiceGrpc.getSetAttributesMethod(), id -> request.setId(id).build());
   }
 
   /// Returns whether the session that allocated a chunk can still commit it.
   public boolean isSessionAlive(RemotePath path, LocatedChunk chunk) {
-    return calls.isSessionAlive(path.namespace(), chunk.session());
+    return calls.sessions().isAlive(path.namespace(), chunk.session());
   }
 
   public ActiveWriters writers() {
-    return calls.writers();
+    return calls.sessions().writers();
   }
 
   /// Fails with LOCK_LOST unless this client's locks on the file, if any, are valid.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
-    calls.requireLocks(path, inode);
+    calls.sessions().requireLocks(path, inode);
   }
 
   /// Unlinks the path if it still refers to this inode and the file was never written.
   public void removeCreated(RemotePath path, long inode) throws SkerryException {
-    calls.mutate(
-        path,
-        NamespaceServiceGrpc.getUnlinkMethod(),
-        id ->
-            UnlinkRequest.newBuilder()
-                .setId(id)
-                .setFile(path.reference(LinkPolicy.NO_FOLLOW))
-                .setIfInode(inode)
-                .setIfVersion(WriteHandle.FIRST_VERSION)
-                .build());
+    var request =
+        UnlinkRequest.newBuilder()
+            .setFile(path.reference(LinkPolicy.NO_FOLLOW))
+            .setIfInode(inode)
+            .setIfVersion(WriteHandle.FIRST_VERSION);
+    calls.mutate(path, NamespaceServiceGrpc.getUnlinkMethod(), id -> request.setId(id).build());
   }
 
   /// Renews open-file leases.
@@ -266,7 +253,7 @@ public final class ContentCalls {
   /// Leases the chunks of a superseded version's page, which is still being read.
   public LeaseChunksReply leaseChunks(RemotePath path, ByteString handle, ExtentPage page)
       throws SkerryException {
-    LeaseChunksRequest.Builder request =
+    var request =
         LeaseChunksRequest.newBuilder()
             .setNamespace(path.namespace())
             .setReadHandle(handle)

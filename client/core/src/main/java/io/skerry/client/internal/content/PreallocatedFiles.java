@@ -53,11 +53,8 @@ public final class PreallocatedFiles {
         // This thread has already waited for a full timeout. Fail now, so that the timeouts of
         // queued threads do not add up.
         SkerryException other = batches.lastTimeout.orElseThrow();
-        throw new SkerryException(
-            other.errorCode(),
-            path.toString(),
-            path + ": a concurrent allocation failed: " + other.getMessage(),
-            other);
+        throw path.failure(
+            other.errorCode(), "a concurrent allocation failed: " + other.getMessage(), other);
       }
       refill(batches, path, avoid);
       batches.nextSize = Math.min(MAX_BATCH, 2 * batches.nextSize);

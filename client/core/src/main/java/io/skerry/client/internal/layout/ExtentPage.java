@@ -79,10 +79,8 @@ public record ExtentPage(
       LocatedChunk located = chunks.get(chunk);
       ContentKey key = keys.get(extent.getKey());
       if (located == null || key == null || !isValid(extent, reply)) {
-        throw new SkerryException(
-            ErrorCode.INTERNAL,
-            path.toString(),
-            path + ": the server returned an invalid extent for chunk " + chunk);
+        throw path.failure(
+            ErrorCode.INTERNAL, "the server returned an invalid extent for chunk " + chunk);
       }
       extents.put(
           extent.getOffset(),

@@ -153,7 +153,7 @@ public final class LockCalls implements FileLocks {
             grantedIn::set);
     heldLocks.recordGrant(use, requireNonNull(grantedIn.get()), reply.getFencingToken());
     // the previous holder's writes must be visible despite any staleness bound
-    calls.invalidateUndelegated(path);
+    calls.invalidateUndelegated(path.namespace());
     return reply.getFence();
   }
 

@@ -35,62 +35,50 @@ public final class AttributeCalls implements FileAttributes {
   @Override
   public List<String> list(String path) throws SkerryException {
     RemotePath parsed = parse(path);
+    var request =
+        ListExtendedAttributesRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW));
     return List.copyOf(
-        calls
-            .query(
-                parsed,
-                CacheableQuery.ATTRIBUTE_NAMES,
-                ListExtendedAttributesRequest.newBuilder()
-                    .setFile(parsed.reference(LinkPolicy.FOLLOW))
-                    .build())
-            .getNamesList());
+        calls.query(parsed, CacheableQuery.ATTRIBUTE_NAMES, request.build()).getNamesList());
   }
 
   @Override
   public byte[] get(String path, String name) throws SkerryException {
     RemotePath parsed = parse(path);
-    return calls
-        .query(
-            parsed,
-            CacheableQuery.ATTRIBUTE,
-            GetExtendedAttributeRequest.newBuilder()
-                .setFile(parsed.reference(LinkPolicy.FOLLOW))
-                .setName(name)
-                .build())
-        .getValue()
-        .toByteArray();
+    var request =
+        GetExtendedAttributeRequest.newBuilder()
+            .setFile(parsed.reference(LinkPolicy.FOLLOW))
+            .setName(name);
+    return calls.query(parsed, CacheableQuery.ATTRIBUTE, request.build()).getValue().toByteArray();
   }
 
   @Override
   public void set(String path, String name, byte[] value, SetMode mode) throws SkerryException {
     RemotePath parsed = parse(path);
     ByteString bytes = ByteString.copyFrom(value);
+    var request =
+        SetExtendedAttributeRequest.newBuilder()
+            .setFile(parsed.reference(LinkPolicy.FOLLOW))
+            .setName(name)
+            .setValue(bytes)
+            .setCreate(mode == SetMode.MUST_NOT_EXIST)
+            .setReplace(mode == SetMode.MUST_EXIST);
     calls.mutate(
         parsed,
         AttributeServiceGrpc.getSetExtendedAttributeMethod(),
-        id ->
-            SetExtendedAttributeRequest.newBuilder()
-                .setId(id)
-                .setFile(parsed.reference(LinkPolicy.FOLLOW))
-                .setName(name)
-                .setValue(bytes)
-                .setCreate(mode == SetMode.MUST_NOT_EXIST)
-                .setReplace(mode == SetMode.MUST_EXIST)
-                .build());
+        id -> request.setId(id).build());
   }
 
   @Override
   public void remove(String path, String name) throws SkerryException {
     RemotePath parsed = parse(path);
+    var request =
+        RemoveExtendedAttributeRequest.newBuilder()
+            .setFile(parsed.reference(LinkPolicy.FOLLOW))
+            .setName(name);
     calls.mutate(
         parsed,
         AttributeServiceGrpc.getRemoveExtendedAttributeMethod(),
-        id ->
-            RemoveExtendedAttributeRequest.newBuilder()
-                .setId(id)
-                .setFile(parsed.reference(LinkPolicy.FOLLOW))
-                .setName(name)
-                .build());
+        id -> request.setId(id).build());
   }
 
   @Override
@@ -123,10 +111,8 @@ public final class AttributeCalls implements FileAttributes {
         return candidate;
       }
     }
-    throw new SkerryException(
-        ErrorCode.NOT_SUPPORTED,
-        path.toString(),
-        path + ": the ACL has entries that this client version does not support");
+    throw path.failure(
+        ErrorCode.NOT_SUPPORTED, "the ACL has entries that this client version does not support");
   }
 
   @Override
@@ -136,7 +122,7 @@ public final class AttributeCalls implements FileAttributes {
 
   private void setAcl(RemotePath path, boolean defaultAcl, List<AclEntry> entries)
       throws SkerryException {
-    SetAclRequest.Builder request =
+    var request =
         SetAclRequest.newBuilder()
             .setFile(path.reference(LinkPolicy.FOLLOW))
             .setDefaultAcl(defaultAcl);

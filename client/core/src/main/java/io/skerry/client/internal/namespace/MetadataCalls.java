@@ -15,7 +15,6 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
-import io.skerry.client.internal.session.ActiveWriters;
 import io.skerry.client.internal.session.HeldLocks;
 import io.skerry.client.internal.session.Mutation;
 import io.skerry.client.internal.session.Sessions;
@@ -165,27 +164,8 @@ public final class MetadataCalls {
   }
 
   /// Evicts the namespace's cached responses that no delegation covers.
-  public void invalidateUndelegated(RemotePath path) {
-    invalidateUndelegated(path.namespace());
-  }
-
-  private void invalidateUndelegated(String scope) {
+  public void invalidateUndelegated(String scope) {
     delegations.ifPresent(cache -> cache.afterMutation(scope));
-  }
-
-  /// Returns whether a session can still commit its allocations, according to local state.
-  public boolean isSessionAlive(String namespace, long session) {
-    return sessions.isAlive(namespace, session);
-  }
-
-  /// Returns the writers that session heartbeats report.
-  public ActiveWriters writers() {
-    return sessions.writers();
-  }
-
-  /// Fails with LOCK_LOST unless this client's locks on the file, if any, are valid.
-  public void requireLocks(RemotePath path, long inode) throws SkerryException {
-    sessions.requireLocks(path, inode);
   }
 
   public Optional<Impersonation> impersonation() {
@@ -197,6 +177,13 @@ public final class MetadataCalls {
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     return mutate(path, path::toString, method, request);
+  }
+
+  /// Applies a mutation exactly once and returns the resulting status of `path`.
+  public <Q> FileStatus mutateToStatus(
+      RemotePath path, MethodDescriptor<Q, StatReply> method, Function<RequestId, Q> request)
+      throws SkerryException {
+    return FileStatusMapper.status(path, mutate(path, method, request).getAttributes());
   }
 
   /// Applies a mutation that allocates chunks, retrying until the call timeout while too few
@@ -246,8 +233,14 @@ public final class MetadataCalls {
 
   /// Queries the leader of the root group.
   public <Q, R> R queryCluster(MethodDescriptor<Q, R> method, Q request) throws SkerryException {
+    return queryGroup("", method, request);
+  }
+
+  /// Queries the leader of a scope's metadata group.
+  public <Q, R> R queryGroup(String scope, MethodDescriptor<Q, R> method, Q request)
+      throws SkerryException {
     try {
-      return router.call(new RoutedCall<>("", method, request, false, router.deadline()));
+      return router.query(scope, method, request, router.deadline());
     } catch (CallFailedException e) {
       throw e.withoutPath();
     }
@@ -270,12 +263,12 @@ public final class MetadataCalls {
     return administer("", method, request);
   }
 
-  /// Applies an administrative mutation to a namespace's metadata group.
+  /// Applies an administrative mutation to a scope's metadata group.
   public <Q, R> R administer(
-      String namespace, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
+      String scope, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     try {
-      return sessions.mutate(namespace, method, request);
+      return sessions.mutate(scope, method, request);
     } catch (CallFailedException e) {
       throw e.withoutPath();
     }

@@ -14,8 +14,9 @@ public final class PagedListing implements DirectoryListing {
   private final DirectoryPage first;
   private final Pages pages;
 
-  public PagedListing(DirectoryPage first, Pages pages) {
-    this.first = first;
+  /// Fetches the first page.
+  public PagedListing(Pages pages) throws SkerryException {
+    this.first = pages.after("");
     this.pages = pages;
   }
 

@@ -14,7 +14,6 @@ import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,8 +26,6 @@ import org.jspecify.annotations.Nullable;
 public final class RemoteChangeFeed implements ChangeFeed {
   /// Maximum long-poll duration; short, so that an unresponsive server is detected quickly.
   private static final int MAX_WAIT_MILLIS = 2_000;
-
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final MetadataCalls calls;
   private final RemotePath path;
@@ -44,8 +41,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     this.calls = calls;
     this.path = path;
     Page first =
-        locate(
-            path, cursor.isPresent() ? Optional.of(Cursor.parse(cursor.get())) : Optional.empty());
+        locate(cursor.isPresent() ? Optional.of(Cursor.parse(cursor.get())) : Optional.empty());
     this.root = first.root();
     this.cursor = first.cursor();
     this.backlog = first.backlog();
@@ -58,7 +54,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
       long startNanos = System.nanoTime();
       while (true) {
         long remaining = Math.max(0, timeout.minusNanos(System.nanoTime() - startNanos).toMillis());
-        Page page = poll(path, root, cursor, (int) Math.min(remaining, MAX_WAIT_MILLIS));
+        Page page = poll((int) Math.min(remaining, MAX_WAIT_MILLIS));
         cursor = page.cursor();
         backlog = page.backlog();
         if (!page.events().isEmpty() || (remaining == 0 && backlog == 0)) {
@@ -162,26 +158,23 @@ public final class RemoteChangeFeed implements ChangeFeed {
   /// Resolves the watched path without consuming events.
   ///
   /// @param from the starting cursor; empty for the current end of the feed
-  private Page locate(RemotePath path, Optional<Cursor> from) throws SkerryException {
+  private Page locate(Optional<Cursor> from) throws SkerryException {
     WatchRequest.Builder request =
         WatchRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW));
-    Page now = page(path, send(path, request.build()));
+    Page now = page(send(request.build()));
     if (from.isEmpty()) {
       return now;
     }
     // Validate the cursor now rather than on the first poll.
-    send(path, request.setRoot(now.root()).setCursor(toProto(from.get())).setLimit(1).build());
+    send(request.setRoot(now.root()).setCursor(toProto(from.get())).setLimit(1).build());
     return new Page(
         now.root(), from.get(), List.of(), now.cursor().sequence() - from.get().sequence());
   }
 
   /// Long-polls for the events after a cursor.
-  private Page poll(RemotePath path, long root, Cursor cursor, int waitMillis)
-      throws SkerryException {
+  private Page poll(int waitMillis) throws SkerryException {
     return page(
-        path,
         send(
-            path,
             WatchRequest.newBuilder()
                 .setFile(FileRef.newBuilder().setNamespace(path.namespace()))
                 .setRoot(root)
@@ -190,7 +183,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
                 .build()));
   }
 
-  private WatchReply send(RemotePath path, WatchRequest request) throws SkerryException {
+  private WatchReply send(WatchRequest request) throws SkerryException {
     return calls.query(path, FeedServiceGrpc.getWatchMethod(), request);
   }
 
@@ -202,7 +195,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
         .build();
   }
 
-  private static Page page(RemotePath path, WatchReply reply) {
+  private Page page(WatchReply reply) {
     ChangeFeedCursor position = reply.getCursor();
     Cursor cursor =
         new Cursor(position.getIncarnation(), position.getNamespace(), position.getSequence());
@@ -228,9 +221,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
             event.getSize(),
             event.getVersion(),
             event.getNonEmpty()),
-        Instant.ofEpochSecond(
-            Math.floorDiv(event.getTimeNanos(), NANOS_PER_SECOND),
-            Math.floorMod(event.getTimeNanos(), NANOS_PER_SECOND)),
+        FileStatusMapper.instant(event.getTimeNanos()),
         event.getPrincipal(),
         cursor.at(event.getSequence()).text());
   }

@@ -4,7 +4,6 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.Trash;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.path.CheckedPaths;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.EmptyTrashRequest;
 import io.skerry.proto.rpc.FileRef;
@@ -36,7 +35,7 @@ public final class TrashCalls implements Trash {
 
   @Override
   public Iterable<TrashedFile> list(String path) throws SkerryException {
-    RemotePath root = CheckedPaths.parseInNamespace(path);
+    RemotePath root = RemotePath.parseInNamespace(path);
     Page first = page(root, 0);
     return () -> new EntryIterator(root, first);
   }
@@ -91,24 +90,23 @@ public final class TrashCalls implements Trash {
         target.isPresent()
             ? path.reference()
             : FileRef.newBuilder().setNamespace(file.namespace()).build();
+    var request =
+        RestoreTrashRequest.newBuilder()
+            .setNamespace(file.namespace())
+            .setNumber(file.id())
+            .setTarget(reference);
     StatReply reply =
         calls.mutate(
             new RemotePath(file.namespace(), List.of()),
             path::toString,
             TrashServiceGrpc.getRestoreTrashMethod(),
-            id ->
-                RestoreTrashRequest.newBuilder()
-                    .setId(id)
-                    .setNamespace(file.namespace())
-                    .setNumber(file.id())
-                    .setTarget(reference)
-                    .build());
+            id -> request.setId(id).build());
     return FileStatusMapper.status(path, reply.getAttributes());
   }
 
   @Override
   public FileStatus restore(TrashedFile file, String target) throws SkerryException {
-    return restore(file, Optional.of(CheckedPaths.parseBelowRoot(target)));
+    return restore(file, Optional.of(RemotePath.parseBelowRoot(target)));
   }
 
   @Override
@@ -167,16 +165,12 @@ public final class TrashCalls implements Trash {
 
   /// @param ids at most [#PAGE_SIZE] entry IDs
   private int purgeBatch(String namespace, List<Long> ids) throws SkerryException {
+    var request = EmptyTrashRequest.newBuilder().setNamespace(namespace).addAllNumbers(ids);
     return calls
         .mutate(
             new RemotePath(namespace, List.of()),
             TrashServiceGrpc.getEmptyTrashMethod(),
-            id ->
-                EmptyTrashRequest.newBuilder()
-                    .setId(id)
-                    .setNamespace(namespace)
-                    .addAllNumbers(ids)
-                    .build())
+            id -> request.setId(id).build())
         .getDeleted();
   }
 }

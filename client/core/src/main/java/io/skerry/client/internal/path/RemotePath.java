@@ -56,6 +56,24 @@ public record RemotePath(
     }
   }
 
+  /// Like [#parse], but rejects `/`.
+  public static RemotePath parseInNamespace(String text) throws SkerryException {
+    RemotePath parsed = parse(text);
+    if (parsed.isClusterRoot()) {
+      throw invalidPath(text, "path must start with /NAMESPACE");
+    }
+    return parsed;
+  }
+
+  /// Like [#parse], but rejects `/` and namespace roots.
+  public static RemotePath parseBelowRoot(String text) throws SkerryException {
+    RemotePath parsed = parseInNamespace(text);
+    if (parsed.isNamespaceRoot()) {
+      throw invalidPath(text, "is the root of a namespace");
+    }
+    return parsed;
+  }
+
   private static RemotePath parseNames(String text) throws SkerryException {
     if (!text.startsWith("/")) {
       throw invalidPath(text, "path must start with /NAMESPACE");
@@ -115,6 +133,15 @@ public record RemotePath(
 
   public boolean isPinned() {
     return !pin.equals(Pin.NONE);
+  }
+
+  /// Returns an exception with the message `PATH: reason`.
+  public SkerryException failure(ErrorCode code, String reason) {
+    return new SkerryException(code, toString(), this + ": " + reason);
+  }
+
+  public SkerryException failure(ErrorCode code, String reason, Throwable cause) {
+    return new SkerryException(code, toString(), this + ": " + reason, cause);
   }
 
   private static SkerryException invalidPath(String path, String reason) {

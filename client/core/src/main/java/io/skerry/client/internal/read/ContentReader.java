@@ -126,12 +126,9 @@ public final class ContentReader {
     checkOpen();
     for (ReadRange range : ranges) {
       if (range.position() > status.size() - range.target().remaining()) {
-        String reason =
-            ": the range at "
-                + range.position()
-                + " extends past the file size of "
-                + status.size();
-        throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + reason);
+        throw path.failure(
+            ErrorCode.OUT_OF_RANGE,
+            "the range at " + range.position() + " extends past the file size of " + status.size());
       }
     }
     try (RangeQueue queue = new RangeQueue(this, accessPattern)) {
@@ -223,8 +220,7 @@ public final class ContentReader {
     } catch (InterruptedException e) {
       fetch.cancel();
       Thread.currentThread().interrupt();
-      throw new SkerryException(
-          ErrorCode.UNAVAILABLE, path.toString(), path + ": interrupted while reading", e);
+      throw path.failure(ErrorCode.UNAVAILABLE, "interrupted while reading", e);
     }
   }
 
@@ -262,7 +258,7 @@ public final class ContentReader {
       return plain;
     } catch (UnreadableBlockException e) {
       fetch.cancel();
-      throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
+      throw path.failure(e.code(), String.valueOf(e.getMessage()), e);
     } finally {
       awaited.remove(fetch);
     }
@@ -299,10 +295,8 @@ public final class ContentReader {
     }
     ExtentPage page = ExtentPage.of(path, reply, position);
     if (!page.canRead(position)) {
-      throw new SkerryException(
-          ErrorCode.INTERNAL,
-          path.toString(),
-          path + ": the server's extents do not cover offset " + position);
+      throw path.failure(
+          ErrorCode.INTERNAL, "the server's extents do not cover offset " + position);
     }
     return page;
   }
@@ -387,10 +381,9 @@ public final class ContentReader {
   }
 
   private SkerryException versionConflict() {
-    return new SkerryException(
+    return path.failure(
         ErrorCode.VERSION_CONFLICT,
-        path.toString(),
-        path + ": the file was modified by another writer during the read; open it again");
+        "the file was modified by another writer during the read; open it again");
   }
 
   void checkOpen() throws SkerryException {
@@ -400,8 +393,7 @@ public final class ContentReader {
   }
 
   SkerryException closedException() {
-    return new SkerryException(
-        ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
+    return path.failure(ErrorCode.INVALID_ARGUMENT, "the file is closed");
   }
 
   /// Closes the reader and cancels reads in progress.

@@ -325,10 +325,8 @@ public final class RangeFetch {
   SkerryException unreadable(RemotePath path) {
     long last = range.position() + range.length() - 1;
     String bytes = "bytes " + range.position() + " to " + last;
-    return new SkerryException(
-        ErrorCode.UNAVAILABLE,
-        path.toString(),
-        path + ": no replica of " + bytes + " can be read (" + failures() + ')');
+    return path.failure(
+        ErrorCode.UNAVAILABLE, "no replica of " + bytes + " can be read (" + failures() + ')');
   }
 
   /// Cancels the fetch; a waiting thread gets an empty result.

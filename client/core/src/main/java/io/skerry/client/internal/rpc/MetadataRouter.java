@@ -3,6 +3,7 @@ package io.skerry.client.internal.rpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
+import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.config.LeaderHints;
@@ -99,6 +100,12 @@ public final class MetadataRouter {
         + " s (tried "
         + tried
         + "): ";
+  }
+
+  /// Sends an idempotent request with the client's own identity.
+  public <Q, R> R query(String scope, MethodDescriptor<Q, R> method, Q request, Deadline deadline)
+      throws CallFailedException {
+    return call(new RoutedCall<>(scope, method, request, /* mutation= */ false, deadline));
   }
 
   public <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {

@@ -91,19 +91,8 @@ public final class Sessions implements AutoCloseable {
   public <Q, R> R mutate(
       String scope, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws CallFailedException {
-    return mutate(scope, method, request, Optional.empty());
-  }
-
-  /// @param request builds the message for a request ID
-  /// @param impersonation the impersonated user; empty for the client's own identity
-  <Q, R> R mutate(
-      String scope,
-      MethodDescriptor<Q, R> method,
-      Function<RequestId, Q> request,
-      Optional<Impersonation> impersonation)
-      throws CallFailedException {
-    return mutate(
-        new Mutation<>(scope, method, request, impersonation), Optional.empty(), session -> {});
+    var mutation = new Mutation<>(scope, method, request, Optional.empty());
+    return mutate(mutation, Optional.empty(), session -> {});
   }
 
   /// @param locks the locks that the mutation relies on; it fails with LOCK_LOST if they are lost
@@ -279,13 +268,8 @@ public final class Sessions implements AutoCloseable {
       long requestedAt = SuspendAwareClock.nanos();
       // A retry may open a duplicate session, which owns nothing and expires.
       OpenSessionReply reply =
-          router.call(
-              new RoutedCall<>(
-                  scope,
-                  SessionServiceGrpc.getOpenSessionMethod(),
-                  openRequest(scope),
-                  /* mutation= */ false,
-                  deadline));
+          router.query(
+              scope, SessionServiceGrpc.getOpenSessionMethod(), openRequest(scope), deadline);
       router.updateServers(reply.getServers());
       Session opened = new Session(scope, reply, requestedAt, SuspendAwareClock::nanos);
       live.put(scope, opened);
@@ -334,19 +318,17 @@ public final class Sessions implements AutoCloseable {
   private void callRenew(Session session, Deadline deadline) throws CallFailedException {
     long sent = SuspendAwareClock.nanos();
     RenewSessionReply reply =
-        router.call(
-            new RoutedCall<>(
-                session.scope(),
-                SessionServiceGrpc.getRenewSessionMethod(),
-                RenewSessionRequest.newBuilder()
-                    .setIdle(session.isIdle(sent))
-                    .setRequestTimeoutMillis(timeoutMillis())
-                    .addAllUncommitted(writers.uncommitted(session.scope()))
-                    .setGroup(session.group())
-                    .setSession(session.id())
-                    .build(),
-                /* mutation= */ false,
-                deadline));
+        router.query(
+            session.scope(),
+            SessionServiceGrpc.getRenewSessionMethod(),
+            RenewSessionRequest.newBuilder()
+                .setIdle(session.isIdle(sent))
+                .setRequestTimeoutMillis(timeoutMillis())
+                .addAllUncommitted(writers.uncommitted(session.scope()))
+                .setGroup(session.group())
+                .setSession(session.id())
+                .build(),
+            deadline);
     session.recordRenewal(sent, reply.getIdleMillis());
   }
 
@@ -384,16 +366,9 @@ public final class Sessions implements AutoCloseable {
 
   private boolean end(Session session, Deadline deadline) {
     try {
-      router.call(
-          new RoutedCall<>(
-              session.scope(),
-              SessionServiceGrpc.getEndSessionMethod(),
-              EndSessionRequest.newBuilder()
-                  .setGroup(session.group())
-                  .setSession(session.id())
-                  .build(),
-              /* mutation= */ false,
-              deadline));
+      var request =
+          EndSessionRequest.newBuilder().setGroup(session.group()).setSession(session.id()).build();
+      router.query(session.scope(), SessionServiceGrpc.getEndSessionMethod(), request, deadline);
       return true;
     } catch (CallFailedException e) {
       return e.code() == ErrorCode.SESSION_LOST;

@@ -1,6 +1,5 @@
 package io.skerry.client.internal.storage;
 
-import com.google.protobuf.MessageLite;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.internal.layout.ChunkReplica;
@@ -34,7 +33,7 @@ public final class ChunkUpload {
   private final LocatedChunk located;
   private final StorageNodeTracker nodes;
   private final UploadRequirements requirements;
-  private final List<ReplicaStream<? extends MessageLite>> members = new ArrayList<>();
+  private final List<ReplicaStream<?>> members = new ArrayList<>();
   private final List<ReplicaStream<WriteFrame>> streams = new ArrayList<>();
   private final SlowReplicaPolicy policy;
   private int length;
@@ -178,7 +177,7 @@ public final class ChunkUpload {
     synchronized (monitor) {
       boolean waiting = false;
       while (canReachQuorum()) {
-        List<ReplicaStream<? extends MessageLite>> backlogged =
+        List<ReplicaStream<?>> backlogged =
             members.stream().filter(m -> m.isPending() && m.isBacklogged()).toList();
         if (backlogged.isEmpty()) {
           return true;
@@ -188,7 +187,7 @@ public final class ChunkUpload {
           policy.beginWait();
           waiting = true;
         }
-        List<ReplicaStream<? extends MessageLite>> lagging = lagging(backlogged);
+        List<ReplicaStream<?>> lagging = lagging(backlogged);
         if (lagging.isEmpty()) {
           waitOnMonitor(Math.min(dropStalled(backlogged), SlowReplicaPolicy.POLL_NANOS));
         } else {
@@ -201,17 +200,15 @@ public final class ChunkUpload {
 
   /// Returns the backlogged replicas that may be dropped, provided a quorum has accepted all
   /// frames.
-  private List<ReplicaStream<? extends MessageLite>> lagging(
-      List<ReplicaStream<? extends MessageLite>> backlogged) {
+  private List<ReplicaStream<?>> lagging(List<ReplicaStream<?>> backlogged) {
     if (members.stream().filter(ReplicaStream::isDrained).count() < requirements.minReplicas()) {
       return List.of();
     }
     return backlogged.stream().filter(stream -> policy.isDroppable(stream.member())).toList();
   }
 
-  private void awaitLagging(List<ReplicaStream<? extends MessageLite>> lagging)
-      throws InterruptedException {
-    for (ReplicaStream<? extends MessageLite> stream : lagging) {
+  private void awaitLagging(List<ReplicaStream<?>> lagging) throws InterruptedException {
+    for (ReplicaStream<?> stream : lagging) {
       if (policy.hasExceededLag(stream.member())) {
         stream.drop("lagged behind the other replicas");
         return;
@@ -225,12 +222,12 @@ public final class ChunkUpload {
 
   /// Fails stalled replicas. Returns the nanoseconds until the next one would time out, or 0 if
   /// none remain.
-  private long dropStalled(List<ReplicaStream<? extends MessageLite>> waitedFor) {
+  private long dropStalled(List<ReplicaStream<?>> waitedFor) {
     // Congestion extends the timeout, unless a quorum on uncongested links is ahead.
     long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.isKeepingUp()).count();
     boolean needed = requirements.waitForAllReplicas() || ahead < requirements.minReplicas();
     long soonest = Long.MAX_VALUE;
-    for (ReplicaStream<? extends MessageLite> member : waitedFor) {
+    for (ReplicaStream<?> member : waitedFor) {
       long remaining =
           allowedNanos(member) - member.idleNanos() + (needed ? member.congestedNanos() : 0);
       if (remaining <= 0) {
@@ -242,7 +239,7 @@ public final class ChunkUpload {
     return soonest == Long.MAX_VALUE ? 0 : soonest;
   }
 
-  private long allowedNanos(ReplicaStream<? extends MessageLite> stream) {
+  private long allowedNanos(ReplicaStream<?> stream) {
     return stream.awaitsReceipt()
         ? SlowReplicaPolicy.RECEIPT_NANOS
         : policy.stallNanos(stream.member());
@@ -268,8 +265,7 @@ public final class ChunkUpload {
   public Optional<List<Receipt>> awaitReceipts() throws InterruptedException {
     synchronized (monitor) {
       while (canReachQuorum()) {
-        List<ReplicaStream<? extends MessageLite>> missing =
-            members.stream().filter(ReplicaStream::isPending).toList();
+        List<ReplicaStream<?>> missing = members.stream().filter(ReplicaStream::isPending).toList();
         if (missing.isEmpty()) {
           break;
         }
@@ -295,7 +291,7 @@ public final class ChunkUpload {
     }
   }
 
-  private long stragglerNanos(List<ReplicaStream<? extends MessageLite>> missing) {
+  private long stragglerNanos(List<ReplicaStream<?>> missing) {
     return missing.stream()
         .map(ReplicaStream::member)
         .mapToLong(policy::stragglerNanos)
@@ -358,7 +354,7 @@ public final class ChunkUpload {
     return matches ? Optional.empty() : Optional.of("returned a mismatched receipt");
   }
 
-  void receiptArrived(ReplicaStream<? extends MessageLite> stream) {
+  void receiptArrived(ReplicaStream<?> stream) {
     nodes.markHealthy(stream.member());
     if (!stream.isRelayed()) {
       nodes.recordWrite(stream.member(), encryptedBytes);
@@ -369,7 +365,7 @@ public final class ChunkUpload {
     monitor.notifyAll();
   }
 
-  void memberFailed(ReplicaStream<? extends MessageLite> member) {
+  void memberFailed(ReplicaStream<?> member) {
     if (member.isNodeFault()) {
       nodes.markSuspect(member.member());
     }
@@ -378,7 +374,7 @@ public final class ChunkUpload {
   }
 
   /// Fails the pending replicas that depend on a relay whose stream has ended.
-  void relayEnded(ReplicaStream<? extends MessageLite> relay) {
+  void relayEnded(ReplicaStream<?> relay) {
     members.stream()
         .filter(other -> other.reliesOn(relay))
         .forEach(other -> other.fail(relay.member().name() + " did not forward the chunk", false));
@@ -399,7 +395,7 @@ public final class ChunkUpload {
   public String failures() {
     synchronized (monitor) {
       List<String> messages = new ArrayList<>();
-      for (ReplicaStream<? extends MessageLite> member : members) {
+      for (ReplicaStream<?> member : members) {
         member.failure().ifPresent(reason -> messages.add(member.member().name() + ": " + reason));
       }
       return messages.isEmpty()

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /// Reads blocks and verifies their checksums without decrypting them.
 public final class EncryptedBlocks {
@@ -80,18 +79,12 @@ public final class EncryptedBlocks {
       if (size <= 0 || size > full || size > end - from) {
         return false;
       }
-      if (checksum(frame.bytes(), from, size) != frame.checksum(i)) {
+      if (BlockLayout.checksum(frame.bytes(), from, size) != frame.checksum(i)) {
         return false;
       }
       blocks.add(ByteBuffer.wrap(frame.bytes(), from, size));
       from += size;
     }
     return from == end;
-  }
-
-  private static int checksum(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
   }
 }

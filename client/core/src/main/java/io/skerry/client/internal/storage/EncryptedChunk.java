@@ -63,17 +63,11 @@ public final class EncryptedChunk {
     int[] checksums = new int[lengths.length];
     int position = 0;
     for (int i = 0; i < lengths.length; i++) {
-      checksums[i] = checksum(encrypted, position, lengths[i]);
+      checksums[i] = BlockLayout.checksum(encrypted, position, lengths[i]);
       position += lengths[i];
     }
     BlockRun frame = new BlockRun(firstBlock, checksums, encrypted, 0, position);
     return compressed ? frame.withLengths(lengths) : frame;
-  }
-
-  private static int checksum(byte[] bytes, int offset, int length) {
-    CRC32C crc = new CRC32C();
-    crc.update(bytes, offset, length);
-    return (int) crc.getValue();
   }
 
   private void addFrame(BlockRun frame) {

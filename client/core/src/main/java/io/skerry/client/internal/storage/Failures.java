@@ -29,8 +29,7 @@ public final class Failures {
 
   public static SkerryException interrupted(RemotePath path, InterruptedException e) {
     Thread.currentThread().interrupt();
-    return new SkerryException(
-        ErrorCode.UNAVAILABLE, path.toString(), path + ": interrupted while writing", e);
+    return path.failure(ErrorCode.UNAVAILABLE, "interrupted while writing", e);
   }
 
   static boolean isNodeFault(ErrorDetail detail) {
@@ -38,6 +37,6 @@ public final class Failures {
   }
 
   public static SkerryException internal(RemotePath path, Throwable cause) {
-    return new SkerryException(ErrorCode.INTERNAL, path.toString(), path + ": " + cause, cause);
+    return path.failure(ErrorCode.INTERNAL, cause.toString(), cause);
   }
 }

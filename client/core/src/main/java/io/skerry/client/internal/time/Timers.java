@@ -15,13 +15,7 @@ public final class Timers {
   /// Returns a single-threaded scheduler.
   public static ScheduledThreadPoolExecutor newScheduler(String name) {
     ScheduledThreadPoolExecutor executor =
-        new ScheduledThreadPoolExecutor(
-            1,
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
+        new ScheduledThreadPoolExecutor(1, task -> newDaemon(name, task));
     executor.setRemoveOnCancelPolicy(true);
     return executor;
   }
@@ -37,13 +31,16 @@ public final class Timers {
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(queueCapacity),
-            task -> {
-              Thread thread = new Thread(task, name);
-              thread.setDaemon(true);
-              return thread;
-            });
+            task -> newDaemon(name, task));
     executor.allowCoreThreadTimeOut(true);
     return executor;
+  }
+
+  /// Returns an unstarted daemon thread.
+  public static Thread newDaemon(String name, Runnable task) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
   }
 
   /// Submits a task, or runs it on the calling thread if no thread can be started.

@@ -92,10 +92,10 @@ public final class ChunkPreallocator {
   ///   fails early; the commit might not happen for days.
   void recordStored(LocatedChunk chunk) throws SkerryException {
     if (uncommittedSession != 0 && uncommittedSession != chunk.session()) {
-      String reason =
-          ": data written since the last commit was lost because the session expired; write it"
-              + " again";
-      throw new SkerryException(ErrorCode.NOT_ALLOCATED, path.toString(), path + reason);
+      throw path.failure(
+          ErrorCode.NOT_ALLOCATED,
+          "data written since the last commit was lost because the session expired; write it"
+              + " again");
     }
     uncommittedSession = chunk.session();
   }
@@ -146,8 +146,7 @@ public final class ChunkPreallocator {
   private void addBatch(List<LocatedChunk> chunks) throws SkerryException {
     ready.addAll(chunks);
     if (ready.isEmpty()) {
-      throw new SkerryException(
-          ErrorCode.INTERNAL, path.toString(), path + ": the server allocated no chunk");
+      throw path.failure(ErrorCode.INTERNAL, "the server allocated no chunk");
     }
     nextBatch = Math.min(MAX_BATCH, nextBatch * 2);
   }

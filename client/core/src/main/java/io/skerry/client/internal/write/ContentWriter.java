@@ -280,8 +280,7 @@ public final class ContentWriter {
   synchronized void checkOpen() throws SkerryException {
     checkNotFailed();
     if (closed) {
-      throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
+      throw path.failure(ErrorCode.INVALID_ARGUMENT, "the file is closed");
     }
   }
 

@@ -112,6 +112,6 @@ public final class FileBatch {
   private static SkerryException notCreated(RemotePath path, SkerryException cause) {
     ErrorCode code =
         cause.errorCode() == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : cause.errorCode();
-    return new SkerryException(code, path.toString(), path + ": " + code.text(), cause);
+    return path.failure(code, code.text(), cause);
   }
 }

@@ -308,10 +308,9 @@ public final class PendingChunk {
       String reason = last.failures();
       last.cancel();
       if (deadline.isExpired()) {
-        throw new SkerryException(
+        throw path.failure(
             ErrorCode.NOT_ENOUGH_REPLICAS,
-            path.toString(),
-            path + ": too few storage nodes accepted the data (" + reason + ')');
+            "too few storage nodes accepted the data (" + reason + ')');
       }
       backoff.sleep(deadline);
       last = retryUpload(failed);
