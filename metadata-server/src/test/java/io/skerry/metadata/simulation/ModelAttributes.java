@@ -37,10 +37,10 @@ final class ModelAttributes {
       node.mode = mode.bits() & ~mode.umask();
       return;
     }
-    int group = defaults.getOrDefault("m", defaults.getOrDefault("G", 0));
-    int allowed = defaults.getOrDefault("o", 0) << 6 | group << 3 | defaults.getOrDefault("x", 0);
+    int group = defaults.getOrDefault("mask", defaults.getOrDefault("owning-group", 0));
+    int allowed = defaults.getOrDefault("owner", 0) << 6 | group << 3 | defaults.getOrDefault("other", 0);
     node.mode = mode.bits() & (07000 | allowed);
-    if (defaults.containsKey("m")) {
+    if (defaults.containsKey("mask")) {
       node.acl = AclModel.extendedEntries(defaults);
     }
     if (node.isDirectory()) {
@@ -96,14 +96,14 @@ final class ModelAttributes {
       node.defaultAcl = acl;
       return Optional.empty();
     }
-    node.acl = acl.containsKey("m") ? AclModel.extendedEntries(acl) : new TreeMap<>();
+    node.acl = acl.containsKey("mask") ? AclModel.extendedEntries(acl) : new TreeMap<>();
     if (!acl.isEmpty()) {
-      int group = acl.getOrDefault("m", acl.getOrDefault("G", 0));
+      int group = acl.getOrDefault("mask", acl.getOrDefault("owning-group", 0));
       node.mode =
           (node.mode & 07000)
-              | acl.getOrDefault("o", 0) << 6
+              | acl.getOrDefault("owner", 0) << 6
               | group << 3
-              | acl.getOrDefault("x", 0);
+              | acl.getOrDefault("other", 0);
     }
     boolean member = c.caller().superuser() || c.caller().isInGroup(node.gid);
     node.mode &= member ? 07777 : 05777;

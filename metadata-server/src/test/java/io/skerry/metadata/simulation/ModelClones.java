@@ -98,7 +98,7 @@ final class ModelClones {
 
   private ModelNode copy(CloneTree c, ModelNode node, ModelWalk.Location location, long id) {
     boolean link = node.type == FileType.SYMBOLIC_LINK;
-    int group = node.acl.getOrDefault("G", 7);
+    int group = node.acl.getOrDefault("owning-group", 7);
     int bits = node.type == FileType.REGULAR ? node.mode & 01777 : node.mode;
     Mode mode = link ? Mode.of(0777) : new Mode(bits & (~070 | group << 3), c.umask());
     ModelNode cloned = tree.addNode(c.caller(), location, node.type, mode, id);

@@ -32,10 +32,10 @@ final class ModelNode {
   long[] bytes = new long[0];
 
   /// ACL entries that the mode does not represent. Keys are "u1001" for a named user, "g3000" for a
-  /// named group and "G" for the owning group.
+  /// named group and "owning-group" for the owning group.
   Map<String, Integer> acl = new TreeMap<>();
 
-  /// The default ACL. Also uses the keys "o" for the owner, "m" for the mask and "x" for others.
+  /// The default ACL. Also uses the keys "owner", "mask" and "other".
   Map<String, Integer> defaultAcl = new TreeMap<>();
 
   final Map<String, Integer> attributes = new TreeMap<>();

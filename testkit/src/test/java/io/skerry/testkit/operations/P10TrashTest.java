@@ -66,6 +66,13 @@ class P10TrashTest {
       succeed("rm -r /attic/photos");
       assertFalse(files.exists("/attic/photos"));
       assertTrue(succeed("trash list /attic").contains("/attic/photos/"));
+      for (String purging :
+          List.of("trash=disabled", "trash=1m", "quota-bytes=1K", "quota-inodes=2")) {
+        assertTrue(
+            runExpectingError("--as admin namespace set attic " + purging).contains("--force"));
+      }
+      succeed("--as admin namespace set attic trash=3h quota-bytes=1G");
+      succeed("--as admin namespace set attic trash=2h --force");
       assertEquals("", succeed("--as bob trash list /attic"));
       assertTrue(
           runExpectingError("--as bob trash restore /attic/photos").contains("not in the trash"));

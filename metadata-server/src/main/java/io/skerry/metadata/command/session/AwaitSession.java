@@ -9,8 +9,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
-/// Records the placement groups whose leaving members must wait for this session's commits (ADR
-/// 0017).
+/// Records the placement groups in which a session has uncommitted chunks on a node that is being
+/// removed from the group. The removal waits until the session commits them (ADR 0017).
 ///
 /// @param groups replaces the previous list
 public record AwaitSession(Caller caller, long session, List<Integer> groups) implements Command {

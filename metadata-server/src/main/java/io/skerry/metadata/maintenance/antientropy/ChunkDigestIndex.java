@@ -33,8 +33,10 @@ import java.util.function.Predicate;
 /// The index is built in bounded steps while the rows change, and is updated from the old and new
 /// values of changed rows. Not thread-safe.
 public final class ChunkDigestIndex {
-  /// Maximum number of unsettled IDs; garbage counts once per node. Above this limit, the node with
-  /// the most garbage is excluded until its backlog shrinks.
+  /// Maximum number of unsettled IDs. A garbage chunk counts once for each node that has yet to
+  /// delete it.
+  ///
+  /// Above this limit, the node with the most garbage is excluded until its backlog shrinks.
   private static final int MAX_UNSETTLED = 786_432;
 
   private static final int KEY_BATCH_SIZE = 1_024;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Parameters;
             + " requires the cluster's master key.",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",
-      "  skerry --as admin backup create --keep 7 -f /backups/latest.skerry"
+      "  skerry --as admin backup create --keep 7d -f /backups/latest.skerry"
     })
 public final class BackupCreate extends Subcommand {
   private static final int MAX_DAYS = 3_650;
@@ -42,18 +42,19 @@ public final class BackupCreate extends Subcommand {
 
   @Option(
       names = "--keep",
-      paramLabel = "DAYS",
+      paramLabel = "DURATION",
       description =
-          "Days for which storage nodes retain deleted data that the backup refers to (default:"
-              + " 30).")
-  private int days = 30;
+          "How long storage nodes retain deleted data that the backup refers to (default:"
+              + " 30d).")
+  private String keep = "30d";
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Override
   public Integer call() throws IOException {
-    if (days < 1 || days > MAX_DAYS) {
+    Duration retention = Quantity.parseDuration(keep);
+    if (retention.toDays() < 1 || retention.compareTo(Duration.ofDays(MAX_DAYS)) > 0) {
       throw CommandException.usage("--keep must be between 1 and " + MAX_DAYS + " days");
     }
     Path target = context().localPath(file);
@@ -68,8 +69,7 @@ public final class BackupCreate extends Subcommand {
       throw CommandException.of(dir + ": no such directory");
     }
     return AdminRunner.run(
-        context(),
-        cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
+        context(), cluster -> report(cluster.backups().create(target, retention), target));
   }
 
   private void report(BackupStatus backup, Path target) throws IOException {

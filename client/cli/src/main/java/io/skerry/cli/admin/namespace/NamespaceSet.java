@@ -3,6 +3,9 @@ package io.skerry.cli.admin.namespace;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceUpdate;
@@ -36,6 +39,11 @@ public final class NamespaceSet extends Subcommand {
 
   @Option(names = "--json", description = "Print one JSON object per namespace.")
   private boolean json;
+
+  @Option(
+      names = {"-f", "--force"},
+      description = "Apply a shorter retention or a lower quota even if it purges the trash.")
+  private boolean force;
 
   @Parameters(
       index = "0",
@@ -82,14 +90,22 @@ public final class NamespaceSet extends Subcommand {
       }
       setting.parse(update, parts[1]);
     }
-    return AdminRunner.run(context(), cluster -> apply(cluster, update.build(), settings));
+    return AdminRunner.run(context(), List.of(), skerry -> apply(skerry, update.build(), settings));
   }
 
-  private void apply(ClusterAdmin cluster, NamespaceUpdate update, Set<NamespaceSetting> settings)
+  private void apply(Skerry skerry, NamespaceUpdate update, Set<NamespaceSetting> settings)
       throws IOException {
+    ClusterAdmin cluster = skerry.cluster();
     Map<String, NamespaceStatus> before = new LinkedHashMap<>();
     for (String name : names.split(",", -1)) {
       NamespaceStatus found = NamespaceShow.find(cluster, name);
+      if (!force && mayPurgeTrash(skerry.files(), found, update)) {
+        throw CommandException.of(
+            "/"
+                + found.name()
+                + ": this change can permanently delete files in the trash; restore them first, or"
+                + " use --force");
+      }
       before.put(found.name(), found);
     }
     cluster.updateNamespace(List.copyOf(before.keySet()), update);
@@ -127,5 +143,28 @@ public final class NamespaceSet extends Subcommand {
     } else if (before.replicas() != after.replicas()) {
       printLine("existing data is copied in the background; see: skerry health");
     }
+  }
+
+  private static boolean mayPurgeTrash(
+      FileSystem files, NamespaceStatus namespace, NamespaceUpdate update) throws IOException {
+    if (namespace.trashSeconds() == 0) {
+      return false;
+    }
+    boolean purges =
+        update.trash().filter(it -> it.toSeconds() < namespace.trashSeconds()).isPresent();
+    if (update.quotaBytes().isPresent() || update.quotaInodes().isPresent()) {
+      SpaceStatus space = files.space(namespace.name());
+      purges |=
+          startsEviction(update.quotaBytes().orElse(0L), space.quotaBytes(), space.contentBytes());
+      purges |=
+          startsEviction(update.quotaInodes().orElse(0L), space.quotaInodes(), space.inodes());
+    }
+    return purges && files.trash().list("/" + namespace.name()).iterator().hasNext();
+  }
+
+  /// The servers evict from the trash once less than a sixteenth of a quota is left.
+  private static boolean startsEviction(long limit, long previousLimit, long used) {
+    boolean lowered = limit != 0 && (previousLimit == 0 || limit < previousLimit);
+    return lowered && used > limit - limit / 16;
   }
 }

@@ -21,8 +21,8 @@ public enum NamespaceSetting {
   REPLICAS(
       "replicas",
       "N",
-      "Replicas of each chunk. Can only be raised, which also raises min-replicas to at"
-          + " least 2 by default. Existing data is copied in the background.",
+      "Replicas of each chunk. Can only be raised; a min-replicas of 1 then becomes 2 unless you"
+          + " set it too. Existing data is copied in the background.",
       (update, text) -> update.replicas(count(text)),
       it -> Integer.toString(it.replicas())),
   MIN_REPLICAS(
@@ -79,7 +79,7 @@ public enum NamespaceSetting {
       "trash",
       "DURATION|disabled",
       "How long deleted files can be restored; also applies to files already in the trash."
-          + " They count toward the quota, and the oldest are purged when it is reached.",
+          + " They count toward the quota, and the oldest are purged above 15/16 of it.",
       (update, text) ->
           update.trash(text.equals("disabled") ? Duration.ZERO : Quantity.parseDuration(text)),
       it ->
@@ -108,8 +108,8 @@ public enum NamespaceSetting {
   VOTERS(
       "voters",
       "SERVER,...|default",
-      "The 3 to 9 voters of the metadata group; affects all its namespaces. Without a"
-          + " majority of them the group is unavailable and drains and backups stall. If a"
+      "The 3 to 9 voters of the metadata group; affects all its namespaces. Without a majority of"
+          + " them the group is unavailable, which also blocks node drains and backups. If a"
           + " majority is lost, all metadata must be restored from a backup.",
       (update, text) -> update.voters(text.equals("default") ? List.of() : servers(text)),
       it -> it.voters().isEmpty() ? "default" : String.join(",", it.voters()));

@@ -40,7 +40,8 @@ public final class NamespaceShow extends AdminCommand {
     printLine("owner:          " + found.owner() + ':' + found.group());
     printLine("mode:           " + NamespaceList.octal(found));
     printLine("roles:          " + NamespaceGrant.formatRoles(found));
-    printLine("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
+    printLine("block size:     " + Quantity.formatBytes(found.blockBytes()));
+    printLine("chunk size:     " + Quantity.formatBytes(found.chunkBytes()));
     printLine(
         "metadata group: "
             + found.metadataGroup()
@@ -57,7 +58,7 @@ public final class NamespaceShow extends AdminCommand {
     int toleratedFailures = found.minReplicas() - 1;
     printLine(
         toleratedFailures < 1
-            ? "survives:       no guarantee: writes are acknowledged with one replica"
+            ? "survives:       no node loss (writes are acknowledged with one replica)"
             : "survives:       the loss of "
                 + toleratedFailures
                 + (toleratedFailures == 1 ? " node" : " nodes"));

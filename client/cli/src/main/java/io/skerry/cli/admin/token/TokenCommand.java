@@ -11,6 +11,6 @@ import picocli.CommandLine.Command;
     footer = {
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create storage s9 --site b",
-      "  skerry token create access --ttl 480 --note 'nightly report'"
+      "  skerry token create access --ttl 8h --note 'nightly report'"
     })
 public final class TokenCommand {}

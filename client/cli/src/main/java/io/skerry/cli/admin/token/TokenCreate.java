@@ -3,6 +3,7 @@ package io.skerry.cli.admin.token;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.proto.types.Role;
@@ -30,16 +31,16 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create storage s9 --site b --rack r2",
       "  skerry --as admin token create metadata m4 --site b",
-      "  skerry --as admin token create worker w2 --site b --ttl 15",
-      "  SKERRY_TOKEN=$(skerry token create access --ttl 480) backup.sh",
+      "  skerry --as admin token create worker w2 --site b --ttl 15m",
+      "  SKERRY_TOKEN=$(skerry token create access --ttl 8h) backup.sh",
       "  skerry token create access --read-only --namespace photos --note gallery"
     })
 public final class TokenCreate extends Subcommand {
-  private static final int JOIN_TTL_MINUTES = 60;
-  private static final int MAX_JOIN_TTL_MINUTES = 7 * 24 * 60;
+  private static final Duration JOIN_TTL = Duration.ofHours(1);
+  private static final Duration MAX_JOIN_TTL = Duration.ofDays(7);
   private static final String ACCESS = "access";
-  private static final int ACCESS_TTL_MINUTES = 24 * 60;
-  private static final int MAX_ACCESS_TTL_MINUTES = 30 * 24 * 60;
+  private static final Duration ACCESS_TTL = Duration.ofDays(1);
+  private static final Duration MAX_ACCESS_TTL = Duration.ofDays(30);
 
   @Parameters(
       index = "0",
@@ -59,9 +60,9 @@ public final class TokenCreate extends Subcommand {
 
   @Option(
       names = "--ttl",
-      paramLabel = "MINUTES",
-      description = "Token lifetime in minutes (default: 60, or 1440 for access tokens).")
-  private Optional<Integer> minutes = Optional.empty();
+      paramLabel = "DURATION",
+      description = "Token lifetime (default: 1h, or 1d for access tokens).")
+  private Optional<String> lifetime = Optional.empty();
 
   @Option(
       names = "--note",
@@ -84,7 +85,7 @@ public final class TokenCreate extends Subcommand {
   @Override
   public Integer call() throws IOException {
     if (role.equals(ACCESS)) {
-      return createAccessToken(ttl(ACCESS_TTL_MINUTES, MAX_ACCESS_TTL_MINUTES));
+      return createAccessToken(ttl(ACCESS_TTL, MAX_ACCESS_TTL));
     }
     if (readOnly || !namespace.isEmpty()) {
       throw CommandException.usage("--read-only and --namespace apply only to access tokens");
@@ -99,7 +100,7 @@ public final class TokenCreate extends Subcommand {
     if (name.isEmpty()) {
       throw CommandException.usage("missing server or user name");
     }
-    Duration ttl = ttl(JOIN_TTL_MINUTES, MAX_JOIN_TTL_MINUTES);
+    Duration ttl = ttl(JOIN_TTL, MAX_JOIN_TTL);
     // For a server token, --site is the site of the new server, not of this client.
     String site = requested.isServer() ? context().globals().site().orElse("a") : "";
     String serverRack = requested.isServer() ? rack.orElse("r1") : "";
@@ -111,12 +112,13 @@ public final class TokenCreate extends Subcommand {
         });
   }
 
-  private Duration ttl(int defaultMinutes, int maxMinutes) {
-    int requested = minutes.orElse(defaultMinutes);
-    if (requested < 1 || requested > maxMinutes) {
-      throw CommandException.usage("--ttl must be between 1 and " + maxMinutes + " minutes");
+  private Duration ttl(Duration defaultTtl, Duration maxTtl) {
+    Duration requested = lifetime.map(Quantity::parseDuration).orElse(defaultTtl);
+    if (requested.toMinutes() < 1 || requested.compareTo(maxTtl) > 0) {
+      throw CommandException.usage(
+          "--ttl must be between 1m and " + Quantity.formatDuration(maxTtl));
     }
-    return Duration.ofMinutes(requested);
+    return requested;
   }
 
   private int createAccessToken(Duration ttl) throws IOException {
