@@ -341,7 +341,7 @@ final class RowEncoder {
         .setOpenedAtMillis(r.openedAtMillis())
         .setDelegations(r.delegations())
         .setLocks(r.locks())
-        .addAllBlockedPgs(r.awaitedIn())
+        .addAllBlockedPgs(r.blockedGroups())
         .build();
   }
 

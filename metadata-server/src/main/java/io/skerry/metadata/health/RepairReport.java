@@ -2,7 +2,7 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.maintenance.repair.AwaitedWriters;
+import io.skerry.metadata.maintenance.repair.BlockingWriters;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
@@ -102,11 +102,11 @@ final class RepairReport {
   private Optional<String> describeBlockingWriters(List<PlacementGroup> placementGroups) {
     return RepairState.of(
         groups.data(),
-        repairState -> describeBlockingWriters(placementGroups, new AwaitedWriters(repairState)));
+        repairState -> describeBlockingWriters(placementGroups, new BlockingWriters(repairState)));
   }
 
   private Optional<String> describeBlockingWriters(
-      List<PlacementGroup> placementGroups, AwaitedWriters writers) {
+      List<PlacementGroup> placementGroups, BlockingWriters writers) {
     List<PlacementGroup> waiting =
         placementGroups.stream()
             .filter(this::mayWait)

@@ -10,8 +10,8 @@ import java.util.List;
 ///   their outcomes can be deleted
 /// @param delegations whether the client caches metadata
 /// @param locks number of lock rows that the session owns
-/// @param awaitedIn placement groups in which the session has uncommitted chunks that need leaving
-///   members to reach the write quorum
+/// @param blockedGroups placement groups in which the session has uncommitted chunks that need
+///   leaving members to reach the write quorum
 public record Session(
     long id,
     String principal,
@@ -19,10 +19,10 @@ public record Session(
     long openedAtMillis,
     boolean delegations,
     int locks,
-    List<Integer> awaitedIn)
+    List<Integer> blockedGroups)
     implements Row {
   public Session {
-    awaitedIn = List.copyOf(awaitedIn);
+    blockedGroups = List.copyOf(blockedGroups);
   }
 
   /// Creates a session without locks.
@@ -50,19 +50,20 @@ public record Session(
   }
 
   public Session withPrincipal(String other) {
-    return new Session(id, other, acknowledgedBelow, openedAtMillis, delegations, locks, awaitedIn);
+    return new Session(
+        id, other, acknowledgedBelow, openedAtMillis, delegations, locks, blockedGroups);
   }
 
   public Session withAcknowledgedBelow(long number) {
-    return new Session(id, principal, number, openedAtMillis, delegations, locks, awaitedIn);
+    return new Session(id, principal, number, openedAtMillis, delegations, locks, blockedGroups);
   }
 
   public Session withLocks(int count) {
     return new Session(
-        id, principal, acknowledgedBelow, openedAtMillis, delegations, count, awaitedIn);
+        id, principal, acknowledgedBelow, openedAtMillis, delegations, count, blockedGroups);
   }
 
-  public Session withAwaitedIn(List<Integer> groups) {
+  public Session withBlockedGroups(List<Integer> groups) {
     return new Session(
         id, principal, acknowledgedBelow, openedAtMillis, delegations, locks, groups);
   }

@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.command.session.AwaitSession;
+import io.skerry.metadata.command.session.RecordUncommittedWrites;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.maintenance.repair.AwaitedWriters;
+import io.skerry.metadata.maintenance.repair.BlockingWriters;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
@@ -90,28 +90,29 @@ class RepairReportTest {
     state.put(new Session(7, "user/alice", 0, 0));
     state.put(allocation);
     assertFalse(
-        new AwaitedWriters(repairState).needsLeavingMembers(group),
+        new BlockingWriters(repairState).needsLeavingMembers(group),
         "the allocation may never be used");
-    AwaitSession foreign = new AwaitSession(MetadataFixture.BOB, 7, List.of(1));
+    RecordUncommittedWrites foreign =
+        new RecordUncommittedWrites(MetadataFixture.BOB, 7, List.of(1));
     assertThrows(RejectedException.class, () -> foreign.execute(state));
 
-    var _ = new AwaitSession(MetadataFixture.ALICE, 7, List.of(1, 2)).execute(state);
-    assertEquals(Set.of("user/alice"), new AwaitedWriters(repairState).principalsIn(group));
+    var _ = new RecordUncommittedWrites(MetadataFixture.ALICE, 7, List.of(1, 2)).execute(state);
+    assertEquals(Set.of("user/alice"), new BlockingWriters(repairState).principalsIn(group));
     assertFalse(
-        new AwaitedWriters(repairState).needsLeavingMembers(group(2, State.LEAVING)),
+        new BlockingWriters(repairState).needsLeavingMembers(group(2, State.LEAVING)),
         "the session has no chunk in this placement group");
 
     state.delete(allocation.key());
     state.put(TestChunks.of(1, 1, 100));
     group.fullNodes().forEach(node -> state.put(new MissingReplica(node, 1, chunk(1))));
     assertTrue(
-        new AwaitedWriters(repairState).needsLeavingMembers(group),
+        new BlockingWriters(repairState).needsLeavingMembers(group),
         "the committed chunk is only on the leaving member");
     state.delete(MissingReplica.key(4, 1, chunk(1)));
-    assertFalse(new AwaitedWriters(repairState).needsLeavingMembers(group));
+    assertFalse(new BlockingWriters(repairState).needsLeavingMembers(group));
     state.put(new MissingReplica(4, 1, chunk(2)));
     assertFalse(
-        new AwaitedWriters(repairState).needsLeavingMembers(group),
+        new BlockingWriters(repairState).needsLeavingMembers(group),
         "the members are missing different chunks");
   }
 
@@ -121,10 +122,10 @@ class RepairReportTest {
     state.put(new Session(7, "user/alice", 0, 0));
     state.put(new Allocation(7, chunk(1), MetadataFixture.NAMESPACE, 1, 1));
     assertFalse(
-        RepairMonitor.isBlockedByWriters(group, Duration.ZERO, new AwaitedWriters(repairState)));
+        RepairMonitor.isBlockedByWriters(group, Duration.ZERO, new BlockingWriters(repairState)));
 
-    var _ = new AwaitSession(MetadataFixture.ALICE, 7, List.of(1)).execute(state);
-    AwaitedWriters writers = new AwaitedWriters(repairState);
+    var _ = new RecordUncommittedWrites(MetadataFixture.ALICE, 7, List.of(1)).execute(state);
+    BlockingWriters writers = new BlockingWriters(repairState);
     assertTrue(
         RepairMonitor.isBlockedByWriters(group, Duration.ofDays(1).minusSeconds(1), writers));
     assertFalse(RepairMonitor.isBlockedByWriters(group, Duration.ofDays(1), writers));

@@ -28,8 +28,9 @@ final class AclModel {
   }
 
   static boolean isWellFormed(List<Acl.Entry> entries, Map<String, Integer> acl) {
-    boolean basic = acl.containsKey("owner") && acl.containsKey("owning-group") && acl.containsKey("other");
-    boolean named = acl.keySet().stream().anyMatch(subject -> subject.length() > 1);
+    boolean basic =
+        acl.containsKey("owner") && acl.containsKey("owning-group") && acl.containsKey("other");
+    boolean named = acl.keySet().stream().anyMatch(subject -> subject.contains(":"));
     boolean complete = basic && (!named || acl.containsKey("mask"));
     return entries.isEmpty() || (complete && acl.size() == entries.size());
   }
@@ -54,7 +55,9 @@ final class AclModel {
       boolean group = subject.startsWith("group:") || subject.equals("owning-group");
       if (group
           && caller.isInGroup(
-              subject.equals("owning-group") ? node.gid : Integer.parseInt(subject.substring("group:".length())))) {
+              subject.equals("owning-group")
+                  ? node.gid
+                  : Integer.parseInt(subject.substring("group:".length())))) {
         member = true;
         if ((entry.getValue() & mask & bits) == bits) {
           return true;

@@ -38,7 +38,8 @@ final class ModelAttributes {
       return;
     }
     int group = defaults.getOrDefault("mask", defaults.getOrDefault("owning-group", 0));
-    int allowed = defaults.getOrDefault("owner", 0) << 6 | group << 3 | defaults.getOrDefault("other", 0);
+    int allowed =
+        defaults.getOrDefault("owner", 0) << 6 | group << 3 | defaults.getOrDefault("other", 0);
     node.mode = mode.bits() & (07000 | allowed);
     if (defaults.containsKey("mask")) {
       node.acl = AclModel.extendedEntries(defaults);

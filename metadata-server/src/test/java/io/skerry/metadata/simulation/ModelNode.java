@@ -31,8 +31,8 @@ final class ModelNode {
   /// For each byte, its chunk number and chunk offset packed into one value. Zero is a hole.
   long[] bytes = new long[0];
 
-  /// ACL entries that the mode does not represent. Keys are "u1001" for a named user, "g3000" for a
-  /// named group and "owning-group" for the owning group.
+  /// ACL entries that the mode does not represent. Keys are "user:1001", "group:3000" and
+  /// "owning-group".
   Map<String, Integer> acl = new TreeMap<>();
 
   /// The default ACL. Also uses the keys "owner", "mask" and "other".

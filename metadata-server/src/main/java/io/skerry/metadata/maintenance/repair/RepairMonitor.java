@@ -111,7 +111,7 @@ public final class RepairMonitor {
   }
 
   private RepairPlanner.Inputs plannerInputs(RepairState repairState) {
-    AwaitedWriters writers = new AwaitedWriters(repairState);
+    BlockingWriters writers = new BlockingWriters(repairState);
     return new RepairPlanner.Inputs(
         heartbeats::isOut,
         repairState::isFinished,
@@ -121,7 +121,7 @@ public final class RepairMonitor {
 
   /// Returns whether the group's leaving members must still wait for writers.
   public static boolean isBlockedByWriters(
-      PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
+      PlacementGroup group, Duration unchanged, BlockingWriters writers) {
     return unchanged.compareTo(MAX_WRITER_WAIT) < 0 && writers.needsLeavingMembers(group);
   }
 

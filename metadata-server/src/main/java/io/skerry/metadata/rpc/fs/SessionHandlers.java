@@ -5,9 +5,9 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CloseForWrite;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
-import io.skerry.metadata.command.session.AwaitSession;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
+import io.skerry.metadata.command.session.RecordUncommittedWrites;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.membership.Peers;
@@ -53,8 +53,8 @@ public final class SessionHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
 
-  /// Principals with an [AwaitSession] command in flight. Limited to one each, because these
-  /// commands bypass admission control.
+  /// Principals with an [RecordUncommittedWrites] command in flight. Limited to one each, because
+  /// these commands bypass admission control.
   private final Set<String> pendingUpdates = ConcurrentHashMap.newKeySet();
 
   private final OpenFileLeaseCalls openFileLeases;
@@ -157,8 +157,8 @@ public final class SessionHandlers implements BindableService {
             .distinct()
             .sorted()
             .toList();
-    if (!groups.equals(session.awaitedIn()) && pendingUpdates.add(caller.principal())) {
-      AwaitSession command = new AwaitSession(caller, session.id(), groups);
+    if (!groups.equals(session.blockedGroups()) && pendingUpdates.add(caller.principal())) {
+      RecordUncommittedWrites command = new RecordUncommittedWrites(caller, session.id(), groups);
       var _ =
           replica
               .submit(new Submission(caller, Optional.empty(), command))

@@ -13,15 +13,16 @@ import java.util.List;
 /// removed from the group. The removal waits until the session commits them (ADR 0017).
 ///
 /// @param groups replaces the previous list
-public record AwaitSession(Caller caller, long session, List<Integer> groups) implements Command {
-  public AwaitSession {
+public record RecordUncommittedWrites(Caller caller, long session, List<Integer> groups)
+    implements Command {
+  public RecordUncommittedWrites {
     groups = List.copyOf(groups);
   }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
-    state.put(state.get(Session.key(session)).orElseThrow().withAwaitedIn(groups));
+    state.put(state.get(Session.key(session)).orElseThrow().withBlockedGroups(groups));
     return Outcome.done();
   }
 }

@@ -13,14 +13,14 @@ import java.util.TreeSet;
 
 /// Finds the writers whose uncommitted chunks depend on leaving placement group members (ADR 0017).
 /// Scans all sessions once, on the first query for a group with such members. Not thread-safe.
-public final class AwaitedWriters {
+public final class BlockingWriters {
   private static final int PAGE_SIZE = 4_096;
 
   private final RepairState repairState;
   private final Map<Integer, Set<String>> byGroup = new HashMap<>();
   private boolean loaded;
 
-  public AwaitedWriters(RepairState repairState) {
+  public BlockingWriters(RepairState repairState) {
     this.repairState = repairState;
   }
 
@@ -33,7 +33,7 @@ public final class AwaitedWriters {
       loaded = true;
       for (StateReader state : repairState.groups()) {
         state.scan(Session.all(), Integer.MAX_VALUE).stream()
-            .filter(session -> !session.awaitedIn().isEmpty())
+            .filter(session -> !session.blockedGroups().isEmpty())
             .forEach(session -> addSession(state, session));
       }
     }
@@ -48,7 +48,7 @@ public final class AwaitedWriters {
 
   /// Accepts a session's claim only for placement groups in which it has an allocation.
   private void addSession(StateReader state, Session session) {
-    Set<Integer> remaining = new TreeSet<>(session.awaitedIn());
+    Set<Integer> remaining = new TreeSet<>(session.blockedGroups());
     RowRange<Allocation> range = Allocation.of(session.id());
     while (true) {
       List<Allocation> page = state.scan(range, PAGE_SIZE);
