@@ -1,6 +1,7 @@
 package io.skerry.cli.config;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.RawArguments;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.nio.charset.StandardCharsets;
@@ -9,12 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /// A validated cluster path: `/namespace/a/b` or `skerry://cluster/namespace/a/b`. The components
-/// `.` and `..` are rejected because symbolic links make lexical normalization unsafe.
+/// `.` and `..` are kept until [Operands#resolve] looks them up.
 ///
 /// @param cluster the cluster name, if the path was a URI
 /// @param names the components, starting with the namespace; empty for `/`
 /// @param trailingSlash whether the path ended with a slash
-public record RemotePath(Optional<String> cluster, List<String> names, boolean trailingSlash) {
+/// @param name the last component as typed, even after resolution; empty for `/`
+public record RemotePath(
+    Optional<String> cluster, List<String> names, boolean trailingSlash, String name) {
   private static final String SCHEME = "skerry://";
   private static final int MAX_BYTES = 4096;
 
@@ -22,10 +25,19 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean t
     names = List.copyOf(names);
   }
 
+  /// Creates a path whose name is its last component.
+  public RemotePath(Optional<String> cluster, List<String> names, boolean trailingSlash) {
+    this(cluster, names, trailingSlash, names.isEmpty() ? "" : names.getLast());
+  }
+
   /// Parses a command-line argument.
   ///
   /// @throws CommandException if the path is invalid
   public static RemotePath parse(String text) {
+    if (text.isEmpty()) {
+      throw CommandException.of("'': No such file or directory");
+    }
+    RawArguments.requireUtf8(text);
     if (text.startsWith(SCHEME)) {
       int slash = text.indexOf('/', SCHEME.length());
       String cluster = text.substring(SCHEME.length(), slash < 0 ? text.length() : slash);
@@ -58,13 +70,7 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean t
   }
 
   private static void validateName(String argument, String name) {
-    if (name.equals(".") || name.equals("..")) {
-      throw CommandException.usage(argument + ": \"" + name + "\" is not allowed in a path");
-    }
-    if (name.indexOf('\uFFFD') >= 0 && RawArguments.hasInvalidUtf8()) {
-      throw CommandException.usage(argument + ": file name is not valid UTF-8");
-    }
-    Optional<ErrorCode> problem = Name.validate(name);
+    Optional<ErrorCode> problem = isDots(name) ? Optional.empty() : Name.validate(name);
     if (problem.isPresent()) {
       throw CommandException.of(argument + ": " + problem.get().text());
     }
@@ -84,9 +90,23 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean t
     return '/' + String.join("/", names);
   }
 
-  /// Returns the last component, or an empty string for `/`.
-  public String name() {
-    return names.isEmpty() ? "" : names.getLast();
+  /// Returns whether the last component was typed as `.` or `..`.
+  public boolean endsWithDots() {
+    return isDots(name);
+  }
+
+  static boolean isDots(String name) {
+    return name.equals(".") || name.equals("..");
+  }
+
+  /// Returns this path without its last component. The parent of `/` is `/`.
+  public RemotePath parent() {
+    return new RemotePath(cluster, names.subList(0, Math.max(0, names.size() - 1)), false);
+  }
+
+  /// Returns this path with or without a trailing slash.
+  public RemotePath withTrailingSlash(boolean slash) {
+    return new RemotePath(cluster, names, slash, name);
   }
 
   /// Returns the path of an entry in this directory.

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cat",
     header = "Write files to standard output.",
-    footer = {"  skerry cat /demo/notes.txt", "  skerry cat /demo/part-* | gzip > all.gz"})
+    footer = {"  skerry cat /demo/notes.txt", "  skerry cat '/demo/part-*' | gzip > all.gz"})
 public final class CatCommand extends PathCommand {
   private static final int BUFFER_BYTES = 256 * 1024;
 

@@ -2,6 +2,7 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
 import io.skerry.cli.shell.CommandException;
@@ -13,6 +14,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -41,7 +43,14 @@ abstract class PathCommand extends Subcommand {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
 
+  /// The part of a command that needs a connection.
+  interface Body {
+    void run(FileSystem files, List<RemotePath> operands) throws IOException;
+  }
+
   private volatile int exitCode = ExitCode.DONE;
+  private boolean severalPaths;
+  private boolean stopped;
 
   /// Runs the action on each path and returns the exit code.
   int forEachPath(List<String> paths, Action action) {
@@ -52,16 +61,75 @@ abstract class PathCommand extends Subcommand {
   ///
   /// @param others the command's other path arguments, which must be in the same cluster
   int forEachPath(List<String> paths, List<String> others, Action action) {
-    List<RemotePath> all =
-        Stream.concat(paths.stream(), others.stream()).map(RemotePath::parse).toList();
-    try (Skerry skerry = new Connections(context()).open(all)) {
-      for (RemotePath path : all.subList(0, paths.size())) {
-        if (!runPath(skerry.files(), path, action)) {
-          break;
+    return forEachMatch(
+        paths, others, (files, path) -> action.accept(files, Operands.resolve(files, path)));
+  }
+
+  /// Like [#forEachPath], which expands patterns too, but leaves [Operands#resolve] to the action.
+  int forEachMatch(List<String> paths, List<String> others, Action action) {
+    severalPaths = paths.size() > 1;
+    return connect(
+        paths,
+        others,
+        (files, operands) ->
+            runAll(files, operands, (_, operand) -> runMatches(files, operand, action)));
+  }
+
+  /// Returns whether there is more than one operand after expansion. Valid inside an action.
+  boolean hasSeveralPaths() {
+    return severalPaths;
+  }
+
+  /// Reports the operands that cannot name a file, runs the body on the rest and returns the exit
+  /// code.
+  int connect(List<String> paths, List<String> others, Body body) {
+    List<RemotePath> operands = new ArrayList<>();
+    for (String path : paths) {
+      try {
+        operands.add(RemotePath.parse(path));
+      } catch (CommandException e) {
+        if (e.exitCode() == ExitCode.USAGE) {
+          throw e;
         }
+        boolean _ = report(e);
+      }
+    }
+    List<RemotePath> all =
+        Stream.concat(operands.stream(), others.stream().map(RemotePath::parse)).toList();
+    if (!all.isEmpty()) {
+      try (Skerry skerry = new Connections(context()).open(all)) {
+        body.run(skerry.files(), operands);
+      } catch (IOException e) {
+        boolean _ = report(e);
       }
     }
     return exitCode;
+  }
+
+  /// Runs the action on each path as it is, and reports failures.
+  void runAll(FileSystem files, List<RemotePath> paths, Action action) {
+    for (RemotePath path : paths) {
+      if (stopped || !runPath(files, path, action)) {
+        stopped = true;
+        return;
+      }
+    }
+  }
+
+  /// Stays one match behind the expansion, so that the first action knows whether others follow.
+  private void runMatches(FileSystem files, RemotePath operand, Action action) throws IOException {
+    List<RemotePath> pending = new ArrayList<>();
+    Operands.glob(
+        files,
+        operand,
+        match -> {
+          severalPaths |= !pending.isEmpty();
+          runAll(files, pending, action);
+          pending.clear();
+          pending.add(match);
+          return !stopped;
+        });
+    runAll(files, pending, action);
   }
 
   /// Processes one tree entry and reports its failure, if any. Thread-safe.

@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Parameters;
       "  skerry rm /demo/old.txt",
       "  skerry rm -r /demo/photos",
       "  skerry rm -f /demo/maybe",
+      "  skerry rm --dry-run '/demo/logs/*.gz'",
       "  skerry rm -r --skip-trash /demo/scratch"
     })
 public final class RemoveCommand extends PathCommand {
@@ -43,6 +45,9 @@ public final class RemoveCommand extends PathCommand {
       description = "Delete permanently, even if the namespace has a trash.")
   private boolean skipTrash;
 
+  @Option(names = "--dry-run", description = "Print the paths to remove, and remove nothing.")
+  private boolean dryRun;
+
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories to remove.")
   private List<String> paths = List.of();
 
@@ -51,31 +56,55 @@ public final class RemoveCommand extends PathCommand {
     if (emptyDirectories && skipTrash && !recursive) {
       throw CommandException.usage("rm: --skip-trash requires -r to remove a directory");
     }
-    return forEachPath(paths, this::remove);
+    return forEachMatch(
+        paths.stream().filter(path -> !force || !path.isEmpty()).toList(), List.of(), this::remove);
   }
 
-  private void remove(FileSystem files, RemotePath path) throws IOException {
-    if (path.names().size() < 2) {
-      throw CommandException.of(path + ": refusing to remove a namespace; specify paths inside it");
-    }
+  private void remove(FileSystem files, RemotePath operand) throws IOException {
     try {
+      RemotePath path = Operands.resolveEntry(files, operand);
+      if (path.endsWithDots()) {
+        throw CommandException.of(operand + ": refusing to remove '.' or '..'");
+      }
+      if (path.names().size() < 2) {
+        throw CommandException.of(
+            path + ": refusing to remove a namespace; specify paths inside it");
+      }
       FileStatus status = files.stat(path.path());
-      if (status.isDirectory() && !recursive && !emptyDirectories) {
-        throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path.path());
+      if (path.trailingSlash() && !status.isDirectory()) {
+        RemotePath target = Operands.resolve(files, path); // fails unless it leads to a directory
+        throw CommandException.of(
+            "%s/: is a symbolic link to %s; omit the slash to remove the link"
+                .formatted(path, target));
       }
-      if (status.isDirectory() && !recursive) {
-        files.removeDirectory(path.path());
-      } else if (skipTrash) {
-        files.deleteTreePermanently(path.path());
-      } else if (status.isDirectory()) {
-        files.deleteTree(path.path());
-      } else {
-        files.delete(path.path());
-      }
+      delete(files, status);
     } catch (SkerryException e) {
-      if (!force || e.errorCode() != ErrorCode.NOT_FOUND) {
+      if (!force
+          || (e.errorCode() != ErrorCode.NOT_FOUND && e.errorCode() != ErrorCode.NOT_A_DIRECTORY)) {
         throw e;
       }
+    }
+  }
+
+  private void delete(FileSystem files, FileStatus status) throws IOException {
+    String path = status.path();
+    boolean mustBeEmpty = status.isDirectory() && !recursive;
+    if (mustBeEmpty && !emptyDirectories) {
+      throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path);
+    }
+    if (dryRun) {
+      if (mustBeEmpty && files.listNames(path).iterator().hasNext()) {
+        throw SkerryException.of(ErrorCode.DIRECTORY_NOT_EMPTY, path);
+      }
+      printLine("would remove " + path);
+    } else if (mustBeEmpty) {
+      files.removeDirectory(path);
+    } else if (skipTrash) {
+      files.deleteTreePermanently(path);
+    } else if (status.isDirectory()) {
+      files.deleteTree(path);
+    } else {
+      files.delete(path);
     }
   }
 }

@@ -59,7 +59,7 @@ public final class TailCommand extends PathCommand {
   private void write(FileSystem files, RemotePath path, long amount, boolean fromStart)
       throws IOException {
     try (FileReader reader = files.open(path.path())) {
-      if (paths.size() > 1) {
+      if (hasSeveralPaths()) {
         printLine((first ? "" : "\n") + "==> " + path.path() + " <==");
         first = false;
       }

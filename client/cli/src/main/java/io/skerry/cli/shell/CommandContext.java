@@ -64,8 +64,15 @@ public record CommandContext(
     return variable("SKERRY_COMMAND").orElse("skerry");
   }
 
-  /// Resolves a local path against the working directory.
+  /// Resolves a local path against the working directory. The result is not normalized, because
+  /// `..` after a symbolic link is the parent of the link's target. A trailing slash is dropped.
+  ///
+  /// @throws CommandException if the path is empty or not valid UTF-8
   public Path localPath(String path) {
-    return directory.resolve(path).normalize();
+    if (path.isEmpty()) {
+      throw CommandException.of("'': No such file or directory");
+    }
+    RawArguments.requireUtf8(path);
+    return directory.resolve(path);
   }
 }

@@ -43,17 +43,7 @@ class RemotePathTest {
   }
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "demo",
-        "",
-        "./x",
-        "/demo/../x",
-        "/demo/.",
-        "skerry:///x",
-        "file:///etc",
-        "/demo/a\0b"
-      })
+  @ValueSource(strings = {"demo", "", "./x", "skerry:///x", "file:///etc", "/demo/a\0b"})
   void rejectsInvalidPath(String text) {
     assertThrows(CommandException.class, () -> RemotePath.parse(text));
   }

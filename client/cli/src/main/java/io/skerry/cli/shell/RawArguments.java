@@ -1,4 +1,4 @@
-package io.skerry.cli.config;
+package io.skerry.cli.shell;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,13 +9,21 @@ import java.nio.file.Path;
 
 /// Inspects the raw command line. The JVM replaces invalid UTF-8 with U+FFFD, so only the raw bytes
 /// show whether the user actually entered that character.
-final class RawArguments {
+public final class RawArguments {
   private static final Path CMDLINE = Path.of("/proc/self/cmdline");
 
   private RawArguments() {}
 
-  /// Returns whether the arguments of this process contain invalid UTF-8.
-  static boolean hasInvalidUtf8() {
+  /// Rejects a path argument that was not valid UTF-8, and would therefore name another file.
+  ///
+  /// @throws CommandException if the JVM has replaced bytes of the argument
+  public static void requireUtf8(String argument) {
+    if (argument.indexOf('\uFFFD') >= 0 && hasInvalidUtf8()) {
+      throw CommandException.of(argument + ": file name is not valid UTF-8");
+    }
+  }
+
+  private static boolean hasInvalidUtf8() {
     try {
       StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(CMDLINE)));
       return false;
