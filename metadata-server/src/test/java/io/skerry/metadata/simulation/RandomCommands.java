@@ -364,7 +364,7 @@ final class RandomCommands {
       return new CreateFile.Empty(fixture.key(), allocation(session));
     }
     long key = chance(30) ? 1L << 40 : pick(keys);
-    return new CreateFile.Content(session, key, newChunks(session), 0);
+    return new CreateFile.Content(session, key, newChunks(session), OptionalLong.empty());
   }
 
   private List<Long> someAllocatedChunks(long session) {

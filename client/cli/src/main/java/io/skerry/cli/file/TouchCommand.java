@@ -9,14 +9,18 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
+import java.time.format.ResolverStyle;
 import java.time.temporal.TemporalAccessor;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -32,9 +36,14 @@ import picocli.CommandLine.Parameters;
     })
 public final class TouchCommand extends PathCommand {
   private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern(
-          "[yyyy-MM-dd'T'HH:mm:ss[.SSSSSSSSS][.SSSSSS][.SSS][XXX]][yyyy-MM-dd"
-              + " HH:mm[:ss][XXX]][yyyy-MM-dd]");
+      new DateTimeFormatterBuilder()
+          .append(DateTimeFormatter.ISO_LOCAL_DATE)
+          .optionalStart()
+          .appendPattern("['T'][ ]")
+          .append(DateTimeFormatter.ISO_LOCAL_TIME)
+          .appendPattern("[ ][XXXXX][XX]")
+          .toFormatter(Locale.ROOT)
+          .withResolverStyle(ResolverStyle.STRICT);
 
   @Option(
       names = {"-c", "--no-create"},
@@ -50,7 +59,7 @@ public final class TouchCommand extends PathCommand {
   @Option(
       names = {"-d", "--date"},
       paramLabel = "TIME",
-      description = "Use this ISO 8601 date or time instead of the current time.")
+      description = "Use this ISO 8601 date or time, or @SECONDS, instead of the current time.")
   private Optional<String> date = Optional.empty();
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to update or create.")
@@ -64,6 +73,9 @@ public final class TouchCommand extends PathCommand {
 
   static Instant parseTime(String text) {
     try {
+      if (text.matches("@-?[0-9]+([.][0-9]{1,9})?")) {
+        return Instant.EPOCH.plus(Duration.parse("PT" + text.substring(1) + "S"));
+      }
       TemporalAccessor parsed =
           TIME.parseBest(text, OffsetDateTime::from, LocalDateTime::from, LocalDate::from);
       return switch (parsed) {
@@ -72,7 +84,7 @@ public final class TouchCommand extends PathCommand {
         case LocalDate day -> day.atStartOfDay(ZoneId.systemDefault()).toInstant();
         default -> throw new DateTimeException(text);
       };
-    } catch (DateTimeException e) {
+    } catch (DateTimeException | ArithmeticException e) {
       throw CommandException.usage(
           "invalid time: \"" + text + "\" (example: 2026-01-31T12:00:00Z)");
     }

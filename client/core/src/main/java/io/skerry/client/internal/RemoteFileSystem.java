@@ -18,6 +18,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
 import io.skerry.client.SmallFile;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.Timestamps;
 import io.skerry.client.Trash;
 import io.skerry.client.TreeClone;
 import io.skerry.client.TreeEntry;
@@ -438,8 +439,8 @@ final class RemoteFileSystem implements FileSystem {
       throws SkerryException {
     RemotePath parsed = parseInNamespace(path);
     var request = SetAttributesRequest.newBuilder();
-    atime.map(FileStatusMapper::nanos).ifPresent(request::setAtimeNanos);
-    mtime.map(FileStatusMapper::nanos).ifPresent(request::setMtimeNanos);
+    Timestamps.toNanos(path, atime).ifPresent(request::setAtimeNanos);
+    Timestamps.toNanos(path, mtime).ifPresent(request::setMtimeNanos);
     return setAttributes(parsed, links, request);
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.fuse.ops;
 
 import io.skerry.client.CommitAttributes;
+import io.skerry.client.Timestamps;
 import io.skerry.fuse.protocol.Operation.SetAttributes;
 import io.skerry.fuse.protocol.Operation.TimeChange;
 import java.time.Instant;
@@ -23,7 +24,8 @@ record TimestampUpdate(Optional<Instant> atime, Optional<Instant> mtime, boolean
   }
 
   private static Optional<Instant> instant(Optional<TimeChange> change) {
-    return change.map(requested -> requested.instant().orElseGet(Instant::now));
+    return change.map(
+        requested -> requested.instant().map(Timestamps::clamp).orElseGet(Instant::now));
   }
 
   boolean isEmpty() {

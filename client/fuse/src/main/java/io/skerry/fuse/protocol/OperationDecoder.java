@@ -137,13 +137,11 @@ final class OperationDecoder {
     if ((valid & nowFlag) != 0) {
       return Optional.of(new TimeChange(Optional.empty()));
     }
-    if (nanos < 0
-        || nanos >= NANOS_PER_SECOND
-        || seconds < Instant.MIN.getEpochSecond()
-        || seconds > Instant.MAX.getEpochSecond()) {
+    if (nanos < 0 || nanos >= NANOS_PER_SECOND) {
       throw new FuseException(Errno.EINVAL);
     }
-    return Optional.of(new TimeChange(Optional.of(Instant.ofEpochSecond(seconds, nanos))));
+    long clamped = Math.clamp(seconds, Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond());
+    return Optional.of(new TimeChange(Optional.of(Instant.ofEpochSecond(clamped, nanos))));
   }
 
   private static Operation create(Opcode opcode, RequestBody in) throws FuseException {

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// Atomically publishes a file's new extents, size and mtime. Outcome: inode ID, version.
 ///
@@ -59,10 +60,11 @@ public record CommitFile(
 
   /// Attributes to set with a commit.
   ///
-  /// @param atimeNanos 0 leaves it unchanged
-  /// @param mtimeNanos 0 uses the time of the write
-  public record Attributes(OptionalInt mode, long atimeNanos, long mtimeNanos) {
-    public static final Attributes NONE = new Attributes(OptionalInt.empty(), 0, 0);
+  /// @param atimeNanos empty leaves it unchanged
+  /// @param mtimeNanos empty uses the time of the write
+  public record Attributes(OptionalInt mode, OptionalLong atimeNanos, OptionalLong mtimeNanos) {
+    public static final Attributes NONE =
+        new Attributes(OptionalInt.empty(), OptionalLong.empty(), OptionalLong.empty());
   }
 
   public CommitFile {
@@ -183,8 +185,8 @@ public record CommitFile(
             ? Permissions.modeForChmod(caller, attributes.mode().getAsInt(), ownership.gid())
             : ownership.mode();
     Inode.Times times = file.times();
-    long atime = attributes.atimeNanos() != 0 ? attributes.atimeNanos() : times.atimeNanos();
-    long mtime = attributes.mtimeNanos() != 0 ? attributes.mtimeNanos() : times.mtimeNanos();
+    long atime = attributes.atimeNanos().orElse(times.atimeNanos());
+    long mtime = attributes.mtimeNanos().orElse(times.mtimeNanos());
     return file.withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode))
         .withTimes(new Inode.Times(atime, mtime, nowNanos));
   }

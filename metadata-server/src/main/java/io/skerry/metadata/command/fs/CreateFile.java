@@ -20,6 +20,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /// Creates a regular file, either empty with a new key and allocated chunks, or with data that is
 /// already uploaded. Outcome: inode ID, file key ID; allocated chunks.
@@ -36,8 +37,8 @@ public record CreateFile(
 
   /// Chunks encrypted with a key that the session preallocated through `AllocateChunks`.
   ///
-  /// @param mtimeNanos 0 uses the current time
-  public record Content(long session, long fileKey, List<NewChunk> chunks, long mtimeNanos)
+  /// @param mtimeNanos empty uses the current time
+  public record Content(long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos)
       implements InitialData {
     public Content {
       chunks = List.copyOf(chunks);
@@ -87,7 +88,8 @@ public record CreateFile(
             key,
             content.chunks(),
             CommitFile.WriteMode.OVERWRITE,
-            new CommitFile.Attributes(OptionalInt.empty(), 0, content.mtimeNanos()),
+            new CommitFile.Attributes(
+                OptionalInt.empty(), OptionalLong.empty(), content.mtimeNanos()),
             0)
         .execute(state);
     return Outcome.done(file.id().value(), key);

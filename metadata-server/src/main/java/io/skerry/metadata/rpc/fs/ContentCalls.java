@@ -48,6 +48,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /// Implements the calls that write file data: create, open for writing, chunk allocation, commit,
@@ -100,7 +101,7 @@ public final class ContentCalls {
         id.getSession(),
         content.getKey(),
         newChunks(content.getChunksList(), location),
-        content.getMtimeNanos());
+        content.hasMtimeNanos() ? OptionalLong.of(content.getMtimeNanos()) : OptionalLong.empty());
   }
 
   void openForWrite(OpenForWriteRequest request, Responses.PendingCall<WriteHandleReply> call) {
@@ -207,8 +208,8 @@ public final class ContentCalls {
         request.hasMode()
             ? OptionalInt.of(RequestMapper.mode(request.getMode()))
             : OptionalInt.empty(),
-        request.getAtimeNanos(),
-        request.getMtimeNanos());
+        request.hasAtimeNanos() ? OptionalLong.of(request.getAtimeNanos()) : OptionalLong.empty(),
+        request.hasMtimeNanos() ? OptionalLong.of(request.getMtimeNanos()) : OptionalLong.empty());
   }
 
   private static CommitFile.WriteMode commitMode(CommitFileRequest request) {

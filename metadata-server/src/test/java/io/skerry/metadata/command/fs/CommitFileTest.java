@@ -159,7 +159,9 @@ class CommitFileTest {
     CommitFile plain = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
     fixture.runOk(
         MetadataFixture.withAttributes(
-            plain, new CommitFile.Attributes(OptionalInt.of(0751), 7, 8)));
+            plain,
+            new CommitFile.Attributes(
+                OptionalInt.of(0751), OptionalLong.of(7), OptionalLong.of(8))));
 
     assertEquals(0751, fixture.stat("f").ownership().mode());
     assertEquals(7, fixture.stat("f").times().atimeNanos());

@@ -20,6 +20,7 @@ import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +49,7 @@ class CreateWithDataTest {
         caller,
         at(path),
         Mode.of(0640),
-        new CreateFile.Content(callerSession, key, chunks, MTIME));
+        new CreateFile.Content(callerSession, key, chunks, OptionalLong.of(MTIME)));
   }
 
   private boolean keyExists() {

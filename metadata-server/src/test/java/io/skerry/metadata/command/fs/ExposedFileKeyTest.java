@@ -73,7 +73,8 @@ class ExposedFileKeyTest {
   void modeSetByCommitTriggersKeyChange() {
     long session = fixture.openSession(ALICE);
     Inode file = fixture.createFile(ALICE, "f", 0644);
-    CommitFile.Attributes mode = new CommitFile.Attributes(OptionalInt.of(0600), 0, 0);
+    CommitFile.Attributes mode =
+        new CommitFile.Attributes(OptionalInt.of(0600), OptionalLong.empty(), OptionalLong.empty());
     fixture.runOk(
         new CommitFile(
             fixture.tick(),

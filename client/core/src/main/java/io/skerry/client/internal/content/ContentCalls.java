@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.layout.ExtentPage;
@@ -191,7 +192,7 @@ public final class ContentCalls {
     var request =
         SetAttributesRequest.newBuilder()
             .setFile(reference(path, inode))
-            .setMtimeNanos(FileStatusMapper.nanos(mtime));
+            .setMtimeNanos(Timestamps.toNanos(path.toString(), mtime));
     return calls.mutateToStatus(
         path, NamespaceServiceGrpc.getSetAttributesMethod(), id -> request.setId(id).build());
   }

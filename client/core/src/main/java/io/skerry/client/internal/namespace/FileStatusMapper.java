@@ -9,10 +9,6 @@ import java.util.Optional;
 
 /// Converts protobuf attributes to [FileStatus].
 public final class FileStatusMapper {
-  private static final long NANOS_PER_SECOND = 1_000_000_000L;
-  private static final Instant MIN_TIME = Instant.ofEpochSecond(Long.MIN_VALUE / NANOS_PER_SECOND);
-  private static final Instant MAX_TIME = Instant.ofEpochSecond(Long.MAX_VALUE / NANOS_PER_SECOND);
-
   private FileStatusMapper() {}
 
   public static FileStatus status(RemotePath path, Attributes attributes) {
@@ -69,15 +65,6 @@ public final class FileStatusMapper {
   }
 
   static Instant instant(long nanos) {
-    return Instant.ofEpochSecond(
-        Math.floorDiv(nanos, NANOS_PER_SECOND), Math.floorMod(nanos, NANOS_PER_SECOND));
-  }
-
-  /// Converts to nanoseconds since the epoch, clamped to the years 1677 to 2262. Linux file systems
-  /// also clamp; Windows archives can contain timestamps from 1601.
-  public static long nanos(Instant instant) {
-    Instant clamped =
-        instant.isBefore(MIN_TIME) ? MIN_TIME : instant.isAfter(MAX_TIME) ? MAX_TIME : instant;
-    return clamped.getEpochSecond() * NANOS_PER_SECOND + clamped.getNano();
+    return Instant.EPOCH.plusNanos(nanos);
   }
 }

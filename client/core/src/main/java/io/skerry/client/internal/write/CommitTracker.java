@@ -3,13 +3,13 @@ package io.skerry.client.internal.write;
 import io.skerry.client.CommitAttributes;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
+import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
-import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.ExtentMappingInfo;
@@ -18,7 +18,6 @@ import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -250,14 +249,11 @@ final class CommitTracker {
 
   private ContentCalls.Committed create(List<NewChunk> chunks, CommitAttributes attributes)
       throws SkerryException {
-    InitialFileData content =
-        InitialFileData.newBuilder()
-            .setKey(handle.keyId())
-            .addAllChunks(chunks)
-            .setMtimeNanos(nanos(attributes.mtime()))
-            .build();
+    InitialFileData.Builder content =
+        InitialFileData.newBuilder().setKey(handle.keyId()).addAllChunks(chunks);
+    Timestamps.toNanos(path.toString(), attributes.mtime()).ifPresent(content::setMtimeNanos);
     try {
-      return context.calls().create(path, options, content);
+      return context.calls().create(path, options, content.build());
     } catch (SkerryException e) {
       if (INVALID_KEY_ERRORS.contains(e.errorCode())) {
         context.preallocated().invalidate(path);
@@ -276,12 +272,12 @@ final class CommitTracker {
             .addAllChunks(append ? toRelativeOffsets(chunks) : chunks)
             .setAppend(append)
             .setReplace(replace)
-            .setAtimeNanos(nanos(attributes.atime()))
-            .setMtimeNanos(nanos(attributes.mtime()))
             .setIfVersion(expectedVersion)
             .setRequireLinked(options.failIfRemoved())
             .setReleaseLease(closes);
     attributes.mode().ifPresent(request::setMode);
+    Timestamps.toNanos(path.toString(), attributes.atime()).ifPresent(request::setAtimeNanos);
+    Timestamps.toNanos(path.toString(), attributes.mtime()).ifPresent(request::setMtimeNanos);
     try {
       return context.calls().commit(path, request.build());
     } catch (SkerryException e) {
@@ -299,10 +295,6 @@ final class CommitTracker {
       denied.addSuppressed(e); // its message has only an inode ID, not the path
       return false;
     }
-  }
-
-  private static long nanos(Optional<Instant> time) {
-    return time.map(FileStatusMapper::nanos).orElse(0L);
   }
 
   long inode() {

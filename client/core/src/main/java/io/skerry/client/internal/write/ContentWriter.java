@@ -3,6 +3,7 @@ package io.skerry.client.internal.write;
 import io.skerry.client.CommitAttributes;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
+import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
@@ -57,6 +58,7 @@ public final class ContentWriter {
   /// Creates or opens the file, or prepares to create it with the first commit.
   public static ContentWriter open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
+    checkTime(path, options.mtime());
     WriteHandle handle =
         options.ifExists() == CreateOptions.IfExists.FAIL_AT_COMMIT
             ? context.preallocated().take(path, context.nodes().suspects())
@@ -78,6 +80,11 @@ public final class ContentWriter {
     return this;
   }
 
+  /// Rejects an out-of-range time early; at the commit it would cause the loss of written data.
+  private static void checkTime(RemotePath path, Optional<Instant> time) throws SkerryException {
+    Timestamps.toNanos(path.toString(), time);
+  }
+
   private static boolean isSameVersion(FileStatus expected, FileStatus current) {
     return expected.inode() == current.inode() && expected.version() == current.version();
   }
@@ -85,6 +92,7 @@ public final class ContentWriter {
   /// Opens the file for an editor, which tolerates concurrent commits by other clients.
   static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
+    checkTime(path, options.mtime());
     WriteHandle handle = context.calls().openForWrite(path, options);
     ContentWriter writer =
         new ContentWriter(context, path, handle, options, /* shared= */ true)
@@ -157,6 +165,8 @@ public final class ContentWriter {
   /// Commits pending writes, if any, together with these attributes.
   synchronized void sync(CommitAttributes attributes) throws SkerryException {
     checkOpen();
+    checkTime(path, attributes.atime());
+    checkTime(path, attributes.mtime());
     runOrFail(
         () -> {
           List<NewChunk> stored = chunks.takeAll();
