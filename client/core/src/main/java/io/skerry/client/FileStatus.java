@@ -23,7 +23,8 @@ import java.util.Optional;
 /// @param linkTarget the target, for a symbolic link
 /// @param inode inode ID within the namespace
 /// @param device for a device file, `major << 32 | minor`
-/// @param hasAcl whether the file has an ACL beyond its mode bits
+/// @param hasAcl whether the file has a default ACL, or an access ACL beyond its mode bits
+/// @param hasXattrs whether the file has extended attributes
 /// @param holeBytes lower bound on the bytes in holes, which read as zeros and use no space
 public record FileStatus(
     String path,
@@ -44,6 +45,7 @@ public record FileStatus(
     long inode,
     long device,
     boolean hasAcl,
+    boolean hasXattrs,
     long holeBytes) {
 
   /// Returns the size in bytes without holes, before replication and compression.

@@ -47,6 +47,7 @@ final class FileAclsTest {
         7,
         0,
         false,
+        false,
         0);
   }
 

@@ -35,6 +35,7 @@ class RemovedTreeTest {
             inode,
             0,
             false,
+            false,
             0);
     return new TrashedFile("n", id, path, status, time, "alice", parent, parent == ROOT);
   }

@@ -80,6 +80,7 @@ class AclMappingTest {
             7,
             0,
             true,
+            false,
             0);
     return new FileAcls(file, acl, List.of());
   }

@@ -83,6 +83,7 @@ final class KernelCacheInvalidatorTest {
         inode,
         0,
         false,
+        false,
         0);
   }
 

@@ -52,6 +52,7 @@ final class NodeTableTest {
         inode,
         0,
         false,
+        false,
         0);
   }
 

@@ -1,7 +1,6 @@
 package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
-import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
@@ -46,12 +45,7 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     if (uid < 0 || gid < 0) {
       throw invalid("IDs must not be negative");
     }
-    if (uid != ownership.uid()) {
-      requireSuperuser("Only an administrator may change a file's owner");
-    }
-    if (gid != ownership.gid() && !caller.isInGroup(gid)) {
-      requireSuperuser("Only an administrator may set a group that the owner is not in");
-    }
+    Permissions.requireChown(caller, ownership, uid, gid);
     int mode = inode.isDirectory() ? ownership.mode() : Permissions.withoutSetId(caller, ownership);
     return new Inode.Ownership(uid, gid, mode);
   }
@@ -82,11 +76,5 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     long atime = change.atimeNow() ? nowNanos : change.atimeNanos().orElse(times.atimeNanos());
     long mtime = change.mtimeNow() ? nowNanos : change.mtimeNanos().orElse(times.mtimeNanos());
     return new Inode.Times(atime, mtime, times.ctimeNanos());
-  }
-
-  private void requireSuperuser(String message) throws RejectedException {
-    if (!caller.superuser()) {
-      throw notPermitted(message);
-    }
   }
 }

@@ -31,14 +31,7 @@ public record SetExtendedAttribute(
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
-    ExtendedAttributes.requireName(name);
-    if (value.length > ExtendedAttributes.MAX_VALUE_BYTES) {
-      throw new RejectedException(
-          ErrorCode.TOO_BIG,
-          "Extended attribute values are limited to "
-              + ExtendedAttributes.MAX_VALUE_BYTES
-              + " bytes");
-    }
+    ExtendedAttributes.requireValid(name, value);
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
     ExtendedAttribute row = new ExtendedAttribute(inode.namespace(), inode.id(), name, value);
@@ -49,19 +42,7 @@ public record SetExtendedAttribute(
     if (precondition == Precondition.PRESENT && before.isEmpty()) {
       throw new RejectedException(ErrorCode.NO_DATA);
     }
-    long bytes =
-        inode.extras().attributeBytes()
-            - before.map(ExtendedAttributes::bytes).orElse(0L)
-            + ExtendedAttributes.bytes(row);
-    if (bytes > ExtendedAttributes.MAX_TOTAL_BYTES) {
-      throw new RejectedException(
-          ErrorCode.NO_SPACE,
-          "The extended attributes of a file are limited to "
-              + ExtendedAttributes.MAX_TOTAL_BYTES
-              + " bytes in total");
-    }
-    state.put(row);
-    state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).withCtime(nowNanos));
+    state.put(ExtendedAttributes.put(state, inode, row).withCtime(nowNanos));
     return Outcome.done(inode.id().value());
   }
 }

@@ -18,10 +18,8 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
-import io.skerry.metadata.rpc.auth.PosixNames;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.proto.rpc.AclEntry;
 import io.skerry.proto.rpc.AclTag;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
@@ -36,8 +34,6 @@ import io.skerry.proto.rpc.SetAclRequest;
 import io.skerry.proto.rpc.SetExtendedAttributeRequest;
 import io.skerry.proto.rpc.StatReply;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 /// gRPC handlers for extended attributes and ACLs.
@@ -182,34 +178,7 @@ public final class AttributeHandlers implements BindableService {
             resolved.caller(),
             resolved.target(),
             request.getDefaultAcl(),
-            entries(request.getEntriesList()));
+            new AttributeMapper(resolver).acl(request.getEntriesList()));
     files.submitForStat(resolved, request.getId(), command, call);
-  }
-
-  private List<Acl.Entry> entries(List<AclEntry> messages) {
-    if (messages.size() > AclRules.MAX_ENTRIES) {
-      throw RpcException.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
-    }
-    PosixNames names = new PosixNames(resolver);
-    List<Acl.Entry> entries = new ArrayList<>(messages.size());
-    for (AclEntry message : messages) {
-      Acl.Tag tag = tag(message.getTagValue());
-      int id =
-          switch (tag) {
-            case USER -> names.uid(message.getName());
-            case GROUP -> names.gid(message.getName());
-            case OWNER, OWNING_GROUP, MASK, OTHER -> 0;
-          };
-      entries.add(new Acl.Entry(tag, id, message.getPermissions()));
-    }
-    return entries;
-  }
-
-  private static Acl.Tag tag(int number) {
-    try {
-      return Acl.Tag.ofNumber(number);
-    } catch (IllegalArgumentException e) {
-      throw RpcException.invalid("unknown ACL entry tag " + number);
-    }
   }
 }

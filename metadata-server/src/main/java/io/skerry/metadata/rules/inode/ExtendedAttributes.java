@@ -57,7 +57,34 @@ public final class ExtendedAttributes {
     Permissions.require(state, caller, inode, Permissions.WRITE);
   }
 
-  private static void requireSupportedType(Inode inode) throws RejectedException {
+  public static void requireValid(String name, byte[] value) throws RejectedException {
+    requireName(name);
+    if (value.length > MAX_VALUE_BYTES) {
+      throw new RejectedException(
+          ErrorCode.TOO_BIG,
+          "Extended attribute values are limited to " + MAX_VALUE_BYTES + " bytes");
+    }
+  }
+
+  /// Stores an attribute and returns the updated inode, which the caller must store.
+  public static Inode put(Overlay state, Inode inode, ExtendedAttribute row)
+      throws RejectedException {
+    long bytes =
+        inode.extras().attributeBytes()
+            - state.get(row.key()).map(ExtendedAttributes::bytes).orElse(0L)
+            + bytes(row);
+    if (bytes > MAX_TOTAL_BYTES) {
+      throw new RejectedException(
+          ErrorCode.NO_SPACE,
+          "The extended attributes of a file are limited to "
+              + MAX_TOTAL_BYTES
+              + " bytes in total");
+    }
+    state.put(row);
+    return inode.withExtras(inode.extras().withAttributeBytes(bytes));
+  }
+
+  static void requireSupportedType(Inode inode) throws RejectedException {
     if (inode.type() != FileType.REGULAR && !inode.isDirectory()) {
       throw notPermitted("Extended attributes are supported only on regular files and directories");
     }

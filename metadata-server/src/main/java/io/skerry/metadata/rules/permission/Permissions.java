@@ -100,6 +100,17 @@ public final class Permissions {
     }
   }
 
+  /// Checks that the file's owner, or a superuser, may assign this user and group.
+  public static void requireChown(Caller caller, Inode.Ownership current, int uid, int gid)
+      throws RejectedException {
+    if (!caller.superuser() && uid != current.uid()) {
+      throw notPermitted("Only an administrator may change a file's owner");
+    }
+    if (!caller.superuser() && gid != current.gid() && !caller.isInGroup(gid)) {
+      throw notPermitted("Only an administrator may set a group that the owner is not in");
+    }
+  }
+
   public static void requireSuperuser(Caller caller) throws RejectedException {
     if (!caller.superuser()) {
       throw notPermitted(caller.principal() + " is not a cluster administrator");

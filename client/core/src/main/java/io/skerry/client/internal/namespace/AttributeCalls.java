@@ -126,13 +126,7 @@ public final class AttributeCalls implements FileAttributes {
         SetAclRequest.newBuilder()
             .setFile(path.reference(LinkPolicy.FOLLOW))
             .setDefaultAcl(defaultAcl);
-    for (AclEntry entry : entries) {
-      request.addEntries(
-          io.skerry.proto.rpc.AclEntry.newBuilder()
-              .setTag(AclTag.valueOf(PROTO_TAG_PREFIX + entry.tag().name()))
-              .setName(entry.name())
-              .setPermissions(entry.permissions()));
-    }
+    entries.forEach(entry -> request.addEntries(message(entry)));
     calls.mutate(path, AttributeServiceGrpc.getSetAclMethod(), id -> request.setId(id).build());
   }
 
@@ -148,5 +142,13 @@ public final class AttributeCalls implements FileAttributes {
           ErrorCode.NOT_SUPPORTED, path, path + ": the list of namespaces has no attributes");
     }
     return parsed;
+  }
+
+  static io.skerry.proto.rpc.AclEntry message(AclEntry entry) {
+    return io.skerry.proto.rpc.AclEntry.newBuilder()
+        .setTag(AclTag.valueOf(PROTO_TAG_PREFIX + entry.tag().name()))
+        .setName(entry.name())
+        .setPermissions(entry.permissions())
+        .build();
   }
 }

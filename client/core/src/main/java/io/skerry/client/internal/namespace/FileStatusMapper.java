@@ -37,6 +37,7 @@ public final class FileStatusMapper {
         attributes.getInode(),
         attributes.getDevice(),
         attributes.getAcl(),
+        !attributes.getNoExtendedAttributes(),
         attributes.getHoleBytes());
   }
 
@@ -60,6 +61,7 @@ public final class FileStatusMapper {
         Optional.empty(),
         0,
         0,
+        false,
         false,
         0);
   }

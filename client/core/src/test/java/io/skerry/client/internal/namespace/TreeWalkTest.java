@@ -167,6 +167,7 @@ final class TreeWalkTest {
         0,
         0,
         false,
+        false,
         0);
   }
 }

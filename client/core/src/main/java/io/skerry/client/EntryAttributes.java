@@ -1,0 +1,49 @@
+package io.skerry.client;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The exact attributes of a file, directory, symbolic link or special file. Neither a umask nor
+/// the parent's default ACL applies. Only the owner or an administrator may set them, and needs no
+/// write permission. A time outside the years 1677 to 2262 fails with OUT_OF_RANGE.
+///
+/// @param mode permission bits, within 07777; ignored for a symbolic link. As with `chmod`, it
+///   overrides the owner, mask and other entries of `acl`, and setgid is cleared unless the caller
+///   is in the file's group.
+/// @param atime access time; empty leaves it unchanged
+/// @param mtime modification time; empty leaves it unchanged
+/// @param owner user name or numeric ID, subject to the rules of `chown`; empty leaves it unchanged
+/// @param group like `owner`, for the user group
+/// @param xattrs extended attributes to set; others are kept. The arrays are not copied.
+/// @param acl the complete access ACL; empty for none
+/// @param defaultAcl the complete default ACL of a directory; empty for none
+public record EntryAttributes(
+    int mode,
+    Optional<Instant> atime,
+    Optional<Instant> mtime,
+    Optional<String> owner,
+    Optional<String> group,
+    Map<String, byte[]> xattrs,
+    List<AclEntry> acl,
+    List<AclEntry> defaultAcl) {
+  public EntryAttributes {
+    xattrs = Map.copyOf(xattrs);
+    acl = List.copyOf(acl);
+    defaultAcl = List.copyOf(defaultAcl);
+  }
+
+  /// Returns attributes with these permission bits and no ACL.
+  public static EntryAttributes ofMode(int mode) {
+    return new EntryAttributes(
+        mode,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Map.of(),
+        List.of(),
+        List.of());
+  }
+}

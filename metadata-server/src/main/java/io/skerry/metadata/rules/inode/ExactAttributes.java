@@ -1,0 +1,98 @@
+package io.skerry.metadata.rules.inode;
+
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ExtendedAttribute;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.permission.AclRules;
+import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/// Attributes that replace those of an inode, including any inherited ACL. Empty times and IDs are
+/// left unchanged.
+///
+/// @param mode overrides the corresponding entries of `acl`; ignored for a symbolic link
+/// @param xattrs extended attributes to set; others are kept
+public record ExactAttributes(
+    int mode,
+    OptionalLong atimeNanos,
+    OptionalLong mtimeNanos,
+    OptionalInt uid,
+    OptionalInt gid,
+    Map<String, byte[]> xattrs,
+    List<Acl.Entry> acl,
+    List<Acl.Entry> defaultAcl) {
+  /// Returns attributes with these permission bits and no ACL.
+  public static ExactAttributes ofMode(int mode) {
+    return new ExactAttributes(
+        mode,
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Map.of(),
+        List.of(),
+        List.of());
+  }
+
+  /// Stores and returns the inode with these attributes. Extended attributes need no write
+  /// permission, because the caller must be the owner, who could grant it.
+  ///
+  /// @param inode the current row
+  public Inode apply(Overlay state, Caller caller, Inode inode, long nowNanos)
+      throws RejectedException {
+    Permissions.requireOwner(caller, inode);
+    Inode changed = withAcls(state, inode.withOwnership(ownership(caller, inode)));
+    if (!changed.ownership().equals(inode.ownership())
+        || changed.extras().acl() != inode.extras().acl()) {
+      changed = Trash.withWatermark(state, FileKeys.markExposedIfRestricted(inode, changed));
+    }
+    for (Map.Entry<String, byte[]> xattr : xattrs.entrySet()) {
+      ExtendedAttributes.requireSupportedType(inode);
+      ExtendedAttributes.requireValid(xattr.getKey(), xattr.getValue());
+      var row =
+          new ExtendedAttribute(inode.namespace(), inode.id(), xattr.getKey(), xattr.getValue());
+      changed = ExtendedAttributes.put(state, changed, row);
+    }
+    long atime = atimeNanos.orElse(inode.times().atimeNanos());
+    long mtime = mtimeNanos.orElse(inode.times().mtimeNanos());
+    changed = changed.withTimes(new Inode.Times(atime, mtime, nowNanos));
+    state.put(changed);
+    return changed;
+  }
+
+  private Inode.Ownership ownership(Caller caller, Inode inode) throws RejectedException {
+    Inode.Ownership current = inode.ownership();
+    int user = uid.orElse(current.uid());
+    int group = gid.orElse(current.gid());
+    Permissions.requireChown(caller, current, user, group);
+    boolean link = inode.type() == FileType.SYMBOLIC_LINK;
+    return new Inode.Ownership(
+        user, group, link ? current.mode() : Permissions.modeForChmod(caller, mode, group));
+  }
+
+  private Inode withAcls(Overlay state, Inode inode) throws RejectedException {
+    if (!acl.isEmpty() && inode.type() == FileType.SYMBOLIC_LINK) {
+      throw new RejectedException(
+          ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");
+    }
+    if (!defaultAcl.isEmpty() && !inode.isDirectory()) {
+      throw RejectedException.invalid("Only directories can have a default ACL");
+    }
+    Acls acls = new Acls(state, inode.namespace());
+    long access = acl.isEmpty() ? 0 : acls.acquire(AclRules.storedEntries(AclRules.validate(acl)));
+    long defaults = defaultAcl.isEmpty() ? 0 : acls.acquire(AclRules.validate(defaultAcl));
+    acls.release(inode.extras().acl());
+    acls.release(inode.extras().defaultAcl());
+    return inode.withExtras(inode.extras().withAcl(access).withDefaultAcl(defaults));
+  }
+}
