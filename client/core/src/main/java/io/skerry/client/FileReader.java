@@ -72,6 +72,14 @@ public interface FileReader extends Closeable {
   /// @param length length in bytes
   List<ContentLocation> locations(long position, long length) throws SkerryException;
 
+  /// Returns the first byte offset at or after `from` that is not in a hole, like `SEEK_DATA`, or
+  /// [#size] if there is none.
+  long nextData(long from) throws SkerryException;
+
+  /// Returns the first byte offset at or after `from` that is in a hole, like `SEEK_HOLE`, or
+  /// [#size] if there is none.
+  long nextHole(long from) throws SkerryException;
+
   /// Closes the file and releases its locks. Reads in progress on other threads fail.
   @Override
   void close();

@@ -316,4 +316,16 @@ public interface FileSystem {
   ///
   /// @throws IllegalArgumentException if the type is not supported
   <T> T extension(Class<T> type);
+
+  /// Starts a file that appears at `path` only when it is published. The caller's other staged
+  /// files for that path are deleted once their writers have ended, or earlier if quota is short.
+  ///
+  /// @param tag identifies the content, in at most 1,024 UTF-8 bytes. A tagged file outlives the
+  ///   client for 24 hours after its last write, unless its quota is needed. If the tag is empty,
+  ///   the file ends with the session.
+  /// @param resume whether to continue the caller's staged file with the same path and non-empty
+  ///   tag, if there is one. Its earlier writer can then no longer change it.
+  /// @throws SkerryException PERMISSION_DENIED; NOT_FOUND if the parent does not exist;
+  ///   IS_A_DIRECTORY; QUOTA_EXCEEDED
+  StagedFile stage(String path, String tag, boolean resume) throws SkerryException;
 }

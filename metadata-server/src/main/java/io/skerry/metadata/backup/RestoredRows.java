@@ -40,6 +40,7 @@ import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.TrashedInode;
@@ -110,7 +111,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
           Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _ ->
           Optional.of(row);
-      case RevokedToken _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->
+      case RevokedToken _, StagedInode _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->
           Optional.of(row);
     };
   }

@@ -72,6 +72,7 @@ import io.skerry.proto.stored.RetiredKeyRow;
 import io.skerry.proto.stored.RevokedTokenRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
+import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
@@ -134,6 +135,7 @@ final class RowDecoder {
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));
+      case STAGED -> StagedRows.staged(StagedInodeRow.parseFrom(body));
       case TRASH -> FeedRows.trashed(TrashedInodeRow.parseFrom(body));
       case RETIRED_KEY -> KeyRows.retiredKey(RetiredKeyRow.parseFrom(body));
       case MASTER_KEY -> KeyRows.masterKey(ActiveMasterKeyRow.parseFrom(body));

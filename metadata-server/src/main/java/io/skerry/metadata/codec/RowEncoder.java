@@ -44,6 +44,7 @@ import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.TrashedInode;
@@ -124,6 +125,7 @@ final class RowEncoder {
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
       case JobPause r -> jobPause(r);
+      case StagedInode r -> StagedRows.message(r);
       case TrashedInode r -> FeedRows.message(r);
       case User r -> user(r);
       case UserGroup r -> UserGroupRow.newBuilder().setName(r.name()).setGid(r.gid()).build();

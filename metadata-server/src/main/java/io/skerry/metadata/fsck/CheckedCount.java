@@ -9,7 +9,7 @@ enum CheckedCount {
   LIVE_BYTES(Subject.CHUNK, "records %d live bytes, but extents reference %d"),
   RETAINED_CHUNK(Subject.CHUNK, "has %d backup retention rows, but should have %d"),
   INLINE_CHUNK(Subject.CHUNK, "has %d inline data rows, but should have %d"),
-  UNLINKED(Subject.INODE, "has %d trash or purge entries, but should have %d"),
+  UNLINKED(Subject.INODE, "has %d staging, trash or purge entries, but should have %d"),
   KEY_CHUNKS(Subject.KEY, "records %d chunks, but encrypts %d"),
   KEY_FILES(Subject.KEY, "records %d files, but is used by %d"),
   ACL_REFERENCES(Subject.ACL, "records %d references, but has %d"),

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
@@ -55,6 +56,11 @@ final class NameChecks {
                     CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
         new TableScan<TrashedInode>(
             RowRange.all(Table.TRASH),
+            row ->
+                reconciler.addRecorded(
+                    CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),
+        new TableScan<StagedInode>(
+            RowRange.all(Table.STAGED),
             row ->
                 reconciler.addRecorded(
                     CheckedCount.UNLINKED.of(row.namespace(), row.inode().value()), 1)),

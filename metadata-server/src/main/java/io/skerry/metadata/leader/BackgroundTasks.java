@@ -12,6 +12,7 @@ import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.maintenance.erasure.StripeMonitor;
 import io.skerry.metadata.maintenance.gc.FeedTrimmer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
+import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
@@ -172,6 +173,10 @@ public final class BackgroundTasks {
       InodePurger purge = new InodePurger(replica, clock);
       runner.every(HALF_SECOND, "purge" + name, unlessPaused(Job.GC, purge::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
+      runner.every(
+          SECOND,
+          "staged files" + name,
+          unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
       runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
       runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
       runner.every(TEN_SECONDS, "open-file leases" + name, replica.openFiles()::sweep);

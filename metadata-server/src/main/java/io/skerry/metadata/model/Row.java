@@ -43,6 +43,7 @@ public sealed interface Row
         Session,
         Sweep,
         Token,
+        StagedInode,
         TrashedInode,
         User,
         UserGroup {

@@ -48,7 +48,8 @@ public enum Table {
   DIRECTORY_QUOTA(43),
   JOB_PAUSE(44),
   METADATA_GROUP(45),
-  QUOTA_SCAN(46);
+  QUOTA_SCAN(46),
+  STAGED(60);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -45,6 +45,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.TrashedInode;
@@ -350,6 +351,13 @@ public final class SampleRows {
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
           new QuotaScan(3, new InodeId(44), Optional.of(new Name("a"))),
+          new StagedInode(
+              new StagedInode.Destination(3, new InodeId(44), 1000, new Name("a")),
+              new InodeId(45),
+              "tag",
+              77,
+              2,
+              true),
           LOCK,
           new LockFence(77, 9, 3, new InodeId(17), 2));
 

@@ -20,6 +20,7 @@ import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.BlockLayout;
@@ -92,6 +93,9 @@ final class StateCheck {
                 assertTrue(
                     detached.add(row.inode()),
                     () -> "both trashed and detached, or trashed twice: " + row));
+    store
+        .all(StagedInode.class)
+        .forEach(row -> assertTrue(detached.add(row.inode()), row::toString));
     for (Inode inode : inodes.values()) {
       boolean unlinked = inode.links() == 0;
       assertEquals(unlinked, detached.contains(inode.id()), () -> "detached " + inode);

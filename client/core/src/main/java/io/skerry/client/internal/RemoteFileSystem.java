@@ -18,6 +18,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
 import io.skerry.client.SmallFile;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.StagedFile;
 import io.skerry.client.Timestamps;
 import io.skerry.client.Trash;
 import io.skerry.client.TreeClone;
@@ -47,6 +48,7 @@ import io.skerry.client.internal.write.ContentEditor;
 import io.skerry.client.internal.write.ContentWriter;
 import io.skerry.client.internal.write.EditorHandle;
 import io.skerry.client.internal.write.FileBatch;
+import io.skerry.client.internal.write.StagedWriter;
 import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.rpc.CloneFileRequest;
@@ -280,6 +282,11 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public List<CreateOutcome> createAll(List<SmallFile> files) {
     return FileBatch.create(data, List.copyOf(files));
+  }
+
+  @Override
+  public StagedFile stage(String path, String tag, boolean resume) throws SkerryException {
+    return StagedWriter.open(data, calls, parseBelowRoot(path), tag, resume);
   }
 
   @Override

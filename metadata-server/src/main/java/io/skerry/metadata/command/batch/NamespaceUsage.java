@@ -10,6 +10,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.extent.Fragmentation;
 import io.skerry.metadata.rules.extent.Holes;
+import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;
@@ -24,6 +25,9 @@ import java.util.TreeMap;
 /// Updates namespace usage and enforces quotas for every command. Usage is derived from extent
 /// changes, so it is exact and commits in the same log entry. Also tracks fragmentation and holes.
 final class NamespaceUsage {
+  /// Maximum number of staged files evicted for one command.
+  private static final int MAX_EVICTIONS = 16;
+
   private NamespaceUsage() {}
 
   /// Executes a command and accounts for its changes. Rejects it if it increases usage beyond a
@@ -108,6 +112,40 @@ final class NamespaceUsage {
         Outcome.rejected(
             ErrorCode.QUOTA_EXCEEDED,
             "The namespace is limited to " + limit + unit + " and uses " + previous + trash));
+  }
+
+  /// While a quota rejects a command, evicts staged files and executes the command again.
+  ///
+  /// @param rejected the rejected command's changes
+  /// @param overlay receives the evictions and, if the command then succeeds, its changes
+  /// @return the final outcome
+  static Outcome reclaimAndRetry(
+      Command command, Outcome rejection, Overlay rejected, Overlay overlay) {
+    Outcome outcome = rejection;
+    Overlay attempt = rejected;
+    for (int evicted = 0; exceedsQuota(outcome); evicted++) {
+      Optional<StagedFileEviction> eviction = StagedFileEviction.select(attempt, overlay);
+      if (eviction.isEmpty()
+          || evicted == MAX_EVICTIONS
+          || overlay.size() >= StagedFiles.MAX_CHANGED_ROWS) {
+        recordShortfall(attempt, overlay);
+        break;
+      }
+      Overlay freed = new Overlay(overlay);
+      if (apply(eviction.get(), freed, overlay) instanceof Outcome.Done) {
+        overlay.merge(freed);
+      }
+      attempt = new Overlay(overlay);
+      outcome = apply(command, attempt, overlay);
+    }
+    if (outcome instanceof Outcome.Done) {
+      overlay.merge(attempt);
+    }
+    return outcome;
+  }
+
+  private static boolean exceedsQuota(Outcome outcome) {
+    return outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.QUOTA_EXCEEDED;
   }
 
   /// Records how much quota a rejected command needed, so that trash eviction can free it.

@@ -3,6 +3,7 @@ package io.skerry.metadata.command.batch;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.session.AllocateChunks;
+import io.skerry.metadata.command.staging.StagingCommand;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Session;
@@ -64,6 +65,7 @@ record RequestDeduplicator(
     String kind = command.getClass().getSimpleName();
     return switch (command) {
       case NamespaceCommand it -> kind + ' ' + it.namespace();
+      case StagingCommand it -> kind + ' ' + it.namespace();
       case AllocateChunks it -> kind + ' ' + it.namespace();
       default -> kind;
     };
@@ -76,16 +78,14 @@ record RequestDeduplicator(
   private Optional<Outcome> execute(Command command, Session session, long acknowledgedBelow) {
     Overlay overlay = new Overlay(batch);
     Outcome outcome = isFenced() ? lockLost() : NamespaceUsage.apply(command, overlay, batch);
+    if (outcome instanceof Outcome.Rejected) {
+      Overlay discarded = overlay;
+      overlay = new Overlay(batch);
+      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
+    }
     if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)
         && code == ErrorCode.RETRY) {
       return Optional.of(outcome); // not stored, so the retry executes the command again
-    }
-    if (outcome instanceof Outcome.Rejected rejected) {
-      Overlay discarded = overlay;
-      overlay = new Overlay(batch);
-      if (rejected.code() == ErrorCode.QUOTA_EXCEEDED) {
-        NamespaceUsage.recordShortfall(discarded, overlay);
-      }
     }
     DentryChanges entries = DentryChanges.apply(overlay, batch);
     overlay.put(toRecord(outcome, command));

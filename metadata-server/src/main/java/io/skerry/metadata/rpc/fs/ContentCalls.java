@@ -337,7 +337,7 @@ public final class ContentCalls {
 
   /// Builds the allocation for an open, which assumes a small file because the size is not known
   /// yet.
-  private AllocationRequest allocationRequest(RequestId id, int chunks) {
+  AllocationRequest allocationRequest(RequestId id, int chunks) {
     return allocationRequest(id, chunks, List.of(), /* small= */ true);
   }
 

@@ -57,6 +57,7 @@ public final class NamespaceHandlers implements BindableService {
   private final Mutations mutations;
   private final FileCalls files;
   private final ContentCalls content;
+  private final StagingCalls staging;
   private final ReadCalls readCalls;
   private final MetadataReads lookups;
   private final TreeRemovals removals;
@@ -67,6 +68,7 @@ public final class NamespaceHandlers implements BindableService {
     this.mutations = shared.mutations();
     this.files = new FileCalls(shared);
     this.content = new ContentCalls(shared);
+    this.staging = new StagingCalls(shared, content);
     this.readCalls = new ReadCalls(shared);
     this.lookups = new MetadataReads(resolver, files, calls);
     this.removals = new TreeRemovals(calls, mutations);
@@ -97,6 +99,10 @@ public final class NamespaceHandlers implements BindableService {
         .async(NamespaceServiceGrpc.getOpenForWriteMethod(), content::openForWrite)
         .async(NamespaceServiceGrpc.getAllocateChunksMethod(), content::allocateChunks)
         .async(NamespaceServiceGrpc.getCommitFileMethod(), content::commitFile)
+        .async(NamespaceServiceGrpc.getStageFileMethod(), staging::stage)
+        .async(NamespaceServiceGrpc.getExtendStagedFileMethod(), staging::extend)
+        .async(NamespaceServiceGrpc.getPublishStagedFileMethod(), staging::publish)
+        .async(NamespaceServiceGrpc.getDiscardStagedFileMethod(), staging::discard)
         .async(NamespaceServiceGrpc.getCloneFileMethod(), content::cloneFile)
         .async(NamespaceServiceGrpc.getCloneTreeMethod(), content::cloneTree)
         .async(NamespaceServiceGrpc.getCloneRangeMethod(), content::cloneRange)

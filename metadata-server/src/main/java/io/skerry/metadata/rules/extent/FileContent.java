@@ -148,6 +148,12 @@ public final class FileContent {
         });
   }
 
+  /// Returns the end of a prefix of `[start, end)` that is small enough to clone in one command.
+  public long cloneableEnd(long start, long end) {
+    List<Extent> page = state.scan(Extent.from(file.namespace(), file.id(), start), MAX_PAGE);
+    return page.size() < MAX_PAGE ? end : Math.min(end, page.getLast().end());
+  }
+
   private void addLiveBytes(ChunkId id, long bytes) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
     state.put(chunk.withLiveBytes(chunk.liveBytes() + bytes));

@@ -45,9 +45,7 @@ public final class FeedRecorder {
       }
     }
     for (Dentry entry : entries.added()) {
-      boolean created =
-          newInodes.contains(entry.child())
-              || (entries.removed().isEmpty() && wasUnlinked(before, entry));
+      boolean created = newInodes.contains(entry.child()) || wasUnlinked(before, entry);
       recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, principal);
     }
     changed.forEach(
@@ -153,6 +151,9 @@ public final class FeedRecorder {
   /// @param attributes whether the command changed extended attributes
   private static Optional<Kind> kind(
       Inode previous, Inode current, boolean entriesChanged, boolean attributes) {
+    if (previous.links() == 0) {
+      return Optional.empty(); // still invisible, or reported as created
+    }
     if (previous.version() != current.version()) {
       return Optional.of(Kind.CONTENT);
     }
@@ -166,7 +167,9 @@ public final class FeedRecorder {
         !entriesChanged
             && (previous.times().atimeNanos() != current.times().atimeNanos()
                 || previous.times().mtimeNanos() != current.times().mtimeNanos());
-    return permissions || times || attributes ? Optional.of(Kind.ATTRIBUTES) : Optional.empty();
+    return permissions || times || (attributes && !entriesChanged)
+        ? Optional.of(Kind.ATTRIBUTES)
+        : Optional.empty();
   }
 
   /// Returns the row changes that store the events recorded so far.

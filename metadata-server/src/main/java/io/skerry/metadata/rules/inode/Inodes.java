@@ -87,6 +87,30 @@ public final class Inodes {
     return inode;
   }
 
+  /// Creates a private regular file without a name, charged to the directory's quota.
+  public Inode createUnlinked(Caller caller, Inode directory, long fileKey) {
+    int namespace = directory.namespace();
+    Spec spec = Spec.plain(FileType.REGULAR, Mode.of(0600));
+    Inode file =
+        new Inode(
+            namespace,
+            new InodeId(state.next(Counter.Kind.INODE, namespace)),
+            spec.type(),
+            ownership(caller, directory, spec, spec.mode().effective()),
+            Inode.Times.allAt(nowNanos),
+            /* size= */ 0,
+            /* links= */ 0,
+            /* version= */ 1,
+            /* parent= */ 0,
+            /* linkTarget= */ "",
+            fileKey,
+            /* children= */ 0,
+            InodeExtras.NONE.withQuota(directory.extras().quota()));
+    state.put(file);
+    state.add(Counter.Kind.INODES_LIVE, namespace, 1);
+    return file;
+  }
+
   /// Decrements the link count and deletes the inode when it reaches zero.
   public void unlink(Inode inode) {
     if (inode.isDirectory() || inode.links() == 1) {

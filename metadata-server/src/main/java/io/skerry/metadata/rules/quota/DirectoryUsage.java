@@ -196,6 +196,18 @@ public final class DirectoryUsage {
     return changed(overlay).stream().anyMatch(row -> isExceeded(row, before));
   }
 
+  /// Returns whether a file counts toward a directory quota that a command exceeded.
+  public static boolean isChargedToExceeded(Inode file, Overlay overlay, StateReader before) {
+    for (long id = file.extras().quota(); id != 0; ) {
+      RowKey<DirectoryQuota> key = DirectoryQuota.key(file.namespace(), new InodeId(id));
+      if (overlay.get(key).filter(row -> isExceeded(row, before)).isPresent()) {
+        return true;
+      }
+      id = before.get(key).orElseThrow().outer();
+    }
+    return false;
+  }
+
   private static boolean isExceeded(DirectoryQuota row, StateReader before) {
     Optional<DirectoryQuota> previous = before.get(row.key());
     Namespace.Quota limits = row.limits();

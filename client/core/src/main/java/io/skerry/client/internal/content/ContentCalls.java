@@ -30,6 +30,7 @@ import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SetAttributesRequest;
+import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.TruncateRequest;
@@ -65,6 +66,14 @@ public final class ContentCalls {
   /// Creates the file, or opens an existing one if the options allow it.
   public WriteHandle openForWrite(RemotePath path, CreateOptions options) throws SkerryException {
     return new WriterFactory(calls, spares).open(path, options);
+  }
+
+  /// An open staged file.
+  public record Staged(WriteHandle handle, StagedFileRef reference) {}
+
+  /// Creates or resumes a staged file.
+  public Staged stage(RemotePath path, String tag, boolean resume) throws SkerryException {
+    return new WriterFactory(calls, spares).stage(path, tag, resume);
   }
 
   /// Pools allocated chunks for later writers. They must not have been sent to a storage node.

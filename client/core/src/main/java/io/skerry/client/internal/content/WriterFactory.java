@@ -12,6 +12,8 @@ import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenForWriteRequest;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.StageFileReply;
+import io.skerry.proto.rpc.StageFileRequest;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -61,6 +63,23 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
         /* created= */ true);
   }
 
+  ContentCalls.Staged stage(RemotePath path, String tag, boolean resume) throws SkerryException {
+    var request =
+        StageFileRequest.newBuilder()
+            .setFile(path.reference(LinkPolicy.NO_FOLLOW))
+            .setTag(tag)
+            .setResume(resume);
+    SpareChunkPool.Checkout checkout = spares.checkout(path.namespace());
+    StageFileReply reply =
+        allocate(
+            path,
+            NamespaceServiceGrpc.getStageFileMethod(),
+            (id, chunks) -> request.setId(id).setChunks(chunks).build(),
+            checkout);
+    return new ContentCalls.Staged(
+        handle(path, reply.getHandle(), checkout, /* created= */ false), reply.getStaged());
+  }
+
   private WriteHandle openExisting(RemotePath path, LinkPolicy links) throws SkerryException {
     return send(
         path,
@@ -82,13 +101,25 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
       boolean created)
       throws SkerryException {
     SpareChunkPool.Checkout checkout = spares.checkout(path.namespace());
-    WriteHandleReply reply;
+    return handle(path, allocate(path, method, request, checkout), checkout, created);
+  }
+
+  private <Q, R> R allocate(
+      RemotePath path,
+      MethodDescriptor<Q, R> method,
+      BiFunction<RequestId, Integer, Q> request,
+      SpareChunkPool.Checkout checkout)
+      throws SkerryException {
     try {
-      reply = calls.allocate(path, method, id -> request.apply(id, checkout.chunksToAllocate(id)));
+      return calls.allocate(path, method, id -> request.apply(id, checkout.chunksToAllocate(id)));
     } catch (SkerryException e) {
       checkout.cancel();
       throw e;
     }
+  }
+
+  private static WriteHandle handle(
+      RemotePath path, WriteHandleReply reply, SpareChunkPool.Checkout checkout, boolean created) {
     List<LocatedChunk> granted =
         LocatedChunk.of(checkout.session(), reply.getGrantsList(), reply.getNodesList());
     return WriteHandle.of(

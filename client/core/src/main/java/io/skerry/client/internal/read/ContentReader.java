@@ -172,6 +172,26 @@ public final class ContentReader {
     return locations;
   }
 
+  /// Returns the first offset at or after `from` in a hole, or in data; the size if there is none.
+  long seek(long from, boolean hole) throws SkerryException {
+    if (from < 0) {
+      throw new IllegalArgumentException("negative position: " + from);
+    }
+    checkOpen();
+    long size = status.size();
+    if (status.holeBytes() == 0) {
+      return hole ? size : Math.min(from, size);
+    }
+    for (long offset = from; offset < size; ) {
+      ContentLocation next = page(offset).location(offset, size);
+      if (next.hole() == hole) {
+        return offset;
+      }
+      offset += next.length();
+    }
+    return size;
+  }
+
   /// Returns the number of bytes from a position within the file to the end of its extent page.
   public long bytesToPageEnd(long position) throws SkerryException {
     return page(position).to() - position;

@@ -83,6 +83,16 @@ public final class ReaderHandle implements FileReader {
   }
 
   @Override
+  public long nextData(long from) throws SkerryException {
+    return content.seek(from, /* hole= */ false);
+  }
+
+  @Override
+  public long nextHole(long from) throws SkerryException {
+    return content.seek(from, /* hole= */ true);
+  }
+
+  @Override
   public void close() {
     locks.close();
     content.close();

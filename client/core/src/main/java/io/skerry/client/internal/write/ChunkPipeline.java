@@ -50,6 +50,16 @@ final class ChunkPipeline {
     }
   }
 
+  /// Like [#moveTo], for ranges that will not be overwritten and can therefore fill a whole chunk.
+  void skipTo(long fileOffset) throws SkerryException, InterruptedException {
+    if (!isFull() && writableChunk().isPresent()) {
+      filling.orElseThrow().startPackedExtent(fileOffset);
+      extents++;
+    } else {
+      finishFilling();
+    }
+  }
+
   /// Returns the chunk being filled, unless it is full and cannot grow.
   Optional<PendingChunk> writableChunk() throws SkerryException, InterruptedException {
     if (filling.isPresent() && filling.get().isFull()) {
@@ -126,6 +136,18 @@ final class ChunkPipeline {
     stored.clear();
     extents = 0;
     return all;
+  }
+
+  long storedBytes() {
+    return stored.stream().mapToLong(NewChunk::getLength).sum();
+  }
+
+  /// Removes and returns the stored chunks, which precede all chunks in flight. Does not wait.
+  List<NewChunk> takeStored() {
+    List<NewChunk> taken = List.copyOf(stored);
+    stored.clear();
+    extents -= taken.stream().mapToInt(chunk -> 1 + chunk.getMappingsCount()).sum();
+    return taken;
   }
 
   /// Cancels the chunks in flight.

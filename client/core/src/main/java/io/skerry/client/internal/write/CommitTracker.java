@@ -103,6 +103,15 @@ final class CommitTracker {
     status = Optional.of(changed);
   }
 
+  /// Returns the version that the next commit requires; 0 for any.
+  long expectedVersion() {
+    return expectedVersion;
+  }
+
+  void expectVersion(long version) {
+    expectedVersion = version;
+  }
+
   /// Returns whether a commit is needed even without data.
   boolean needsCommit() {
     return replace || status.isEmpty();

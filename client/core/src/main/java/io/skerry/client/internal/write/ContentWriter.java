@@ -5,6 +5,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
@@ -20,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /// Writes file data sequentially or at arbitrary offsets. Errors are sticky: earlier commits
 /// remain, and nothing further is committed. Thread-safe.
 public final class ContentWriter {
+  /// Amount of stored data at which a staged file is committed.
+  private static final long CHECKPOINT_BYTES = 32L << 20;
+
   private final DataContext context;
   private final RemotePath path;
   private final WriteHandle handle;
@@ -38,6 +42,9 @@ public final class ContentWriter {
   /// Set for editors. As on a local disk, their new file survives a failure, because other
   /// processes may have it open.
   private boolean keepOnFailure;
+
+  /// Set for staged files, whose offsets only ascend and whose commits are not visible.
+  private boolean staged;
 
   private ContentWriter(
       DataContext context,
@@ -101,6 +108,25 @@ public final class ContentWriter {
     return writer;
   }
 
+  /// Returns a writer for a staged file. Offsets must ascend.
+  static ContentWriter ofStaged(DataContext context, RemotePath path, ContentCalls.Staged file) {
+    ContentWriter writer = of(context, path, CreateOptions.defaults(), file.handle());
+    writer.commits.expectVersion(file.reference().getVersion());
+    writer.staged = true;
+    return writer;
+  }
+
+  /// Returns the version that this writer's last change created.
+  synchronized long version() {
+    return commits.expectedVersion();
+  }
+
+  /// Records a change that the caller made to the file after a [#sync].
+  synchronized void advanceTo(FileStatus current, long version) {
+    commits.setStatus(current);
+    commits.expectVersion(version);
+  }
+
   public synchronized void write(byte[] bytes, int offset, int length) throws SkerryException {
     write(position, bytes, offset, length);
   }
@@ -129,6 +155,8 @@ public final class ContentWriter {
   private void moveTo(long fileOffset, int length) throws SkerryException, InterruptedException {
     if (written.overlaps(fileOffset, fileOffset + length)) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
+    } else if (fileOffset != position && staged) {
+      chunks.skipTo(fileOffset);
     } else if (fileOffset != position) {
       chunks.moveTo(fileOffset, length);
     }
@@ -142,6 +170,9 @@ public final class ContentWriter {
     }
     if (chunks.isFull()) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
+    } else if (staged && chunks.storedBytes() >= CHECKPOINT_BYTES) {
+      commits.commit(chunks.takeStored(), CommitAttributes.NONE, /* closes= */ false);
+      written.clear();
     }
     PendingChunk chunk = new PendingChunk(context, path, handle, commits.allocator(), position);
     chunk.memory().onMemoryPressure(() -> flushIdle(chunk));
@@ -304,13 +335,13 @@ public final class ContentWriter {
     return cause instanceof SkerryException e ? e : Failures.internal(path, cause);
   }
 
-  private interface Step {
+  interface Step {
     void run() throws SkerryException, InterruptedException;
   }
 
   /// Runs a step and makes any failure sticky, including `OutOfMemoryError`, because a later commit
   /// would be missing data.
-  private void runOrFail(Step step) throws SkerryException {
+  synchronized void runOrFail(Step step) throws SkerryException {
     try {
       step.run();
     } catch (InterruptedException e) {

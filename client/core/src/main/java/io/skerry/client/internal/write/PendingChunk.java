@@ -45,6 +45,7 @@ public final class PendingChunk {
   private byte[] buffer = new byte[0];
   private int bufferedBytes;
   private int limit;
+  private boolean packed;
   private boolean ended;
   private boolean inline;
   private Optional<EncryptedChunk> encrypted = Optional.empty();
@@ -80,7 +81,7 @@ public final class PendingChunk {
   }
 
   public boolean canGrow() {
-    return limit < chunkLimit() && extentMappings.isEmpty();
+    return limit < chunkLimit() && (packed || extentMappings.isEmpty());
   }
 
   /// Maps the next `count` bytes to another file offset, if they fit in the first frame. The chunk
@@ -95,6 +96,13 @@ public final class PendingChunk {
               .build());
     }
     return fits;
+  }
+
+  /// Maps the next bytes to another file offset and lets the chunk grow. It must not be full.
+  void startPackedExtent(long fileOffset) {
+    packed = true;
+    extentMappings.add(
+        ExtentMappingInfo.newBuilder().setChunkOffset(length()).setOffset(fileOffset).build());
   }
 
   ChunkReservation memory() {

@@ -1,0 +1,51 @@
+package io.skerry.client;
+
+import io.skerry.client.error.SkerryException;
+import java.io.Closeable;
+
+/// A file that is written sequentially and receives its name only when it is complete. Until then
+/// it is private to its creator and absent from listings and change feeds, but counts in quotas.
+/// Obtained from [FileSystem#stage]. Thread-safe.
+///
+/// Data is checkpointed automatically about every 32 MiB. After a failure to add data, the file can
+/// only be closed or discarded. Calls fail with VERSION_CONFLICT if another writer has resumed the
+/// file, and with STALE if the server has deleted it.
+public interface StagedFile extends Closeable {
+  /// Returns the byte offset of the next write. It starts at 0 or, for a resumed file, at the
+  /// length of the last checkpoint.
+  long position();
+
+  /// Appends `length` bytes, starting at array index `offset`.
+  void write(byte[] bytes, int offset, int length) throws SkerryException;
+
+  /// Appends a hole of `bytes` bytes, which reads as zeros and takes no space.
+  void skip(long bytes) throws SkerryException;
+
+  /// Appends a range of another file, including its holes, without copying data.
+  ///
+  /// @param version the [FileStatus#version] that the source must have
+  /// @param offset byte offset in the source
+  /// @param length length in bytes; the range must lie within the source
+  /// @throws SkerryException VERSION_CONFLICT if the source has changed; CROSS_NAMESPACE, which
+  ///   leaves this file usable, if the source is in another namespace
+  void append(String source, long version, long offset, long length) throws SkerryException;
+
+  /// Makes everything up to [#position] durable and, if the file has a tag, resumable.
+  void checkpoint() throws SkerryException;
+
+  /// Atomically creates the name with the content and attributes, and closes the file. If the name
+  /// or the attributes are rejected, the file stays staged and the call may be repeated.
+  ///
+  /// @param replace whether to replace a non-directory, as a rename does; a link is not followed
+  /// @throws SkerryException ALREADY_EXISTS; IS_A_DIRECTORY; PERMISSION_DENIED; NOT_FOUND or STALE
+  ///   if the path no longer leads to the same directory
+  FileStatus publish(EntryAttributes attributes, boolean replace) throws SkerryException;
+
+  /// Closes and deletes the file, unless it has been published or resumed by another writer.
+  void discard() throws SkerryException;
+
+  /// Closes the file. An unpublished file is retained up to its last checkpoint if it has a tag,
+  /// and discarded otherwise. Idempotent.
+  @Override
+  void close() throws SkerryException;
+}

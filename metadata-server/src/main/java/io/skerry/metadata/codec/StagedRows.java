@@ -1,0 +1,38 @@
+package io.skerry.metadata.codec;
+
+import com.google.protobuf.MessageLite;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.StagedInode;
+import io.skerry.proto.stored.StagedInodeRow;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+
+/// Converts the rows of staged files to and from protobuf.
+final class StagedRows {
+  private StagedRows() {}
+
+  static MessageLite message(StagedInode r) {
+    return StagedInodeRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setDirectory(r.destination().directory().value())
+        .setUid(r.destination().uid())
+        .setName(r.destination().name().value())
+        .setInode(r.inode().value())
+        .setTag(r.tag())
+        .setSession(r.session())
+        .setFirstVersion(r.firstVersion())
+        .setSuperseded(r.superseded())
+        .build();
+  }
+
+  static Row staged(StagedInodeRow r) {
+    return new StagedInode(
+        new StagedInode.Destination(
+            r.getNamespace(), new InodeId(r.getDirectory()), r.getUid(), new Name(r.getName())),
+        new InodeId(r.getInode()),
+        r.getTag(),
+        r.getSession(),
+        r.getFirstVersion(),
+        r.getSuperseded());
+  }
+}

@@ -1,0 +1,29 @@
+package io.skerry.metadata.command.staging;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+
+/// Identifies a staged file in a request.
+///
+/// @param destination includes the caller's uid, so other users' files cannot be named
+/// @param version the data version that the writer's last request created
+public record StagedTarget(StagedInode.Destination destination, InodeId inode, long version) {
+  RowKey<StagedInode> key() {
+    return destination.key(inode);
+  }
+
+  /// Returns the file, provided that it is still staged and no other writer has changed it.
+  Inode resolve(StateReader state) throws RejectedException {
+    Inode file = state.require(state.require(key(), ErrorCode.STALE).inodeKey(), ErrorCode.STALE);
+    if (file.version() != version) {
+      throw new RejectedException(
+          ErrorCode.VERSION_CONFLICT, "Another writer has resumed the upload");
+    }
+    return file;
+  }
+}

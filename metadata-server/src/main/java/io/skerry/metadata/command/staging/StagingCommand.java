@@ -1,0 +1,9 @@
+package io.skerry.metadata.command.staging;
+
+import io.skerry.metadata.command.Command;
+
+/// A user operation on a staged file.
+public interface StagingCommand extends Command {
+  /// Returns the ID of the namespace that the command operates on.
+  int namespace();
+}

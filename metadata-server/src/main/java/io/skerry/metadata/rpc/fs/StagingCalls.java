@@ -1,0 +1,149 @@
+package io.skerry.metadata.rpc.fs;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.staging.DiscardStagedFile;
+import io.skerry.metadata.command.staging.ExtendStagedFile;
+import io.skerry.metadata.command.staging.PublishStagedFile;
+import io.skerry.metadata.command.staging.StageFile;
+import io.skerry.metadata.command.staging.StagedTarget;
+import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.DiscardStagedFileRequest;
+import io.skerry.proto.rpc.ExtendStagedFileReply;
+import io.skerry.proto.rpc.ExtendStagedFileRequest;
+import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.PublishStagedFileRequest;
+import io.skerry.proto.rpc.StageFileReply;
+import io.skerry.proto.rpc.StageFileRequest;
+import io.skerry.proto.rpc.StagedFileRef;
+import io.skerry.proto.rpc.StatReply;
+import java.util.List;
+import java.util.Optional;
+
+/// Implements the calls on staged files.
+final class StagingCalls {
+  private final RequestResolver resolver;
+  private final Mutations mutations;
+  private final KeyRing keys;
+  private final FileCalls files;
+  private final ContentCalls content;
+  private final Replies replies;
+
+  StagingCalls(HandlerDependencies shared, ContentCalls content) {
+    this.resolver = shared.resolver();
+    this.mutations = shared.mutations();
+    this.keys = shared.keys();
+    this.files = new FileCalls(shared);
+    this.content = content;
+    this.replies = new Replies(keys, shared.capabilities());
+  }
+
+  void stage(StageFileRequest request, Responses.PendingCall<StageFileReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new StageFile(
+            mutations.nowNanos(),
+            resolved.caller(),
+            resolved.target(),
+            request.getTag(),
+            request.getResume(),
+            keys.newFileKey(resolved.location().namespace()),
+            content.allocationRequest(request.getId(), request.getChunks()));
+    files.submit(
+        resolved,
+        request.getId(),
+        command,
+        call,
+        (applied, view) -> {
+          List<Long> ids = applied.outcome().ids();
+          var writer = new Replies.Writer(request.getId().getSession(), resolver.snapshot());
+          return StageFileReply.newBuilder()
+              .setHandle(
+                  replies.writeHandle(
+                      view, resolved.location(), resolved.caller(), applied, writer))
+              .setStaged(
+                  StagedFileRef.newBuilder()
+                      .setInode(ids.get(0))
+                      .setDirectory(ids.get(3))
+                      .setVersion(ids.get(4)))
+              .build();
+        });
+  }
+
+  void extend(ExtendStagedFileRequest request, Responses.PendingCall<ExtendStagedFileReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Optional<ExtendStagedFile.Source> source =
+        request.hasSource()
+            ? Optional.of(
+                new ExtendStagedFile.Source(
+                    files.resolveSecond(request.getSource(), request.getFile(), resolved),
+                    request.getSourceInode(),
+                    request.getSourceVersion(),
+                    RequestMapper.size(request.getOffset()),
+                    RequestMapper.size(request.getLength())))
+            : Optional.empty();
+    Command command =
+        new ExtendStagedFile(
+            mutations.nowNanos(),
+            resolved.caller(),
+            target(request.getStaged(), resolved),
+            RequestMapper.size(request.getPosition()),
+            source);
+    files.submit(
+        resolved,
+        request.getId(),
+        command,
+        call,
+        (applied, view) -> {
+          List<Long> ids = applied.outcome().ids();
+          StatReply file = files.stat(resolved.location(), applied, view);
+          return ExtendStagedFileReply.newBuilder()
+              .setFile(file.toBuilder().setCommittedVersion(ids.get(1)))
+              .setSize(ids.get(2))
+              .setSourceInode(ids.get(3))
+              .build();
+        });
+  }
+
+  void publish(PublishStagedFileRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new PublishStagedFile(
+            mutations.nowNanos(),
+            resolved.caller(),
+            target(request.getStaged(), resolved),
+            resolved.target(),
+            new AttributeMapper(resolver).exact(request.getAttributes()),
+            request.getReplace());
+    files.submitForStat(resolved, request.getId(), command, call);
+  }
+
+  void discard(DiscardStagedFileRequest request, Responses.PendingCall<MutationReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new DiscardStagedFile(mutations.nowNanos(), target(request.getStaged(), resolved));
+    files.submitForIndex(resolved, request.getId(), command, call);
+  }
+
+  private static StagedTarget target(StagedFileRef staged, FileCalls.ResolvedFile resolved) {
+    FileTarget file = resolved.target();
+    if (file.names().isEmpty()) {
+      throw RpcException.invalid("a staged file must be identified by its future path");
+    }
+    return new StagedTarget(
+        new StagedInode.Destination(
+            file.namespace(),
+            RequestMapper.inode(staged.getDirectory()),
+            resolved.caller().uid(),
+            file.names().getLast()),
+        RequestMapper.inode(staged.getInode()),
+        staged.getVersion());
+  }
+}

@@ -1,0 +1,78 @@
+package io.skerry.metadata.rules.inode;
+
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Rules for the lifetime of staged files (ADR 0033).
+public final class StagedFiles {
+  /// How long a tagged file can be resumed after its last write.
+  public static final Duration RETENTION = Duration.ofHours(24);
+
+  /// A command that has changed this many rows discards no further files.
+  public static final int MAX_CHANGED_ROWS = 4_000;
+
+  /// Maximum number of staged files that one command examines.
+  public static final int MAX_SCANNED = 1_024;
+
+  private StagedFiles() {}
+
+  /// Returns whether the writer has closed the file or is known to have failed.
+  public static boolean isAbandoned(Overlay state, StagedInode row) {
+    return hasSessionEnded(state, row) || !state.leases().isLeased(row.namespace(), row.inode());
+  }
+
+  private static boolean hasSessionEnded(Overlay state, StagedInode row) {
+    return state.get(Session.key(row.session())).isEmpty();
+  }
+
+  /// Returns whether the file is due for deletion.
+  ///
+  /// @param cutoffNanos abandoned files last written before this time are no longer resumable
+  public static boolean isExpired(Overlay state, StagedInode row, long cutoffNanos) {
+    if (row.tag().isEmpty() && hasSessionEnded(state, row)) {
+      return true;
+    }
+    return isAbandoned(state, row)
+        && (row.superseded()
+            || state.get(row.inodeKey()).orElseThrow().times().ctimeNanos() < cutoffNanos);
+  }
+
+  /// Deletes a staged file even if it is open. A large one is purged in part now, so that quota is
+  /// available to the same command, and the rest in the background.
+  public static void discard(Overlay state, StagedInode row, long nowNanos) {
+    state.delete(row.key());
+    Inodes inodes = new Inodes(state, nowNanos);
+    Inode file = inodes.releaseKey(state.get(row.inodeKey()).orElseThrow());
+    if (new FileContent(state, file, nowNanos).purge(Inodes.MAX_IMMEDIATE_EXTENTS)) {
+      inodes.delete(file);
+    } else {
+      inodes.detach(file);
+    }
+  }
+
+  /// Checks that the caller may create a file in the slot, replacing its entry if there is one.
+  ///
+  /// @return the inode that would be replaced
+  public static Optional<Inode> requirePublishable(Overlay state, Caller caller, PathWalk.Slot slot)
+      throws RejectedException {
+    Permissions.require(state, caller, slot.directory(), Permissions.WRITE | Permissions.EXECUTE);
+    Optional<Inode> existing = slot.entry().flatMap(entry -> state.get(entry.childKey()));
+    if (existing.isPresent()) {
+      Permissions.requireRemovable(state, caller, slot.directory(), existing.get());
+      if (existing.get().isDirectory()) {
+        throw new RejectedException(ErrorCode.IS_A_DIRECTORY);
+      }
+    }
+    return existing;
+  }
+}

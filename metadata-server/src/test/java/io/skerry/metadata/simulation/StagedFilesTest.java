@@ -1,0 +1,292 @@
+package io.skerry.metadata.simulation;
+
+import static io.skerry.metadata.command.MetadataFixture.ADMIN;
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static io.skerry.metadata.command.MetadataFixture.at;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertInstanceOf;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.command.batch.RequestKey;
+import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.RemoveDirectory;
+import io.skerry.metadata.command.fs.SetDirectoryQuota;
+import io.skerry.metadata.command.gc.ExpireStagedFile;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
+import io.skerry.metadata.command.session.EndSession;
+import io.skerry.metadata.command.staging.DiscardStagedFile;
+import io.skerry.metadata.command.staging.ExtendStagedFile;
+import io.skerry.metadata.command.staging.PublishStagedFile;
+import io.skerry.metadata.command.staging.StageFile;
+import io.skerry.metadata.command.staging.StagedTarget;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Tests the lifetime of staged files and checks the state invariants after every request.
+class StagedFilesTest {
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final Set<Long> leased = new HashSet<>();
+  private long requests;
+
+  /// One attempt to upload a file, in its own session.
+  private final class Upload {
+    final Caller caller;
+    final String path;
+    final long session;
+    final long key;
+    StagedTarget target;
+    long size;
+
+    Upload(Caller caller, String path, String tag, boolean resume) {
+      this.caller = caller;
+      this.path = path;
+      session = fixture.openSession(caller);
+      List<Long> ids = done(submit(stage(caller, session, path, tag, resume)));
+      var destination =
+          new StagedInode.Destination(
+              NAMESPACE, new InodeId(ids.get(3)), caller.uid(), at(path).names().getLast());
+      target = new StagedTarget(destination, new InodeId(ids.get(0)), ids.get(4));
+      key = ids.get(1);
+      size = fixture.store().get(Inode.key(NAMESPACE, target.inode())).orElseThrow().size();
+      leased.add(ids.get(0));
+    }
+
+    Outcome submit(Command command) {
+      requests++;
+      Outcome outcome =
+          fixture.submit(
+              new Submission(
+                  caller, Optional.of(new RequestKey(session, requests, requests, 0)), command));
+      StateCheck.check(fixture.store(), NAMESPACE, Set.of());
+      return outcome;
+    }
+
+    Outcome write(int bytes) {
+      ChunkId id = fixture.allocateChunks(caller, session, 1).getFirst();
+      return grow(
+          bytes,
+          new CommitFile(
+              fixture.tick(),
+              caller,
+              session,
+              NAMESPACE,
+              target.inode(),
+              key,
+              List.of(fixture.writtenChunk(session, id, size, bytes, 3)),
+              CommitFile.WriteMode.OVERWRITE,
+              CommitFile.Attributes.NONE,
+              target.version()));
+    }
+
+    Outcome skip(int bytes) {
+      return grow(
+          bytes,
+          new ExtendStagedFile(fixture.tick(), caller, target, size + bytes, Optional.empty()));
+    }
+
+    Outcome append(String source) {
+      Inode file = fixture.stat(source);
+      var range = new ExtendStagedFile.Source(at(source), 0, file.version(), 0, file.size());
+      return grow(
+          file.size(),
+          new ExtendStagedFile(fixture.tick(), caller, target, size, Optional.of(range)));
+    }
+
+    Outcome grow(long bytes, Command command) {
+      Outcome outcome = submit(command);
+      if (outcome instanceof Outcome.Done done) {
+        size += bytes;
+        target = new StagedTarget(target.destination(), target.inode(), done.ids().get(1));
+      }
+      return outcome;
+    }
+
+    Outcome publish() {
+      Outcome outcome =
+          submit(
+              new PublishStagedFile(
+                  fixture.tick(), caller, target, at(path), ExactAttributes.ofMode(0600), true));
+      if (outcome instanceof Outcome.Done) {
+        assertEquals(size, fixture.stat(path).size());
+        assertEquals(target.inode(), fixture.stat(path).id());
+      }
+      return outcome;
+    }
+
+    void close() {
+      leased.remove(target.inode().value());
+    }
+
+    boolean isStaged() {
+      return fixture.store().get(target.destination().key(target.inode())).isPresent();
+    }
+  }
+
+  @BeforeEach
+  void createDirectories() {
+    fixture.setLeases(new RandomLeases(leased));
+    fixture.mkdir(ALICE, "d", 0777);
+    fixture.mkdir(ALICE, "q", 0777);
+    fixture.runOk(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(1_000, 0)));
+  }
+
+  private StageFile stage(Caller caller, long session, String path, String tag, boolean resume) {
+    return new StageFile(
+        fixture.tick(),
+        caller,
+        at(path),
+        tag,
+        resume,
+        fixture.key(),
+        new AllocationRequest(session, 0, 0, List.of(), 0));
+  }
+
+  private static List<Long> done(Outcome outcome) {
+    return assertInstanceOf(Outcome.Done.class, outcome, outcome::toString).ids();
+  }
+
+  private static void assertFails(ErrorCode code, Outcome outcome) {
+    assertEquals(Optional.of(code), ModelTree.errorOf(outcome));
+  }
+
+  private void expire(long cutoffNanos) {
+    for (StagedInode row : fixture.store().all(StagedInode.class)) {
+      fixture.runOk(new ExpireStagedFile(fixture.tick(), row.key(), cutoffNanos));
+    }
+  }
+
+  @Test
+  void resumesOnlyWithTheSameUserAndTag() {
+    Upload first = new Upload(ALICE, "d/f", "t", false);
+    done(first.write(10));
+    assertEquals(0, new Upload(BOB, "d/f", "t", true).size);
+    assertEquals(0, new Upload(ALICE, "d/f", "other", true).size);
+    assertEquals(10, new Upload(ALICE, "d/f", "t", true).size);
+    assertFails(ErrorCode.VERSION_CONFLICT, first.publish());
+    first.close();
+    assertEquals(0, new Upload(ALICE, "d/f", "t", false).size);
+    assertFalse(first.isStaged());
+  }
+
+  @Test
+  void checksPermissions() {
+    fixture.mkdir(ALICE, "private", 0755);
+    fixture.assertRejected(
+        ErrorCode.PERMISSION_DENIED, stage(BOB, fixture.openSession(BOB), "private/f", "", false));
+    fixture.mkdir(ALICE, "sticky", 01777);
+    Upload upload = new Upload(BOB, "sticky/f", "", false);
+    fixture.createFile(ALICE, "sticky/f", 0600);
+    assertFails(ErrorCode.PERMISSION_DENIED, upload.append("sticky/f"));
+    assertFails(ErrorCode.NOT_PERMITTED, upload.publish());
+  }
+
+  @Test
+  void leavesItsDirectoryUnchangedAndRemovable() {
+    Inode before = fixture.stat("q");
+    Upload upload = new Upload(ALICE, "q/f", "t", false);
+    done(upload.write(10));
+    assertEquals(before, fixture.stat("q"));
+    fixture.runOk(new RemoveDirectory(fixture.tick(), ALICE, at("q")));
+    fixture.mkdir(ALICE, "q", 0777);
+    assertFails(ErrorCode.STALE, upload.publish());
+  }
+
+  @Test
+  void expiresByAgeOrWithTheSession() {
+    Upload tagged = new Upload(ALICE, "d/a", "t", false);
+    Upload untagged = new Upload(ALICE, "d/b", "", false);
+    long beforeWrite = fixture.tick();
+    expire(Long.MAX_VALUE);
+    done(tagged.write(10));
+    assertTrue(untagged.isStaged());
+    fixture.runOk(new EndSession(ALICE, tagged.session, fixture.nowMillis()));
+    fixture.runOk(new EndSession(ALICE, untagged.session, fixture.nowMillis()));
+    expire(beforeWrite);
+    assertTrue(tagged.isStaged());
+    assertFalse(untagged.isStaged());
+    expire(fixture.tick());
+    assertFalse(tagged.isStaged());
+  }
+
+  @Test
+  void quotaEvictsOnlyAbandonedFilesThatCountTowardIt() {
+    Upload outside = new Upload(ALICE, "d/a", "t", false);
+    outside.close();
+    Upload first = new Upload(ALICE, "q/a", "t", false);
+    done(first.write(700));
+    Upload second = new Upload(BOB, "q/b", "t", false);
+    assertFails(ErrorCode.QUOTA_EXCEEDED, second.write(700));
+    first.close();
+    done(second.write(700));
+    assertFalse(first.isStaged());
+    assertTrue(outside.isStaged());
+  }
+
+  @Test
+  void repeatedUploadNeedsNoQuotaForTheKilledOne() {
+    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(1_000, 0)));
+    Upload killed = new Upload(ALICE, "d/f", "t", false);
+    done(killed.write(700));
+    done(new Upload(ALICE, "d/f", "t", false).write(700));
+    assertFails(ErrorCode.STALE, killed.publish());
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void randomUploadsPreserveInvariantsAndTheFeed(long seed) {
+    Random random = new Random(seed);
+    FeedMirror mirror = new FeedMirror(random, fixture.store());
+    fixture.createFile(ALICE, "d/0", 0644);
+    List<Upload> uploads = new ArrayList<>(List.of(new Upload(ALICE, "d/0", "", false)));
+    for (int step = 0; step < 300; step++) {
+      Upload upload = uploads.reversed().get(random.nextInt(Math.min(4, uploads.size())));
+      String path = (random.nextBoolean() ? "d/" : "q/") + random.nextInt(2);
+      switch (random.nextInt(12)) {
+        case 0, 1, 2 ->
+            uploads.add(
+                new Upload(
+                    random.nextInt(4) == 0 ? BOB : ALICE,
+                    path,
+                    "t".repeat(random.nextInt(2)),
+                    random.nextBoolean()));
+        case 3 -> upload.skip(random.nextInt(100));
+        case 4 -> upload.append("d/0");
+        case 5 -> upload.publish();
+        case 6 -> upload.close();
+        case 7 -> upload.submit(new DiscardStagedFile(fixture.tick(), upload.target));
+        case 8 -> expire(0);
+        default -> upload.write(1 + random.nextInt(400));
+      }
+      mirror.step(fixture.store());
+    }
+    leased.clear();
+    expire(Long.MAX_VALUE);
+    assertEquals(List.of(), fixture.store().all(StagedInode.class));
+    StateCheck.check(fixture.store(), NAMESPACE, Set.of());
+    mirror.assertMatches(fixture.store());
+  }
+}
