@@ -5,9 +5,10 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
-/// Extended attributes and POSIX ACLs. Thread-safe. All methods follow symbolic links and may fail
-/// with the errors listed in [FileSystem].
+/// Extended attributes and POSIX ACLs. Thread-safe. All methods except [#setAll] follow symbolic
+/// links, and all may fail with the errors listed in [FileSystem].
 ///
 /// Attribute names start with `user.` and are limited to 255 bytes, values to 64 KiB. The
 /// attributes of one file may total 128 KiB, counting name, value and 64 bytes of overhead for
@@ -69,4 +70,11 @@ public interface FileAttributes {
   ///
   /// @param entries the new ACL; empty removes it
   void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException;
+
+  /// Applies exact attributes to existing files in order, hundreds per request. Each change is
+  /// atomic and fails alone. A symbolic link in the last component is not followed.
+  ///
+  /// @param changes pairs of a path and its attributes
+  /// @return for each change, in input order, its failure or empty on success
+  List<Optional<SkerryException>> setAll(List<Map.Entry<String, EntryAttributes>> changes);
 }

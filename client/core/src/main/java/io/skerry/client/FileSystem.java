@@ -123,11 +123,12 @@ public interface FileSystem {
   ///   IS_A_DIRECTORY; VERSION_CONFLICT as described in [CreateOptions#replacing]
   FileWriter create(String path, CreateOptions options) throws SkerryException;
 
-  /// Creates new files concurrently in existing directories and waits until each is durable or has
-  /// failed. After an interrupt, no further files are started.
+  /// Creates entries in order, hundreds per request, and waits until each is durable or has failed.
+  /// Each entry appears atomically with its data and attributes, and fails alone. Its parent must
+  /// exist or precede it in the list. After an interrupt, the entries not yet sent fail.
   ///
-  /// @return one outcome per file, in input order
-  List<CreateOutcome> createAll(List<SmallFile> files);
+  /// @return one outcome per entry, in input order
+  List<CreateOutcome> createAll(List<NewEntry> entries);
 
   /// Opens a file for random reads and writes. Fails like [#create].
   ///

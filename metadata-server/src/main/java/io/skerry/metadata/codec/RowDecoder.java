@@ -258,7 +258,13 @@ final class RowDecoder {
       chunks.add(new ChunkId(r.getChunks(i), r.getChunks(i + 1)));
     }
     return new OutcomeRecord(
-        r.getSession(), r.getNumber(), r.getError(), r.getMessage(), r.getIdsList(), chunks);
+        r.getSession(),
+        r.getNumber(),
+        r.getError(),
+        r.getMessage(),
+        r.getIdsList(),
+        chunks,
+        r.getStepErrorsList());
   }
 
   private static Row detached(DetachedInodeRow r) {

@@ -304,6 +304,7 @@ final class RowEncoder {
             .setNumber(r.number())
             .setError(r.error())
             .setMessage(r.message())
+            .addAllStepErrors(r.stepErrors())
             .addAllIds(r.ids());
     for (ChunkId chunk : r.chunks()) {
       row.addChunks(chunk.high()).addChunks(chunk.low());

@@ -8,13 +8,27 @@ import java.util.List;
 ///
 /// @param error numeric error code; 0 on success
 /// @param message the error message or, on success, the command type and namespace
+/// @param stepErrors the error messages of the failed steps of a command sequence
 public record OutcomeRecord(
-    long session, long number, int error, String message, List<Long> ids, List<ChunkId> chunks)
+    long session,
+    long number,
+    int error,
+    String message,
+    List<Long> ids,
+    List<ChunkId> chunks,
+    List<String> stepErrors)
     implements Row {
 
   public OutcomeRecord {
     ids = List.copyOf(ids);
     chunks = List.copyOf(chunks);
+    stepErrors = List.copyOf(stepErrors);
+  }
+
+  /// Creates the outcome of a single command.
+  public OutcomeRecord(
+      long session, long number, int error, String message, List<Long> ids, List<ChunkId> chunks) {
+    this(session, number, error, message, ids, chunks, List.of());
   }
 
   public static RowKey<OutcomeRecord> key(long session, long number) {

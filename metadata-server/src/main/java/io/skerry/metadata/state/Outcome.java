@@ -10,10 +10,16 @@ public sealed interface Outcome {
   ///
   /// @param ids command-specific values, starting with the inode ID if there is one
   /// @param chunks IDs of newly allocated chunks
-  record Done(List<Long> ids, List<ChunkId> chunks) implements Outcome {
+  /// @param stepErrors the error messages of the failed steps of a command sequence
+  record Done(List<Long> ids, List<ChunkId> chunks, List<String> stepErrors) implements Outcome {
     public Done {
       ids = List.copyOf(ids);
       chunks = List.copyOf(chunks);
+      stepErrors = List.copyOf(stepErrors);
+    }
+
+    public Done(List<Long> ids, List<ChunkId> chunks) {
+      this(ids, chunks, List.of());
     }
   }
 

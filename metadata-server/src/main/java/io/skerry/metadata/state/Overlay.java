@@ -45,6 +45,7 @@ public final class Overlay implements StateReader {
   private final List<Runnable> whenMerged = new ArrayList<>();
   private Optional<ClusterMap> map;
   private long inlineBytes;
+  private long lookups;
 
   /// The tables with changes, to make queries about untouched tables cheap.
   private final Set<Table> tables = EnumSet.noneOf(Table.class);
@@ -131,6 +132,11 @@ public final class Overlay implements StateReader {
   /// Returns the bytes of inline data and xattr values written so far. All other rows are small.
   public long inlineBytes() {
     return inlineBytes;
+  }
+
+  /// Returns the number of rows looked up through this overlay so far.
+  public long lookups() {
+    return lookups;
   }
 
   private void change(RowKey<?> key, Optional<Row> row) {
@@ -254,6 +260,7 @@ public final class Overlay implements StateReader {
   @Override
   @SuppressWarnings("unchecked") // a RowKey<R> maps to a row of type R
   public <R extends Row> Optional<R> get(RowKey<R> key) {
+    lookups++;
     Optional<Row> cached = cache.get(key);
     if (cached != null) {
       return (Optional<R>) cached;

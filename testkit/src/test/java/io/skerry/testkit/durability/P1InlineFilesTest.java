@@ -6,14 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
+import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.client.SmallFile;
 import io.skerry.client.admin.ClusterDescription.MetadataGroup;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,8 +70,13 @@ class P1InlineFilesTest {
   /// Creates a batch of files. A create that was applied twice would fail because the name exists
   /// (P8).
   private static void createAll(Skerry alice, String prefix) {
-    List<SmallFile> files =
-        IntStream.range(0, BATCH).mapToObj(i -> SmallFile.of(prefix + i, content(i))).toList();
+    List<NewEntry> files =
+        IntStream.range(0, BATCH)
+            .mapToObj(
+                i ->
+                    NewEntry.file(
+                        prefix + i, ByteBuffer.wrap(content(i)), EntryAttributes.ofMode(0644)))
+            .toList();
     for (CreateOutcome outcome : alice.files().createAll(files)) {
       assertTrue(outcome instanceof CreateOutcome.Created, outcome::toString);
     }

@@ -11,7 +11,6 @@ import io.skerry.client.internal.blockcache.DiskBlockCache;
 import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.buffer.MemoryBudget;
 import io.skerry.client.internal.cache.Delegations;
-import io.skerry.client.internal.content.BatchWriters;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.OpenFileLeaseRenewer;
@@ -72,7 +71,6 @@ public final class ClusterConnection implements Skerry {
             openFiles,
             new PreallocatedFiles(content, allocationReleaser),
             allocationReleaser,
-            new BatchWriters(config.memoryBytes()),
             nodes,
             new MemoryBudget(config.memoryBytes()),
             new ArrayPool(config.memoryBytes() / 4),

@@ -15,8 +15,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
-import io.skerry.client.SmallFile;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.StagedFile;
 import io.skerry.client.Timestamps;
@@ -280,8 +280,8 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public List<CreateOutcome> createAll(List<SmallFile> files) {
-    return FileBatch.create(data, List.copyOf(files));
+  public List<CreateOutcome> createAll(List<NewEntry> entries) {
+    return FileBatch.create(data, calls, List.copyOf(entries));
   }
 
   @Override

@@ -46,7 +46,9 @@ record RequestDeduplicator(
     if (key.number() - acknowledgedBelow >= WINDOW) {
       return rejected(ErrorCode.BUSY, WINDOW + " requests of this session are already outstanding");
     }
-    return execute(command, session.get(), acknowledgedBelow);
+    return command instanceof CommandSequence sequence && !isFenced()
+        ? executeSequence(sequence, session.get(), acknowledgedBelow)
+        : execute(command, session.get(), acknowledgedBelow);
   }
 
   /// Returns the stored outcome. A retry must have the same command type and namespace, because the
@@ -67,6 +69,7 @@ record RequestDeduplicator(
       case NamespaceCommand it -> kind + ' ' + it.namespace();
       case StagingCommand it -> kind + ' ' + it.namespace();
       case AllocateChunks it -> kind + ' ' + it.namespace();
+      case CommandSequence it -> kind + ' ' + it.namespace();
       default -> kind;
     };
   }
@@ -100,6 +103,25 @@ record RequestDeduplicator(
     return Optional.of(outcome);
   }
 
+  /// Admits all steps together, so that their delegations are recalled in one round.
+  private Optional<Outcome> executeSequence(
+      CommandSequence sequence, Session session, long acknowledgedBelow) {
+    SequenceExecution execution = new SequenceExecution(batch);
+    Outcome outcome = execution.run(sequence);
+    if (outcome instanceof Outcome.Rejected) {
+      return Optional.of(outcome); // RETRY, which is not stored
+    }
+    if (!admission.admits(execution.changes())) {
+      return Optional.empty();
+    }
+    execution.merge(feed, caller.principal());
+    batch.put(toRecord(outcome, sequence));
+    if (acknowledgedBelow > session.acknowledgedBelow()) {
+      deleteAcknowledged(batch, session, acknowledgedBelow);
+    }
+    return Optional.of(outcome);
+  }
+
   /// Returns whether the request's fencing token is no longer valid.
   private boolean isFenced() {
     return key.fencingToken() != 0
@@ -127,8 +149,8 @@ record RequestDeduplicator(
 
   private OutcomeRecord toRecord(Outcome outcome, Command command) {
     return switch (outcome) {
-      case Outcome.Done(List<Long> ids, List<ChunkId> chunks) ->
-          new OutcomeRecord(key.session(), key.number(), 0, name(command), ids, chunks);
+      case Outcome.Done(List<Long> ids, List<ChunkId> chunks, List<String> errors) ->
+          new OutcomeRecord(key.session(), key.number(), 0, name(command), ids, chunks, errors);
       case Outcome.Rejected(ErrorCode code, String message) ->
           new OutcomeRecord(
               key.session(), key.number(), code.number(), message, List.of(), List.of());
@@ -137,7 +159,7 @@ record RequestDeduplicator(
 
   private static Outcome outcome(OutcomeRecord row) {
     return row.error() == 0
-        ? new Outcome.Done(row.ids(), row.chunks())
+        ? new Outcome.Done(row.ids(), row.chunks(), row.stepErrors())
         : Outcome.rejected(ErrorCode.ofNumber(row.error()), row.message());
   }
 }

@@ -12,17 +12,21 @@ import io.skerry.daemon.config.AuditLevel;
 import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.proto.rpc.ApplyBatchReply;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
+import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.Impersonation;
 import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -100,7 +104,7 @@ public final class Audit implements ServerInterceptor {
       public void onMessage(A message) {
         if (MalformedRequests.unwrap(message).orElse(null) instanceof Message request
             && (level == AuditLevel.ALL || AuditSubject.isMutation(request))) {
-          audited.subject = AuditSubject.of(request);
+          audited.subjects = AuditSubject.all(request);
         }
         super.onMessage(message);
       }
@@ -134,9 +138,10 @@ public final class Audit implements ServerInterceptor {
     private final String principal;
     private final AtomicBoolean written = new AtomicBoolean();
 
-    /// Non-null if the call is audited regardless of its result.
-    private volatile @Nullable String subject;
+    /// Not empty if the call is audited regardless of its result. Each gets its own record.
+    private volatile List<String> subjects = List.of();
 
+    private volatile List<BatchResult> batchResults = List.of();
     private volatile String successResult = "done";
 
     AuditedCall(ServerCall<A, B> call, String principal) {
@@ -146,7 +151,9 @@ public final class Audit implements ServerInterceptor {
 
     @Override
     public void sendMessage(B reply) {
-      if (subject != null && reply instanceof Message message) {
+      if (reply instanceof ApplyBatchReply batch) {
+        batchResults = batch.getResultsList();
+      } else if (!subjects.isEmpty() && reply instanceof Message message) {
         successResult =
             AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
       }
@@ -155,36 +162,62 @@ public final class Audit implements ServerInterceptor {
 
     @Override
     public void close(Status status, Metadata trailers) {
-      Status.Code code = status.getCode();
-      boolean denied = code == Status.Code.PERMISSION_DENIED || code == Status.Code.UNAUTHENTICATED;
-      if (!denied && subject == null) {
+      if (!isDenied(status) && subjects.isEmpty() && batchResults.isEmpty()) {
         super.close(status, trailers);
         return;
       }
-      String reason = Optional.ofNullable(status.getDescription()).orElse(code.name());
       // Logging can block on a slow log consumer.
       EventLoopStat.runOffEventLoop(
           () -> {
-            write(status.isOk() ? successResult : (denied ? "denied: " : "failed: ") + reason);
+            write(status.isOk() ? successResult : failure(status));
             super.close(status, trailers);
           });
     }
 
     void writeIfAudited(String result) {
-      if (subject != null) {
+      if (!subjects.isEmpty()) {
         write(result);
       }
     }
 
     private void write(String result) {
-      if (!written.getAndSet(true)) {
-        String method = getMethodDescriptor().getFullMethodName();
-        record(
-            principal,
-            subject == null ? method : method + ' ' + subject,
-            RemoteAddressInterceptor.of(delegate()),
-            result);
+      if (written.getAndSet(true)) {
+        return;
       }
+      if (batchResults.isEmpty()) {
+        for (int i = 0; i < Math.max(1, subjects.size()); i++) {
+          write(i, result);
+        }
+      }
+      for (int i = 0; i < batchResults.size(); i++) {
+        BatchResult entry = batchResults.get(i);
+        if (entry.hasError()) {
+          ErrorCode code = ErrorCode.ofNumber(entry.getError().getCode());
+          Status status =
+              ErrorTrailer.exception(code, entry.getError().getMessage(), "").getStatus();
+          if (isDenied(status) || !subjects.isEmpty()) {
+            write(i, failure(status));
+          }
+        } else if (!subjects.isEmpty()) {
+          write(i, "done, inode " + entry.getAttributes().getInode());
+        }
+      }
+    }
+
+    private void write(int subject, String result) {
+      String method = getMethodDescriptor().getFullMethodName();
+      String action = subject < subjects.size() ? method + ' ' + subjects.get(subject) : method;
+      record(principal, action, RemoteAddressInterceptor.of(delegate()), result);
+    }
+
+    private static boolean isDenied(Status status) {
+      return status.getCode() == Status.Code.PERMISSION_DENIED
+          || status.getCode() == Status.Code.UNAUTHENTICATED;
+    }
+
+    private static String failure(Status status) {
+      return (isDenied(status) ? "denied: " : "failed: ")
+          + Optional.ofNullable(status.getDescription()).orElse(status.getCode().name());
     }
   }
 }

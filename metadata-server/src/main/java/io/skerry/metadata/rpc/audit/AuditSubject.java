@@ -3,7 +3,10 @@ package io.skerry.metadata.rpc.audit;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.skerry.proto.rpc.AclEntry;
+import io.skerry.proto.rpc.ApplyBatchRequest;
 import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.EntryAttributesInfo;
+import io.skerry.proto.rpc.ExtendedAttributeInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.RequestId;
 import java.util.ArrayList;
@@ -48,6 +51,13 @@ final class AuditSubject {
                     && field.getMessageType().equals(RequestId.getDescriptor()));
   }
 
+  /// Returns one subject for each entry of a batch, or the only subject of another request.
+  static List<String> all(Message request) {
+    return request instanceof ApplyBatchRequest batch && batch.getEntriesCount() > 0
+        ? batch.getEntriesList().stream().limit(MAX_VALUES).map(AuditSubject::of).toList()
+        : List.of(of(request));
+  }
+
   /// Returns text such as `source=/demo/a target=/demo/#17/b`, where `#17` is an inode ID.
   static String of(Message request) {
     List<String> pairs = new ArrayList<>();
@@ -70,6 +80,8 @@ final class AuditSubject {
           Optional.of(
               "%s:%s:%d"
                   .formatted(entry.getTag(), escape(entry.getName()), entry.getPermissions()));
+      case EntryAttributesInfo attributes -> Optional.of('{' + of(attributes) + '}');
+      case ExtendedAttributeInfo xattr -> Optional.of(escape(xattr.getName()));
       case Boolean flag -> Optional.of(flag.toString());
       case Integer mode when field.equals("mode") -> Optional.of("0" + Integer.toOctalString(mode));
       case String _, Number _ when LOGGED_FIELDS.contains(field) ->

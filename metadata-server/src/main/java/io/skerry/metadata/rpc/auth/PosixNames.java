@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.auth;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -34,6 +35,9 @@ public final class PosixNames {
     }
     return resolver
         .find(lookup)
-        .orElseThrow(() -> RpcException.invalid("unknown " + kind + " \"" + name + '"'));
+        .orElseThrow(
+            () ->
+                RpcException.invalid(
+                    "unknown " + kind + " \"" + RequestMapper.sanitize(name) + '"'));
   }
 }

@@ -12,6 +12,7 @@ import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
@@ -20,6 +21,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.InlineCapacity;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -58,6 +60,7 @@ public final class ContentCalls {
   private static final int MAX_COMMIT_CHUNKS = 2_048;
 
   private final RequestResolver resolver;
+  private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
   private final KeyRing keys;
@@ -67,6 +70,7 @@ public final class ContentCalls {
 
   public ContentCalls(HandlerDependencies shared) {
     this.resolver = shared.resolver();
+    this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.files = new FileCalls(shared);
     this.keys = shared.keys();
@@ -96,7 +100,11 @@ public final class ContentCalls {
     if (request.getChunks() != 0) {
       throw RpcException.invalid("cannot allocate chunks when creating a file with initial data");
     }
-    InitialFileData content = request.getInitialData();
+    return initialData(id, request.getInitialData(), location);
+  }
+
+  CreateFile.Content initialData(
+      RequestId id, InitialFileData content, RequestResolver.Location location) {
     return new CreateFile.Content(
         id.getSession(),
         content.getKey(),
@@ -141,7 +149,8 @@ public final class ContentCalls {
     Caller caller = resolver.caller();
     boolean small = request.getInlineEligible() || request.getKeys() > 0;
     AllocationRequest allocation =
-        allocationRequest(request.getId(), request.getChunks(), request.getAvoidNodesList(), small);
+        allocationRequest(request.getId(), request.getChunks(), request.getAvoidNodesList(), small)
+            .withInlineCount(inlineFiles(request, location));
     Namespace namespace = location.namespace();
     List<WrappedKey> newKeys =
         Stream.generate(() -> keys.newFileKey(namespace))
@@ -158,6 +167,16 @@ public final class ContentCalls {
               replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
           return replies.allocation(view, location, allocated, applied.outcome().ids()).build();
         });
+  }
+
+  private int inlineFiles(AllocateChunksRequest request, RequestResolver.Location location) {
+    if (request.getFileBytesCount() == 0) {
+      return 0;
+    }
+    InlineCapacity capacity = location.inlineCapacity();
+    Namespace.Policy policy = location.namespace().policy();
+    int limit = calls.readApplied(location.replica(), view -> capacity.maxFileBytes(view, policy));
+    return (int) request.getFileBytesList().stream().filter(bytes -> bytes <= limit).count();
   }
 
   void commitFile(CommitFileRequest request, Responses.PendingCall<StatReply> call) {

@@ -60,7 +60,7 @@ final class FileCalls {
           "the files are in different namespaces: "
               + first.getNamespace()
               + " and "
-              + other.getNamespace());
+              + RequestMapper.sanitize(other.getNamespace()));
     }
     return target(other, resolved.location(), resolved.caller());
   }

@@ -58,6 +58,7 @@ public final class NamespaceHandlers implements BindableService {
   private final FileCalls files;
   private final ContentCalls content;
   private final StagingCalls staging;
+  private final BatchCalls batches;
   private final ReadCalls readCalls;
   private final MetadataReads lookups;
   private final TreeRemovals removals;
@@ -69,6 +70,7 @@ public final class NamespaceHandlers implements BindableService {
     this.files = new FileCalls(shared);
     this.content = new ContentCalls(shared);
     this.staging = new StagingCalls(shared, content);
+    this.batches = new BatchCalls(shared, content);
     this.readCalls = new ReadCalls(shared);
     this.lookups = new MetadataReads(resolver, files, calls);
     this.removals = new TreeRemovals(calls, mutations);
@@ -94,6 +96,7 @@ public final class NamespaceHandlers implements BindableService {
         .async(NamespaceServiceGrpc.getRenameMethod(), this::rename)
         .async(NamespaceServiceGrpc.getCreateHardLinkMethod(), this::createHardLink)
         .async(NamespaceServiceGrpc.getCreateSpecialFileMethod(), this::createSpecialFile)
+        .async(NamespaceServiceGrpc.getApplyBatchMethod(), batches::apply)
         .async(NamespaceServiceGrpc.getPunchHoleMethod(), this::punchHole)
         .async(NamespaceServiceGrpc.getCreateFileMethod(), content::createFile)
         .async(NamespaceServiceGrpc.getOpenForWriteMethod(), content::openForWrite)

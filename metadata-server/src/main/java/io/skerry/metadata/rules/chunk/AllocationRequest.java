@@ -10,13 +10,15 @@ import java.util.List;
 /// @param mapVersion the root group's cluster map version as known to the leader; a lack of nodes
 ///   is retryable while the data group's map is older
 /// @param allowInline whether the writer accepts chunks that can only be stored inline
+/// @param inlineCount how many of the leading chunks are for inline data and need no placement
 public record AllocationRequest(
     long session,
     int count,
     long seed,
     List<Integer> avoidNodes,
     long mapVersion,
-    boolean allowInline) {
+    boolean allowInline,
+    int inlineCount) {
   public AllocationRequest {
     avoidNodes = List.copyOf(avoidNodes);
   }
@@ -25,5 +27,21 @@ public record AllocationRequest(
   public AllocationRequest(
       long session, int count, long seed, List<Integer> avoidNodes, long mapVersion) {
     this(session, count, seed, avoidNodes, mapVersion, /* allowInline= */ false);
+  }
+
+  /// Creates a request that places every chunk if possible.
+  public AllocationRequest(
+      long session,
+      int count,
+      long seed,
+      List<Integer> avoidNodes,
+      long mapVersion,
+      boolean allowInline) {
+    this(session, count, seed, avoidNodes, mapVersion, allowInline, 0);
+  }
+
+  public AllocationRequest withInlineCount(int changed) {
+    return new AllocationRequest(
+        session, count, seed, avoidNodes, mapVersion, allowInline, changed);
   }
 }

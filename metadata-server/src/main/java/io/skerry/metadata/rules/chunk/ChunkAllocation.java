@@ -54,7 +54,10 @@ public final class ChunkAllocation {
         Placement.candidates(state.clusterMap(), namespaceRow.policy(), request.avoidNodes());
     List<ChunkId> chunks = new ArrayList<>(request.count());
     for (int i = 0; i < request.count(); i++) {
-      Optional<PlacementGroup> group = Placement.pick(candidates, request.seed() + i);
+      Optional<PlacementGroup> group =
+          i < request.inlineCount() && namespaceRow.policy().inlineBytes() > 0
+              ? Optional.empty()
+              : Placement.pick(candidates, request.seed() + i);
       if (group.isEmpty() && !(request.allowInline() && namespaceRow.policy().inlineBytes() > 0)) {
         throw placementFailure(namespaceRow.policy(), request);
       }

@@ -136,13 +136,14 @@ public final class ContentCalls {
   }
 
   /// @param session the session that owns the chunks
-  private record Allocated(long session, AllocateChunksReply reply) {
-    List<LocatedChunk> chunks() {
+  public record Allocated(long session, AllocateChunksReply reply) {
+    public List<LocatedChunk> chunks() {
       return LocatedChunk.of(session, reply.getGrantsList(), reply.getNodesList());
     }
   }
 
-  private Allocated allocate(RemotePath path, AllocateChunksRequest.Builder request)
+  /// @param request the request without its ID and namespace
+  public Allocated allocate(RemotePath path, AllocateChunksRequest.Builder request)
       throws SkerryException {
     AtomicLong session = new AtomicLong();
     AllocateChunksReply reply =

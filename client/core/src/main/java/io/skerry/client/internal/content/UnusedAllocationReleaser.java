@@ -58,8 +58,12 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
   public synchronized void addKey(String namespace, WriteHandle handle) {
     handle.chunks().stream()
         .findFirst()
-        .ifPresent(
-            chunk -> request(new SessionKey(namespace, chunk.session())).addKeys(handle.keyId()));
+        .ifPresent(chunk -> addKey(namespace, chunk.session(), handle.keyId()));
+  }
+
+  /// Queues a key for release. Harmless if a file was in fact created with it.
+  public synchronized void addKey(String namespace, long session, long key) {
+    request(new SessionKey(namespace, session)).addKeys(key);
   }
 
   private ReleaseAllocationsRequest.Builder request(SessionKey owner) {

@@ -2,6 +2,8 @@ package io.skerry.client.internal.namespace;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.AclEntry;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.LinkPolicy;
@@ -19,7 +21,10 @@ import io.skerry.proto.rpc.SetAclRequest;
 import io.skerry.proto.rpc.SetExtendedAttributeRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /// Implements [FileAttributes] with metadata requests.
 public final class AttributeCalls implements FileAttributes {
@@ -133,6 +138,32 @@ public final class AttributeCalls implements FileAttributes {
   @Override
   public void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException {
     setAcl(parse(path), /* defaultAcl= */ true, entries);
+  }
+
+  @Override
+  public List<Optional<SkerryException>> setAll(List<Map.Entry<String, EntryAttributes>> changes) {
+    List<Optional<SkerryException>> failures =
+        new ArrayList<>(Collections.nCopies(changes.size(), Optional.empty()));
+    BatchSender sender = new BatchSender(calls);
+    int next = 0;
+    for (Map.Entry<String, EntryAttributes> change : changes) {
+      int index = next++;
+      try {
+        RemotePath path = parse(change.getKey());
+        sender.add(
+            path,
+            BatchSender.entry(path, change.getValue()).build(),
+            outcome -> {
+              if (outcome instanceof CreateOutcome.Failed failed) {
+                failures.set(index, Optional.of(failed.failure()));
+              }
+            });
+      } catch (SkerryException e) {
+        failures.set(index, Optional.of(e));
+      }
+    }
+    sender.flush();
+    return failures;
   }
 
   private static RemotePath parse(String path) throws SkerryException {

@@ -12,6 +12,7 @@ import io.grpc.stub.MetadataUtils;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -24,8 +25,11 @@ public final class MetadataCaller {
 
   private static final String NAMESPACE_SERVICE = NamespaceServiceGrpc.SERVICE_NAME;
 
-  /// Not multiplexed, because its large responses would cause head-of-line blocking.
-  private static final String LIST = NamespaceServiceGrpc.getListMethod().getFullMethodName();
+  /// Not multiplexed, because their large messages would cause head-of-line blocking.
+  private static final Set<String> BULK_METHODS =
+      Set.of(
+          NamespaceServiceGrpc.getListMethod().getFullMethodName(),
+          NamespaceServiceGrpc.getApplyBatchMethod().getFullMethodName());
 
   private final ManagedChannel channel;
   private final Executor loop;
@@ -73,7 +77,7 @@ public final class MetadataCaller {
 
   private static boolean isMultiplexed(MethodDescriptor<?, ?> method) {
     return NAMESPACE_SERVICE.equals(method.getServiceName())
-        && !LIST.equals(method.getFullMethodName());
+        && !BULK_METHODS.contains(method.getFullMethodName());
   }
 
   private synchronized RpcMultiplexer multiplexer() {

@@ -85,7 +85,8 @@ final class ChunkPipeline {
     return chunk.memory().isReserved() ? chunk.tryGrow() : chunk.growWithin(MEMORY_WAIT_MILLIS);
   }
 
-  private void finishFilling() throws SkerryException, InterruptedException {
+  /// Sends the rest of the current chunk without waiting for its receipts.
+  void finishFilling() throws SkerryException, InterruptedException {
     if (filling.isPresent()) {
       end(filling.get());
       awaitUploading();

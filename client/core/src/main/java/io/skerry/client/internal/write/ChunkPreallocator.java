@@ -113,6 +113,12 @@ public final class ChunkPreallocator {
     uncommittedSession = 0;
   }
 
+  /// Releases the chunks that were never handed out.
+  void releaseUnused() {
+    ready.forEach(chunk -> context.allocationReleaser().add(path.namespace(), chunk));
+    ready.clear();
+  }
+
   /// Returns unused chunks to the spare pool when the writer closes.
   void recycleUnused() {
     context.calls().recycleChunks(path, ready);

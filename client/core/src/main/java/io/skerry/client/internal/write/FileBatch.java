@@ -1,117 +1,256 @@
 package io.skerry.client.internal.write;
 
 import io.skerry.client.CreateOutcome;
-import io.skerry.client.SmallFile;
+import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.content.BatchWriters;
+import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
+import io.skerry.client.internal.layout.LocatedChunk;
+import io.skerry.client.internal.namespace.BatchSender;
+import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.Failures;
+import io.skerry.proto.rpc.AllocateChunksRequest;
+import io.skerry.proto.rpc.BatchEntry;
+import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
-/// Creates many files concurrently, each with one ordinary create-with-data command (ADR 0016). The
-/// calling thread allocates keys and chunks while earlier files commit.
+/// Creates many entries on the calling thread (ADR 0016). Each group of entries takes one
+/// allocation, overlapping uploads of the files that are not inline, and a few batch requests.
 public final class FileBatch {
+  private static final int MAX_UPLOADS = 32;
+
+  /// Limits a group, so that its grants are used soon after they are issued.
+  private static final long MAX_GROUP_BYTES = 16 << 20;
+
+  /// The fraction of client memory for uploads in flight, which hold plaintext and ciphertext.
+  private static final int MEMORY_DIVISOR = 8;
+
   private final DataContext context;
-  private final Map<String, HandlePool> namespaces = new HashMap<>();
+  private final BatchSender sender;
+  private final CreateOutcome[] outcomes;
 
-  private FileBatch(DataContext context) {
+  /// By namespace. Later files fail immediately instead of each waiting for a timeout.
+  private final Map<String, SkerryException> allocationFailures = new HashMap<>();
+
+  private final Map<String, SkerryException> uploadFailures = new HashMap<>();
+
+  /// @param content empty unless the entry is a regular file
+  private record Item(int index, RemotePath path, BatchEntry.Builder message, ByteBuffer content) {}
+
+  private record FileItem(Item item, BatchUpload upload) {}
+
+  private FileBatch(DataContext context, MetadataCalls calls, int entries) {
     this.context = context;
+    this.sender = new BatchSender(calls);
+    this.outcomes = new CreateOutcome[entries];
   }
 
-  /// Waits until every file is durable or has failed. An interrupt fails the files not yet started.
-  public static List<CreateOutcome> create(DataContext context, List<SmallFile> files) {
-    FileBatch batch = new FileBatch(context);
-    List<CompletableFuture<CreateOutcome>> outcomes = new ArrayList<>(files.size());
-    for (SmallFile file : files) {
+  /// Waits until every entry is durable or has failed.
+  public static List<CreateOutcome> create(
+      DataContext context, MetadataCalls calls, List<NewEntry> entries) {
+    FileBatch batch = new FileBatch(context, calls, entries.size());
+    List<Item> group = new ArrayList<>();
+    long bytes = 0;
+    for (int i = 0; i < entries.size(); i++) {
       try {
-        outcomes.add(batch.start(file, files.size() - outcomes.size()));
+        Item item = item(i, entries.get(i));
+        if (group.size() == BatchSender.MAX_ENTRIES
+            || bytes >= MAX_GROUP_BYTES
+            || (!group.isEmpty()
+                && !group.get(0).path().namespace().equals(item.path().namespace()))) {
+          batch.createGroup(group);
+          group.clear();
+          bytes = 0;
+        }
+        batch.sender.requireUsable(item.path());
+        group.add(item);
+        bytes += item.content().remaining();
       } catch (SkerryException e) {
-        outcomes.add(CompletableFuture.completedFuture(new CreateOutcome.Failed(e)));
+        batch.outcomes[i] = new CreateOutcome.Failed(e);
       }
     }
-    batch.namespaces.forEach(
-        (name, pool) ->
-            pool.ready.forEach(handle -> context.allocationReleaser().add(name, handle)));
-    return outcomes.stream().map(CompletableFuture::join).toList();
+    batch.createGroup(group);
+    return List.of(batch.outcomes);
   }
 
-  /// @param remaining number of files left in the batch, including this one
-  private CompletableFuture<CreateOutcome> start(SmallFile file, int remaining)
-      throws SkerryException {
-    RemotePath path = RemotePath.parse(file.path());
-    if (path.isClusterRoot() || path.isNamespaceRoot()) {
-      throw SkerryException.of(ErrorCode.INVALID_ARGUMENT, file.path());
+  private static Item item(int index, NewEntry entry) throws SkerryException {
+    RemotePath path = RemotePath.parseBelowRoot(entry.path());
+    BatchEntry.Builder message =
+        BatchSender.entry(path, entry.attributes()).setReplace(entry.replace());
+    if (entry.kind() instanceof NewEntry.RegularFile file) {
+      return new Item(
+          index, path, message.setData(InitialFileData.getDefaultInstance()), file.content());
+    } else if (entry.kind() instanceof NewEntry.SymbolicLink link) {
+      if (!StandardCharsets.UTF_8.newEncoder().canEncode(link.target())) {
+        throw path.failure(ErrorCode.INVALID_ARGUMENT, "the link target is not valid UTF-8");
+      }
+      message.setTarget(link.target());
+    } else if (entry.kind() instanceof NewEntry.Special special) {
+      message.setSpecialValue(special.type().number()).setDevice(special.device());
+    } else if (entry.kind() instanceof NewEntry.HardLink link) {
+      try {
+        message.setExisting(RemotePath.parseInNamespace(link.existing()).reference());
+      } catch (SkerryException e) {
+        throw path.failure(e.errorCode(), "cannot link to " + e.getMessage(), e);
+      }
+    } else {
+      message.setDirectory(true);
     }
+    return new Item(index, path, message, ByteBuffer.allocate(0));
+  }
+
+  private void createGroup(List<Item> group) {
+    attempt(group, /* allowInline= */ true);
+    List<Item> rejected = new ArrayList<>();
+    for (Item item : group) {
+      if (outcomes[item.index()] instanceof CreateOutcome.Failed failed
+          && failed.failure().errorCode() == ErrorCode.NOT_INLINE) {
+        // The policy changed or inline capacity is exhausted.
+        sender.resume(item.path().namespace());
+        outcomes[item.index()] = null;
+        rejected.add(item);
+      }
+    }
+    attempt(rejected, /* allowInline= */ false);
+  }
+
+  private void attempt(List<Item> group, boolean allowInline) {
+    List<FileItem> files =
+        allocate(group.stream().filter(item -> item.message().hasData()).toList(), allowInline);
     try {
-      if (Thread.interrupted()) {
-        throw new InterruptedException();
-      }
-      HandlePool pool = namespaces.computeIfAbsent(path.namespace(), name -> new HandlePool());
-      WriteHandle handle = pool.take(path, remaining);
-      return context.batches().start(file.content().remaining(), () -> write(path, file, handle));
-    } catch (InterruptedException e) {
-      throw Failures.interrupted(path, e);
-    }
-  }
-
-  private CreateOutcome write(RemotePath path, SmallFile file, WriteHandle handle) {
-    ContentWriter writer = ContentWriter.of(context, path, file.options(), handle);
-    ByteBuffer content = file.content();
-    try {
-      writer.write(
-          content.array(), content.arrayOffset() + content.position(), content.remaining());
-      writer.close();
-      return new CreateOutcome.Created(writer.status());
-    } catch (SkerryException e) {
-      return new CreateOutcome.Failed(e);
-    } catch (RuntimeException e) {
-      return new CreateOutcome.Failed(Failures.internal(path, e));
-    } finally {
-      writer.abort();
-    }
-  }
-
-  /// Preallocated keys and chunks for one namespace. If an allocation fails, the namespace's
-  /// remaining files fail immediately instead of each waiting for a timeout.
-  private final class HandlePool {
-    private final Deque<WriteHandle> ready = new ArrayDeque<>();
-    private Optional<SkerryException> failure = Optional.empty();
-
-    WriteHandle take(RemotePath path, int remaining) throws SkerryException {
-      while (!ready.isEmpty() && !context.preallocated().isUsable(path, ready.element())) {
-        context.allocationReleaser().add(path.namespace(), ready.remove());
-      }
-      if (ready.isEmpty() && failure.isEmpty()) {
+      upload(files);
+      for (Item item : group) {
         try {
-          int files = Math.min(remaining, BatchWriters.MAX_CONCURRENT_FILES);
-          ready.addAll(context.calls().preallocate(path, files, context.nodes().suspects()));
+          if (outcomes[item.index()] == null) {
+            sender.add(item.path(), item.message().build(), it -> outcomes[item.index()] = it);
+          }
         } catch (SkerryException e) {
-          failure = Optional.of(e);
+          fail(item, e);
         }
       }
-      if (failure.isPresent()) {
-        throw notCreated(path, failure.get());
+      sender.flush();
+    } finally {
+      for (FileItem file : files) {
+        file.upload().release(outcomes[file.item().index()] instanceof CreateOutcome.Created);
       }
-      return ready.remove();
     }
   }
 
-  /// Maps OUTCOME_UNKNOWN to UNAVAILABLE: whatever happened to the allocation, the file was not
-  /// created.
-  private static SkerryException notCreated(RemotePath path, SkerryException cause) {
-    ErrorCode code =
-        cause.errorCode() == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : cause.errorCode();
-    return path.failure(code, code.text(), cause);
+  /// Allocates a key for each file and a chunk for each that is not empty, or fails them all.
+  private List<FileItem> allocate(List<Item> files, boolean allowInline) {
+    if (files.isEmpty()) {
+      return List.of();
+    }
+    RemotePath first = files.get(0).path();
+    List<Integer> sizes =
+        files.stream().map(file -> file.content().remaining()).filter(size -> size > 0).toList();
+    var request =
+        AllocateChunksRequest.newBuilder()
+            .setKeys(files.size())
+            .setChunks(sizes.size())
+            .addAllFileBytes(allowInline ? sizes : List.of())
+            .addAllAvoidNodes(context.nodes().suspects());
+    try {
+      rethrow(allocationFailures, first);
+      ContentCalls.Allocated allocated = context.calls().allocate(first, request);
+      if (allocated.reply().getKeysCount() != files.size()) {
+        throw SkerryException.of(ErrorCode.SESSION_LOST, first.toString());
+      }
+      return assign(files, allocated, allowInline ? allocated.reply().getInlineBytes() : 0);
+    } catch (SkerryException e) {
+      allocationFailures.put(first.namespace(), e);
+      files.forEach(file -> fail(file, e));
+      return List.of();
+    }
+  }
+
+  private List<FileItem> assign(
+      List<Item> items, ContentCalls.Allocated allocated, int inlineBytes) {
+    Deque<LocatedChunk> chunks = new ArrayDeque<>(allocated.chunks());
+    List<FileItem> files = new ArrayList<>();
+    for (Item item : items) {
+      int size = item.content().remaining();
+      boolean inline = size <= inlineBytes;
+      // The chunks without storage nodes come first.
+      List<LocatedChunk> initial =
+          size == 0 || chunks.isEmpty()
+              ? List.of()
+              : List.of(inline ? chunks.removeFirst() : chunks.removeLast());
+      WriteHandle handle =
+          WriteHandle.preallocated(
+              allocated.reply().getKeys(files.size()), initial, allocated.reply());
+      files.add(
+          new FileItem(
+              item, new BatchUpload(context, item.path(), handle, allocated.session(), inline)));
+    }
+    return files;
+  }
+
+  private void upload(List<FileItem> files) {
+    Deque<FileItem> inFlight = new ArrayDeque<>();
+    long bytes = 0;
+    for (FileItem file : files) {
+      run(file, () -> file.upload().start(file.item().content()));
+      if (file.upload().isInline()) {
+        await(file);
+        continue;
+      }
+      inFlight.add(file);
+      bytes += file.item().content().remaining();
+      while (inFlight.size() >= MAX_UPLOADS || bytes > context.budget().bytes() / MEMORY_DIVISOR) {
+        bytes -= inFlight.element().item().content().remaining();
+        await(inFlight.remove());
+      }
+    }
+    inFlight.forEach(this::await);
+  }
+
+  private void await(FileItem file) {
+    run(file, () -> file.item().message().setData(file.upload().await()));
+  }
+
+  private interface UploadStep {
+    void run() throws SkerryException, InterruptedException;
+  }
+
+  /// Runs a step unless the file has already failed, and records its failure.
+  private void run(FileItem file, UploadStep step) {
+    Item item = file.item();
+    if (outcomes[item.index()] != null) {
+      return;
+    }
+    try {
+      sender.requireUsable(item.path());
+      rethrow(file.upload().isInline() ? allocationFailures : uploadFailures, item.path());
+      step.run();
+    } catch (SkerryException e) {
+      (file.upload().isInline() ? allocationFailures : uploadFailures)
+          .putIfAbsent(item.path().namespace(), e);
+      fail(item, e);
+    } catch (InterruptedException e) {
+      fail(item, Failures.interrupted(item.path(), e));
+    }
+  }
+
+  private static void rethrow(Map<String, SkerryException> failures, RemotePath path)
+      throws SkerryException {
+    SkerryException earlier = failures.get(path.namespace());
+    if (earlier != null) {
+      throw earlier;
+    }
+  }
+
+  private void fail(Item item, SkerryException cause) {
+    outcomes[item.index()] = new CreateOutcome.Failed(BatchSender.notSent(item.path(), cause));
   }
 }

@@ -1,0 +1,58 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.inode.Trash;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import java.util.Optional;
+
+/// Creates an entry together with its exact attributes. Outcome: that of `create`.
+///
+/// @param create a command that creates one entry and returns its inode ID first
+/// @param replaced the path of the entry, if a non-directory there is to be replaced as by a rename
+/// @param attributes empty for a hard link
+public record CreateEntry(
+    long nowNanos,
+    Caller caller,
+    NamespaceCommand create,
+    Optional<FileTarget> replaced,
+    Optional<ExactAttributes> attributes)
+    implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (replaced.isPresent()) {
+      PathWalk walk = new PathWalk(state, caller);
+      PathWalk.Slot slot = walk.resolveSlot(replaced.get(), ErrorCode.INVALID_ARGUMENT);
+      if (slot.entry().isPresent()) {
+        Inode old = walk.inode(slot.requireEntry());
+        if (old.isDirectory()) {
+          throw new RejectedException(
+              create instanceof MakeDirectory
+                  ? ErrorCode.ALREADY_EXISTS
+                  : ErrorCode.IS_A_DIRECTORY);
+        }
+        if (create instanceof MakeLink link
+            && walk.resolve(link.existing()).id().equals(old.id())) {
+          return Outcome.done(old.id().value());
+        }
+        Permissions.requireRemovable(state, caller, slot.directory(), old);
+        new Trash(state, nowNanos).remove(caller, slot.requireEntry(), old);
+      }
+    }
+    Outcome outcome = create.execute(state);
+    if (attributes.isPresent() && outcome instanceof Outcome.Done done) {
+      Inode inode = state.requireAccessible(create.namespace(), new InodeId(done.ids().getFirst()));
+      attributes.get().apply(state, caller, inode, nowNanos);
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,22 @@
+package io.skerry.metadata.command.fs;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.PathWalk;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+
+/// Applies exact attributes to an existing file. Outcome: the inode ID.
+public record SetExactAttributes(
+    long nowNanos, Caller caller, FileTarget target, ExactAttributes attributes)
+    implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Inode inode = new PathWalk(state, caller).resolve(target);
+    return Outcome.done(attributes.apply(state, caller, inode, nowNanos).id().value());
+  }
+}
