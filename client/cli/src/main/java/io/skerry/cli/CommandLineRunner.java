@@ -4,6 +4,7 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -33,10 +34,11 @@ public final class CommandLineRunner {
     commandLine.setExecutionExceptionHandler((failure, command, result) -> handleFailure(failure));
     try {
       int exitCode = commandLine.execute(arguments);
-      return exitCode == ExitCode.DONE && context.terminal().hasOutputError()
-          ? ExitCode.FAILED
-          : exitCode;
-    } catch (CommandLine.PicocliException e) {
+      context.terminal().flush();
+      Optional<IOException> failure = context.terminal().outputFailure();
+      failure.ifPresent(e -> context.terminal().error("write error: " + FailureReason.of(e)));
+      return exitCode == ExitCode.DONE && failure.isPresent() ? ExitCode.FAILED : exitCode;
+    } catch (CommandLine.PicocliException | Error e) {
       return handleFailure(e);
     }
   }

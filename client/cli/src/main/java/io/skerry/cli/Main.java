@@ -1,13 +1,18 @@
 package io.skerry.cli;
 
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.ExitCode;
+import java.nio.charset.StandardCharsets;
 
 /// Entry point of the `skerry` command.
 public final class Main {
+  private static final String HEAP_SPACE = "Java heap space";
+
   private Main() {}
 
   public static void main(String[] arguments) {
     CommandContext context = CommandContext.ofProcess();
+    haltOnHeapExhaustion();
     int exitCode = new CommandLineRunner(context).run(arguments);
     context.terminal().flush();
     if (Boolean.getBoolean("skerry.training")) {
@@ -16,5 +21,22 @@ public final class Main {
     }
     // Output is flushed, so skip the libraries' shutdown hooks, which take about 100 ms.
     Runtime.getRuntime().halt(exitCode);
+  }
+
+  /// Ends the process if a thread dies for lack of heap, because others may wait for it forever.
+  private static void haltOnHeapExhaustion() {
+    // Allocated in advance: the handler may be unable to.
+    byte[] message =
+        "skerry: out of memory (for a larger heap, set SKERRY_JAVA_OPTS=-Xmx1g)\n"
+            .getBytes(StandardCharsets.UTF_8);
+    Thread.setDefaultUncaughtExceptionHandler(
+        (thread, failure) -> {
+          if (failure instanceof OutOfMemoryError && HEAP_SPACE.equals(failure.getMessage())) {
+            System.err.write(message, 0, message.length);
+            Runtime.getRuntime().halt(ExitCode.FAILED);
+          }
+          System.err.print("skerry: internal error in thread " + thread.getName() + ": ");
+          failure.printStackTrace(System.err);
+        });
   }
 }

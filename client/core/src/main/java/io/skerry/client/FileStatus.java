@@ -48,6 +48,14 @@ public record FileStatus(
     boolean hasXattrs,
     long holeBytes) {
 
+  /// The unit of [#blocks], in bytes.
+  public static final int BLOCK_BYTES = 512;
+
+  /// Returns [#storedBytes] in blocks, rounded up, as `st_blocks` does on a mount.
+  public long blocks() {
+    return -Math.floorDiv(-storedBytes(), BLOCK_BYTES);
+  }
+
   /// Returns the size in bytes without holes, before replication and compression.
   public long storedBytes() {
     return size - holeBytes;

@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// The files and directories of a cluster. Thread-safe. Calls block and retry transient failures
 /// until the configured call timeout.
@@ -303,7 +304,15 @@ public interface FileSystem {
 
   /// Returns the totals of a file or directory tree, computed by the server. Symbolic links inside
   /// the tree are not followed. The result is not a snapshot if the tree changes concurrently.
-  TreeUsage usage(String path, LinkPolicy links) throws SkerryException;
+  default TreeUsage usage(String path, LinkPolicy links) throws SkerryException {
+    return usage(path, links, inode -> true);
+  }
+
+  /// Like [#usage(String, LinkPolicy)], but lets the caller count hard-linked files once.
+  ///
+  /// @param countLink called on this thread with the inode ID for each name of a file that has
+  ///   several; returns whether to count that name. For example, `new HashSet<Long>()::add`.
+  TreeUsage usage(String path, LinkPolicy links, LongPredicate countLink) throws SkerryException;
 
   /// Returns capacity, usage and quotas, like `statfs(2)`.
   ///

@@ -10,6 +10,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import java.util.Optional;
 /// @param maxEntries maximum number of entries per page
 public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int maxEntries) {
   private static final int PAGE = 256;
+  private static final int BLOCK_BYTES = 512;
 
   /// Maximum number of levels that buffer entries while a subdirectory is traversed. Deeper levels
   /// reread theirs.
@@ -32,10 +34,21 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
   ///
   /// @param files non-directories, counted once per link
   /// @param bytes total file size
+  /// @param blocks total size without holes, each file rounded up to 512-byte blocks
+  /// @param hardLinks the counted entries whose file has several names
   /// @param inaccessible directories that the caller may not list
   /// @param cursor where the next page resumes; empty after the last page
   public record Sum(
-      long files, long directories, long bytes, long inaccessible, List<Name> cursor) {}
+      long files,
+      long directories,
+      long bytes,
+      long blocks,
+      List<HardLink> hardLinks,
+      long inaccessible,
+      List<Name> cursor) {}
+
+  /// The contribution of one name of a hard-linked file to a [Sum].
+  public record HardLink(long inode, long bytes, long blocks) {}
 
   public SumTree {
     cursor = List.copyOf(cursor);
@@ -73,6 +86,8 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
   private final class Walk {
     private final StateReader state;
     private final Deque<Level> levels = new ArrayDeque<>();
+    private final List<HardLink> hardLinks = new ArrayList<>();
+    private long blocks;
     private long files;
     private long directories;
     private long bytes;
@@ -100,7 +115,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
         }
       }
       List<Name> reached = levels.stream().flatMap(level -> level.last.stream()).toList();
-      return new Sum(files, directories, bytes, inaccessible, reached);
+      return new Sum(files, directories, bytes, blocks, hardLinks, inaccessible, reached);
     }
 
     /// Rebuilds the stack from the cursor. If a component was deleted, traversal resumes at the
@@ -138,9 +153,14 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
     }
 
     private void count(Inode inode) {
+      long allocated = Math.ceilDiv(inode.size() - inode.extras().holeBytes(), BLOCK_BYTES);
+      blocks += allocated;
       if (!inode.isDirectory()) {
         files++;
         bytes += inode.size();
+        if (inode.links() > 1) {
+          hardLinks.add(new HardLink(inode.id().value(), inode.size(), allocated));
+        }
         return;
       }
       directories++;

@@ -95,6 +95,6 @@ class SumTreeTest {
   @Test
   void singleFileCanBeSummarized() throws RejectedException {
     SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).execute(fixture.store());
-    assertEquals(new SumTree.Sum(1, 0, 10, 0, List.of()), sum);
+    assertEquals(new SumTree.Sum(1, 0, 10, 0, List.of(), 0, List.of()), sum);
   }
 }

@@ -10,6 +10,7 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -116,6 +117,68 @@ class TreeCommandsTest {
     assertFailsOnce("cp", "-r", root + "/0", root + "/link/copy");
     assertEquals("0\n1\n2", cli.succeed("ls", root + "/0/copy"));
     assertFailsOnce("cp", "-r", "-f", root + "/link/1", root + "/0");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"find", "du", "ls -R", "checksum -r", "getfacl -R"})
+  void overlongBranchIsReportedAndSiblingsFollow(String command) throws IOException {
+    String half = ("/" + "d".repeat(250)).repeat(9);
+    alice.files().createDirectories(root + "/0" + half, 0755);
+    alice.files().createDirectories(root + "/tail" + half, 0755);
+    alice.files().rename(root + "/tail", root + "/0" + half + "/tail", /* replace= */ false);
+    CliRun.Result result = cli.run(List.of((command + " --json " + root).split(" ")));
+    assertEquals(1, result.exitCode());
+    assertTrue(result.err().startsWith("skerry: " + root + "/0/d"), result.err());
+    assertTrue(result.out().contains(directories.getLast()));
+    assertTrue(result.out().startsWith("[{") && result.out().endsWith("}]\n"));
+    assertFailsOnce("chmod", "-R", "700", root);
+    assertEquals(0700, alice.files().stat(files.getLast()).mode());
+    alice.files().deleteTreePermanently(root);
+  }
+
+  /// The second operand exists only after the first byte of output.
+  @ParameterizedTest
+  @ValueSource(strings = {"find", "du", "ls -R", "checksum -r", "getfacl -R", "stat"})
+  void jsonIsStreamed(String command) {
+    String late = root + "-late";
+    var out =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            if (size() == 0) {
+              cli.succeed("touch", late);
+            }
+            super.write(bytes, offset, length);
+          }
+        };
+    CliRun.Result result =
+        cli.run(List.of((command + " --json " + root + ' ' + late).split(" ")), out);
+    assertTrue(result.out().contains(",{\"path\":\"" + late), result.err());
+  }
+
+  @Test
+  void outputFailureAndHeapExhaustionPrintTheirReasons() {
+    var full =
+        new ByteArrayOutputStream() {
+          @Override
+          public void flush() throws IOException {
+            throw new IOException("No space left on device");
+          }
+        };
+    CliRun.Result result = cli.run(List.of("find", root), full);
+    assertEquals(1, result.exitCode());
+    assertEquals("skerry: write error: No space left on device\n", result.err());
+
+    var exhausted =
+        new ByteArrayOutputStream() {
+          @Override
+          public synchronized void write(byte[] bytes, int offset, int length) {
+            throw new OutOfMemoryError("Java heap space");
+          }
+        };
+    result = cli.run(List.of("find", root), exhausted);
+    assertEquals(1, result.exitCode());
+    assertTrue(result.err().startsWith("skerry: out of memory"), result.err());
   }
 
   /// Asserts that the command fails with exactly one error line, and returns its standard output.

@@ -53,7 +53,11 @@ public record CliRun(Path home) {
   }
 
   public Result run(List<String> arguments) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    return run(arguments, new ByteArrayOutputStream());
+  }
+
+  /// Runs a command with the given standard output.
+  public Result run(List<String> arguments, ByteArrayOutputStream out) {
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     CommandContext context =
         new CommandContext(

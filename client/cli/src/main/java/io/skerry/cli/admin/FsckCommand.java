@@ -5,6 +5,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.RowSpool;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -59,16 +60,18 @@ public final class FsckCommand extends Subcommand {
               + " Takes as long as a full check.")
   private String path = "";
 
-  private final List<Object> jsonFindings = new ArrayList<>();
+  private final RowSpool jsonFindings = new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES);
   private long findings;
 
   @Override
   public Integer call() throws IOException {
     Optional<RemotePath> tree =
         path.isEmpty() ? Optional.empty() : Optional.of(RemotePath.parse(path));
-    int exitCode =
-        AdminRunner.run(context(), tree.stream().toList(), skerry -> check(skerry, tree));
-    return findings == 0 ? exitCode : ExitCode.FAILED;
+    try (jsonFindings) {
+      int exitCode =
+          AdminRunner.run(context(), tree.stream().toList(), skerry -> check(skerry, tree));
+      return findings == 0 ? exitCode : ExitCode.FAILED;
+    }
   }
 
   private void check(Skerry skerry, Optional<RemotePath> tree) throws IOException {
@@ -86,7 +89,13 @@ public final class FsckCommand extends Subcommand {
       rows += skerry.cluster().fsckData(without, reporter(inside));
     }
     if (json) {
-      terminal().json(Json.object("rows", rows, "findings", jsonFindings));
+      terminal().out().print("{\"rows\":" + rows + ",\"findings\":[");
+      for (var all = jsonFindings.read(); all.hasNext(); ) {
+        terminal()
+            .out()
+            .print(terminal().sanitize(all.next().getFirst()) + (all.hasNext() ? "," : ""));
+      }
+      printLine("]}");
     } else {
       printLine(rows + " rows checked, " + findings + " problems found");
     }
@@ -115,7 +124,10 @@ public final class FsckCommand extends Subcommand {
       findings++;
       if (json) {
         jsonFindings.add(
-            Json.object("subject", finding.subject(), "description", finding.description()));
+            List.of(
+                Json.text(
+                    Json.object(
+                        "subject", finding.subject(), "description", finding.description()))));
       } else {
         printLine(finding.subject() + ": " + finding.description());
       }

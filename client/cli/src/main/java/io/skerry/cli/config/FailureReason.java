@@ -30,6 +30,8 @@ public final class FailureReason {
           local.getFile() + ": " + of(local);
       case IOException io -> of(io);
       case UncheckedIOException wrapped -> describe(cause(wrapped));
+      case OutOfMemoryError e ->
+          "out of memory: " + e.getMessage() + " (for a larger heap, set SKERRY_JAVA_OPTS=-Xmx1g)";
       default -> "internal error: " + failure;
     };
   }

@@ -6,14 +6,14 @@ import io.skerry.cli.shell.Json;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.error.SkerryException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,15 +41,9 @@ public final class ChecksumCommand extends PathCommand {
       description = "Files to checksum, or directories with -r.")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
-
   @Override
   public Integer call() {
-    int exitCode = forEachPath(paths, this::checksumPath);
-    if (json) {
-      terminal().json(results);
-    }
-    return exitCode;
+    return withJsonArray(json, () -> forEachPath(paths, this::checksumPath));
   }
 
   private void checksumPath(FileSystem files, RemotePath path) throws IOException {
@@ -76,13 +70,19 @@ public final class ChecksumCommand extends PathCommand {
   }
 
   private OrderedPrefetcher.Continuation read(FileSystem files, String path) throws IOException {
-    String digest = digest(files, path);
-    return () -> report(path, digest);
+    try {
+      String digest = digest(files, path);
+      return () -> report(path, digest);
+    } catch (SkerryException e) {
+      // If the metadata service responds, only this file's data is unreadable.
+      var _ = files.usage(path, LinkPolicy.NO_FOLLOW);
+      return () -> reportEntry(e);
+    }
   }
 
   private void report(String path, String digest) {
     if (json) {
-      results.add(Json.object("path", path, "sha256", digest));
+      printJson(Json.object("path", path, "sha256", digest));
     } else {
       printLine(digest + "  " + path);
     }

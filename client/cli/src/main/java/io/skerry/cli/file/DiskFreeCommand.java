@@ -21,8 +21,6 @@ import picocli.CommandLine.Parameters;
     header = "Show capacity and free space.",
     footer = {"  skerry df -h", "  skerry df --json /demo"})
 public final class DiskFreeCommand extends PathCommand {
-  private static final long KIB = 1024;
-
   @Option(
       names = {"-h", "--human-readable"},
       description = "Print human-readable sizes, such as 1.5G, instead of KiB.")
@@ -56,7 +54,7 @@ public final class DiskFreeCommand extends PathCommand {
       return;
     }
     for (FileStatus namespace : files.list("/")) {
-      addRow(files, namespace.name(), table);
+      runEntry(() -> addRow(files, namespace.name(), table));
     }
   }
 
@@ -88,6 +86,6 @@ public final class DiskFreeCommand extends PathCommand {
   }
 
   private String size(long bytes) {
-    return human ? Quantity.formatBytes(bytes) : Long.toString(bytes / KIB);
+    return Quantity.formatUsage(bytes, human);
   }
 }

@@ -1,21 +1,21 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
-import io.skerry.client.TreeEntry;
 import io.skerry.client.TreeUsage;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,8 +26,6 @@ import picocli.CommandLine.Parameters;
     header = "Show the size of directory trees, excluding replication.",
     footer = {"  skerry du -sh /demo", "  skerry du -h /demo/photos"})
 public final class DiskUsageCommand extends PathCommand {
-  private static final long KIB = 1024;
-
   @Option(
       names = {"-h", "--human-readable"},
       description = "Print human-readable sizes, such as 1.5M.")
@@ -40,87 +38,150 @@ public final class DiskUsageCommand extends PathCommand {
 
   @Option(
       names = {"-b", "--bytes"},
-      description = "Print bytes instead of KiB.")
+      description = "Print apparent sizes in bytes.")
   private boolean bytes;
 
-  @Option(names = "--json", description = "Print a JSON array of {path, bytes, files}.")
+  @Option(
+      names = "--apparent-size",
+      description = "Print file sizes, including holes, instead of allocated space.")
+  private boolean apparent;
+
+  @Option(
+      names = {"-l", "--count-links"},
+      description = "Count a file every time it is found, instead of once.")
+  private boolean countLinks;
+
+  @Option(
+      names = "--json",
+      description = "Print a JSON array of {path, bytes, files, allocatedBytes}.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
+  /// The inodes of the operands and hard-linked files counted so far, by namespace.
+  private final Map<String, IdSet> counted = new HashMap<>();
 
-  /// The total size and file count of a tree.
-  private record Usage(long bytes, long files) {
+  /// The real paths of the operands counted so far: `DIR/` for a directory, and one `DIR/.` for all
+  /// other operands in a directory.
+  private final NavigableSet<String> operands = new TreeSet<>();
+
+  /// The totals of a tree.
+  private record Usage(long bytes, long blocks, long files) {
     Usage plus(Usage other) {
-      return new Usage(bytes + other.bytes, files + other.files);
+      return new Usage(bytes + other.bytes, blocks + other.blocks, files + other.files);
     }
   }
 
   @Override
   public Integer call() {
-    int exitCode = forEachPath(paths, this::measure);
-    if (json) {
-      terminal().json(results);
-    }
-    return exitCode;
+    return withJsonArray(json, () -> forEachPath(paths, this::measure));
   }
 
   private void measure(FileSystem files, RemotePath path) throws IOException {
-    if (summary && !path.isRoot()) {
-      TreeUsage sum = files.usage(path.path(), LinkPolicy.NO_FOLLOW);
-      print(path.path(), new Usage(sum.bytes(), sum.files()));
-      if (sum.inaccessible() > 0) {
-        throw CommandException.of(
-            path
-                + ": total excludes directories that you cannot read ("
-                + sum.inaccessible()
-                + ")");
-      }
+    FileStatus start = files.stat(path.path());
+    String real = realPath(files, start);
+    if (!countLinks && isInsideEarlierOperand(real)) {
       return;
     }
-    FileStatus start = files.stat(path.path());
-    Usage usage =
+    String next = operands.ceiling(real);
+    boolean containsEarlierOperand = next != null && next.startsWith(real);
+    if (summary && start.isDirectory() && !path.isRoot() && !containsEarlierOperand) {
+      sumOnServer(files, start);
+    } else {
+      new TreeVisitor(this, Integer.MAX_VALUE, new Totals()).walk(files, start);
+    }
+    operands.add(
         start.isDirectory()
-            ? usage(start, files.walk(start.path(), Integer.MAX_VALUE, /* withLocations= */ false))
-            : new Usage(start.size(), 1);
-    if (!start.isDirectory() || summary) {
-      print(start.path(), usage);
+            ? real
+            : real.substring(0, real.lastIndexOf('/', real.length() - 2)) + "/.");
+    countedIn(start).add(start.inode());
+  }
+
+  /// Resolves all links but a final one, and appends a slash.
+  private static String realPath(FileSystem files, FileStatus entry) throws IOException {
+    int slash = entry.path().lastIndexOf('/');
+    String parent = slash == 0 ? "" : Operands.realPath(files, entry.path().substring(0, slash));
+    return (parent + '/' + entry.name() + '/').replace("//", "/");
+  }
+
+  private boolean isInsideEarlierOperand(String real) {
+    for (int slash = 0; slash >= 0; slash = real.indexOf('/', slash + 1)) {
+      if (operands.contains(real.substring(0, slash + 1))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private IdSet countedIn(FileStatus entry) {
+    return counted.computeIfAbsent(entry.path().split("/", 3)[1], _ -> new IdSet());
+  }
+
+  private void sumOnServer(FileSystem files, FileStatus start) throws IOException {
+    IdSet inodes = countedIn(start);
+    TreeUsage sum =
+        files.usage(start.path(), LinkPolicy.NO_FOLLOW, inode -> countLinks || inodes.add(inode));
+    print(start.path(), new Usage(sum.bytes(), sum.blocks(), sum.files()));
+    if (sum.inaccessible() > 0) {
+      // The server only counts these directories; a traversal reports their names.
+      new TreeVisitor(this, Integer.MAX_VALUE, (_, _) -> {}).walk(files, start);
+      reportEntry(
+          new IOException(
+              start.path()
+                  + ": total excludes directories that you cannot read ("
+                  + sum.inaccessible()
+                  + ")"));
     }
   }
 
-  private Usage usage(FileStatus directory, Iterator<TreeEntry> entries) throws IOException {
-    Usage sum = new Usage(0, 0);
-    while (entries.hasNext()) {
-      TreeEntry entry = entries.next();
-      FileStatus status = entry.status();
-      sum = sum.plus(status.isDirectory() ? subtreeUsage(entry) : new Usage(status.size(), 1));
-    }
-    if (!summary) {
-      print(directory.path(), sum);
-    }
-    return sum;
-  }
+  /// Sums a tree and prints its directories in post-order.
+  private final class Totals implements TreeVisitor.Visitor {
+    private final Deque<Usage> stack = new ArrayDeque<>();
 
-  /// Returns the usage of a subdirectory, or zero if it cannot be listed.
-  private Usage subtreeUsage(TreeEntry directory) throws IOException {
-    try {
-      return usage(directory.status(), directory.entries());
-    } catch (UncheckedIOException e) {
-      reportOrRethrow(FailureReason.cause(e));
-    } catch (IOException e) {
-      reportOrRethrow(e);
+    @Override
+    public boolean skip(FileStatus status) {
+      return !countLinks && countedIn(status).contains(status.inode());
     }
-    return new Usage(0, 0);
+
+    @Override
+    public void visit(FileStatus status, int depth) {
+      boolean file = !status.isDirectory();
+      if (file && status.links() > 1) {
+        countedIn(status).add(status.inode());
+      }
+      stack.push(new Usage(file ? status.size() : 0, status.blocks(), file ? 1 : 0));
+    }
+
+    @Override
+    public void leave(FileStatus status, int depth) {
+      Usage usage = stack.pop();
+      if (depth == 0 || (status.isDirectory() && !summary)) {
+        print(status.path(), usage);
+      }
+      if (depth > 0) {
+        stack.push(stack.pop().plus(usage));
+      }
+    }
   }
 
   private void print(String path, Usage usage) {
+    long allocated = usage.blocks() * FileStatus.BLOCK_BYTES;
     if (json) {
-      results.add(Json.object("path", path, "bytes", usage.bytes(), "files", usage.files()));
+      printJson(
+          Json.object(
+              "path",
+              path,
+              "bytes",
+              usage.bytes(),
+              "files",
+              usage.files(),
+              "allocatedBytes",
+              allocated));
       return;
     }
-    String size = Long.toString(bytes ? usage.bytes() : (usage.bytes() + KIB - 1) / KIB);
-    printLine((human ? Quantity.formatBytes(usage.bytes()) : size) + '\t' + path);
+    long size = apparent || bytes ? usage.bytes() : allocated;
+    printLine(
+        (bytes && !human ? Long.toString(size) : Quantity.formatUsage(size, human)) + '\t' + path);
   }
 }

@@ -9,11 +9,11 @@ import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.nio.file.PathMatcher;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -42,8 +42,10 @@ public final class FindCommand extends PathCommand {
 
   @Option(
       names = "-size",
-      paramLabel = "[+-]N[K|M|G]",
-      description = "Match sizes greater than (+), less than (-) or equal to N bytes.")
+      paramLabel = "[+-]N[c|k|M|G]",
+      description =
+          "Match sizes greater than (+), less than (-) or equal to N units,"
+              + " rounded up: bytes (c), KiB, MiB, GiB or, by default, 512-byte blocks.")
   private Optional<String> size = Optional.empty();
 
   @Option(
@@ -70,19 +72,11 @@ public final class FindCommand extends PathCommand {
   @Override
   public Integer call() {
     Predicate<FileStatus> filter = byName().and(byType()).and(bySize());
-    List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = forEachPath(paths, (files, path) -> find(files, path, filter, found));
-    if (json) {
-      terminal().json(found);
-    }
-    return exitCode;
+    return withJsonArray(
+        json, () -> forEachPath(paths, (files, path) -> find(files, path, filter)));
   }
 
-  private void find(
-      FileSystem files,
-      RemotePath path,
-      Predicate<FileStatus> filter,
-      List<Map<String, Object>> found)
+  private void find(FileSystem files, RemotePath path, Predicate<FileStatus> filter)
       throws IOException {
     TreeVisitor.Visitor print =
         (status, depth) -> {
@@ -90,7 +84,7 @@ public final class FindCommand extends PathCommand {
             return;
           }
           if (json) {
-            found.add(StatusText.json(status));
+            printJson(StatusText.json(status));
           } else {
             terminal().out().print(terminal().sanitize(status.path()) + (nul ? '\0' : '\n'));
           }
@@ -128,14 +122,23 @@ public final class FindCommand extends PathCommand {
     if (size.isEmpty()) {
       return status -> true;
     }
-    char sign = size.get().isEmpty() ? '=' : size.get().charAt(0);
-    boolean signed = sign == '+' || sign == '-';
-    String digits = signed ? size.get().substring(1) : size.get();
-    long bytes = Quantity.parseBytes(digits.replaceFirst("c$", "").replaceFirst("k$", "K"));
-    return switch (sign) {
-      case '+' -> status -> status.size() > bytes;
-      case '-' -> status -> status.size() < bytes;
-      default -> status -> status.size() == bytes;
+    Matcher parts = Pattern.compile("([+-]?)([0-9]{1,18})([bcwkKMGT]?)").matcher(size.get());
+    if (!parts.matches()) {
+      throw CommandException.usage(
+          "find: not a size: \"" + size.get() + "\"; expected [+-]N[c|k|M|G]");
+    }
+    long count = Long.parseLong(parts.group(2));
+    long unit =
+        switch (parts.group(3)) {
+          case "", "b" -> FileStatus.BLOCK_BYTES;
+          case "c" -> 1;
+          case "w" -> 2;
+          default -> Quantity.parseBytes("1" + parts.group(3));
+        };
+    return switch (parts.group(1)) {
+      case "+" -> status -> Math.ceilDiv(status.size(), unit) > count;
+      case "-" -> status -> Math.ceilDiv(status.size(), unit) < count;
+      default -> status -> Math.ceilDiv(status.size(), unit) == count;
     };
   }
 }

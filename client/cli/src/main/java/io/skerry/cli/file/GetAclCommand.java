@@ -20,36 +20,48 @@ import picocli.CommandLine.Parameters;
     header = "Show access control lists (ACLs).",
     footer = {"  skerry getfacl /demo/photos", "  skerry getfacl --json /demo/report.pdf"})
 public final class GetAclCommand extends PathCommand {
+  @Option(
+      names = {"-R", "--recursive"},
+      description = "Show directories and their contents recursively, except symbolic links.")
+  private boolean recursive;
+
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final List<Map<String, Object>> results = new ArrayList<>();
-
   @Override
   public Integer call() {
-    int exitCode = forEachPath(paths, this::show);
-    if (json) {
-      terminal().json(results);
-    }
-    return exitCode;
+    return withJsonArray(json, () -> forEachPath(paths, this::show));
   }
 
   private void show(FileSystem files, RemotePath path) throws IOException {
-    FileAcls acls = files.attributes().acl(path.path());
+    showEntry(files, path.path());
+    if (recursive) {
+      TreeVisitor.Visitor show =
+          (status, depth) -> {
+            if (depth > 0 && !status.isSymbolicLink()) {
+              showEntry(files, status.path());
+            }
+          };
+      new TreeVisitor(this, Integer.MAX_VALUE, show).walk(files, files.stat(path.path()));
+    }
+  }
+
+  private void showEntry(FileSystem files, String path) throws IOException {
+    FileAcls acls = files.attributes().acl(path);
     if (json) {
-      results.add(
+      printJson(
           Json.object(
-              "path", path.path(),
+              "path", path,
               "owner", acls.status().owner(),
               "group", acls.status().group(),
               "access", entries(acls.access()),
               "default", entries(acls.defaults())));
       return;
     }
-    printLine("# file: " + path.path());
+    printLine("# file: " + path);
     printLine("# owner: " + acls.status().owner());
     printLine("# group: " + acls.status().group());
     print("", acls.access());

@@ -7,6 +7,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
@@ -17,7 +18,9 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /// A command that applies an action to each path argument. As in coreutils, a failure on one path
@@ -27,6 +30,7 @@ abstract class PathCommand extends Subcommand {
   private static final Set<ErrorCode> PER_ENTRY_ERRORS =
       EnumSet.of(
           ErrorCode.NOT_FOUND,
+          ErrorCode.NAME_TOO_LONG,
           ErrorCode.STALE,
           ErrorCode.NOT_A_DIRECTORY,
           ErrorCode.IS_A_DIRECTORY,
@@ -49,6 +53,7 @@ abstract class PathCommand extends Subcommand {
   }
 
   private volatile int exitCode = ExitCode.DONE;
+  private boolean arrayStarted;
   private boolean severalPaths;
   private boolean stopped;
 
@@ -132,6 +137,42 @@ abstract class PathCommand extends Subcommand {
     runAll(files, pending, action);
   }
 
+  /// Runs a command that streams a JSON array if `json` is set, and returns its exit code. The
+  /// array is terminated even if the command throws.
+  int withJsonArray(boolean json, IntSupplier command) {
+    try {
+      int result = command.getAsInt();
+      if (json && !arrayStarted) {
+        printLine("[]");
+      }
+      return result;
+    } finally {
+      if (arrayStarted) {
+        printLine("]");
+      }
+    }
+  }
+
+  /// Prints the next element of the array; see [#withJsonArray].
+  void printJson(Map<String, Object> element) {
+    printJsonText(Json.text(element));
+  }
+
+  void printJsonText(String element) {
+    terminal().out().print((arrayStarted ? ',' : '[') + terminal().sanitize(element));
+    arrayStarted = true;
+  }
+
+  /// Returns whether standard output still works. A traversal stops if it does not.
+  boolean canPrint() {
+    return terminal().outputFailure().isEmpty();
+  }
+
+  /// Prints an error and sets the exit code.
+  void reportEntry(IOException failure) {
+    boolean _ = report(failure);
+  }
+
   /// Processes one tree entry and reports its failure, if any. Thread-safe.
   ///
   /// @throws IOException if the error would also affect other entries
@@ -163,7 +204,7 @@ abstract class PathCommand extends Subcommand {
         && PER_ENTRY_ERRORS.contains(remote.errorCode()))) {
       throw failure;
     }
-    boolean _ = report(failure);
+    reportEntry(failure);
   }
 
   /// Processes one path and returns whether to continue with the next.

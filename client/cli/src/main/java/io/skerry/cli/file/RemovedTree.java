@@ -1,56 +1,56 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.shell.RowSpool;
 import io.skerry.client.TrashedFile;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /// Reconstructs from the trash a tree that was deleted one entry at a time.
 final class RemovedTree {
-  private final Map<Long, List<TrashedFile>> byParent = new HashMap<>();
-  private final Deque<TrashedFile> queue = new ArrayDeque<>();
-  private final Set<String> selectedPaths = new HashSet<>();
-
   private RemovedTree() {}
 
-  /// Returns the entries to restore, parents before children. If several have the same path,
-  /// selects the newest.
+  /// Returns the IDs of the entries to restore. If several have the same path, selects the newest.
   ///
   /// @param found the trash entries at or below `path`, newest first
   /// @param path the root of the tree; if it is itself in the trash, only that inode's descendants
   ///   are selected
-  static List<TrashedFile> of(List<TrashedFile> found, String path) {
-    RemovedTree tree = new RemovedTree();
-    for (TrashedFile file : found) {
-      tree.byParent.computeIfAbsent(file.parent(), any -> new ArrayList<>()).add(file);
-    }
-    found.stream()
-        .filter(file -> file.path().equals(path))
-        .findFirst()
-        .ifPresentOrElse(
-            tree::select,
-            () -> found.stream().filter(TrashedFile::parentExists).forEach(tree::select));
-    return tree.walk();
-  }
-
-  private void select(TrashedFile file) {
-    if (selectedPaths.add(file.path())) {
-      queue.add(file);
+  static IdSet select(Stream<TrashedFile> found, String path) {
+    try (RowSpool rows =
+        new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES, Comparator.comparing(List::getFirst))) {
+      found.forEachOrdered(
+          file ->
+              rows.add(
+                  List.of(
+                      file.path(),
+                      Long.toString(file.id()),
+                      Long.toString(file.status().inode()),
+                      Long.toString(file.parent()),
+                      Boolean.toString(file.parentExists()))));
+      return selectSorted(rows.read(), path);
     }
   }
 
-  private List<TrashedFile> walk() {
-    List<TrashedFile> tree = new ArrayList<>();
-    while (!queue.isEmpty()) {
-      TrashedFile file = queue.remove();
-      tree.add(file);
-      byParent.getOrDefault(file.status().inode(), List.of()).forEach(this::select);
+  /// In path order, parents precede their children and entries with the same path are adjacent.
+  private static IdSet selectSorted(Iterator<List<String>> rows, String root) {
+    IdSet ids = new IdSet();
+    IdSet inodes = new IdSet();
+    boolean rootRemoved = false;
+    String lastSelected = "";
+    while (rows.hasNext()) {
+      List<String> row = rows.next();
+      String path = row.getFirst();
+      boolean parentSelected = inodes.contains(Long.parseLong(row.get(3)));
+      boolean parentExists = Boolean.parseBoolean(row.get(4));
+      rootRemoved |= path.equals(root);
+      if (!path.equals(lastSelected)
+          && (parentSelected || (rootRemoved ? path.equals(root) : parentExists))) {
+        ids.add(Long.parseLong(row.get(1)));
+        inodes.add(Long.parseLong(row.get(2)));
+        lastSelected = path;
+      }
     }
-    return tree;
+    return ids;
   }
 }

@@ -5,10 +5,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,7 +29,7 @@ public final class StatCommand extends PathCommand {
       description =
           "Output format: %%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u"
               + " uid, %%g gid, %%F type, %%h links, %%i inode, %%X %%Y %%Z atime, mtime and ctime"
-              + " in seconds since the epoch.")
+              + " in seconds since the epoch, %%b allocated blocks, %%B bytes per block.")
   private Optional<String> format = Optional.empty();
 
   @Option(
@@ -47,19 +45,13 @@ public final class StatCommand extends PathCommand {
 
   @Override
   public Integer call() {
-    List<Map<String, Object>> results = new ArrayList<>();
-    int exitCode = forEachPath(paths, (files, path) -> show(files, path, results));
-    if (json) {
-      terminal().json(results);
-    }
-    return exitCode;
+    return withJsonArray(json, () -> forEachPath(paths, this::show));
   }
 
-  private void show(FileSystem files, RemotePath path, List<Map<String, Object>> results)
-      throws IOException {
+  private void show(FileSystem files, RemotePath path) throws IOException {
     FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.NO_FOLLOW);
     if (json) {
-      results.add(StatusText.json(status));
+      printJson(StatusText.json(status));
     } else if (format.isPresent()) {
       printLine(formatted(format.get(), status));
     } else {
@@ -72,7 +64,11 @@ public final class StatCommand extends PathCommand {
     printLine("  File: " + status.path() + target);
     printLine(
         String.format(
-            Locale.ROOT, "  Size: %-15d Type: %s", status.size(), ModeText.typeName(status)));
+            Locale.ROOT,
+            "  Size: %-15d Blocks: %-10d Type: %s",
+            status.size(),
+            status.blocks(),
+            ModeText.typeName(status)));
     printLine(
         String.format(
             Locale.ROOT,
@@ -113,6 +109,8 @@ public final class StatCommand extends PathCommand {
     return switch (letter) {
       case 'n' -> status.path();
       case 's' -> Long.toString(status.size());
+      case 'b' -> Long.toString(status.blocks());
+      case 'B' -> Integer.toString(FileStatus.BLOCK_BYTES);
       case 'a' -> Integer.toOctalString(status.mode());
       case 'A' -> ModeText.symbolic(status);
       case 'U' -> status.owner();

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -45,39 +44,15 @@ final class StatusText {
         "linkTarget", status.linkTarget());
   }
 
-  /// Returns column-aligned lines in the style of `ls -l`.
-  ///
-  /// @param names the display name of each entry, in the same order
-  static List<String> lines(List<FileStatus> entries, List<String> names, boolean human) {
-    int links = 1;
-    int owner = 1;
-    int group = 1;
-    int size = 1;
-    for (FileStatus status : entries) {
-      links = Math.max(links, Integer.toString(status.links()).length());
-      owner = Math.max(owner, status.owner().length());
-      group = Math.max(group, status.group().length());
-      size = Math.max(size, size(status, human).length());
-    }
-    String format = "%s %" + links + "d %-" + owner + "s %-" + group + "s %" + size + "s %s %s%s";
-    Instant now = Instant.now();
-    List<String> lines = new ArrayList<>();
-    for (int i = 0; i < entries.size(); i++) {
-      FileStatus status = entries.get(i);
-      lines.add(
-          String.format(
-              Locale.ROOT,
-              format,
-              ModeText.symbolic(status) + (status.hasAcl() ? "+" : ""),
-              status.links(),
-              status.owner(),
-              status.group(),
-              size(status, human),
-              time(status.mtime(), now),
-              names.get(i),
-              status.linkTarget().map(target -> " -> " + target).orElse("")));
-    }
-    return lines;
+  /// Returns the columns of `ls -l` before the name: mode, links, owner, group, size and time.
+  static List<String> columns(FileStatus status, boolean human) {
+    return List.of(
+        ModeText.symbolic(status) + (status.hasAcl() ? "+" : ""),
+        Integer.toString(status.links()),
+        status.owner(),
+        status.group(),
+        size(status, human),
+        time(status.mtime(), Instant.now()));
   }
 
   /// Formats a time with nanoseconds and UTC offset, as `stat` does.
@@ -86,7 +61,7 @@ final class StatusText {
   }
 
   static String size(FileStatus status, boolean human) {
-    return human ? Quantity.formatBytes(status.size()) : Long.toString(status.size());
+    return human ? Quantity.formatBytesRoundedUp(status.size()) : Long.toString(status.size());
   }
 
   private static String time(Instant time, Instant now) {

@@ -5,6 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.TrashedFile;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -20,6 +21,8 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
 public final class TrashEmpty extends PathCommand {
+  private static final int BATCH_ENTRIES = 1_000;
+
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
@@ -32,9 +35,15 @@ public final class TrashEmpty extends PathCommand {
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {
-    List<TrashedFile> found = new ArrayList<>();
-    files.trash().list(path.path()).forEach(found::add);
-    long purged = files.trash().purge(path.names().getFirst(), found);
+    long purged = 0;
+    Iterator<TrashedFile> entries = files.trash().list(path.path()).iterator();
+    while (entries.hasNext()) {
+      List<TrashedFile> batch = new ArrayList<>();
+      while (batch.size() < BATCH_ENTRIES && entries.hasNext()) {
+        batch.add(entries.next());
+      }
+      purged += files.trash().purge(path.names().getFirst(), batch);
+    }
     printLine(path + ": " + purged + " permanently deleted");
   }
 }

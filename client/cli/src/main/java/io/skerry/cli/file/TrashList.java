@@ -9,9 +9,9 @@ import io.skerry.client.TrashedFile;
 import java.io.IOException;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -26,6 +26,7 @@ import picocli.CommandLine.Parameters;
       "  skerry trash list --json /demo"
     })
 public final class TrashList extends PathCommand {
+  private static final int ROWS_PER_BATCH = 10_000;
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
@@ -45,16 +46,15 @@ public final class TrashList extends PathCommand {
       description = "List entries deleted at or below these paths.")
   private List<String> paths = List.of();
 
-  private final List<TrashedFile> found = new ArrayList<>();
+  private final Table table = new Table("ID", "REMOVED", "BY", "SIZE", "PATH");
+  private long rows;
   private boolean truncated;
 
   @Override
   public Integer call() {
-    int exitCode = forEachPath(paths, this::list);
-    if (json) {
-      terminal().json(found.stream().map(TrashList::json).toList());
-    } else if (!found.isEmpty()) {
-      table().print(terminal());
+    int exitCode = withJsonArray(json, () -> forEachPath(paths, this::list));
+    if (rows > 0) {
+      table.print(terminal());
     }
     if (truncated) {
       terminal().error("output truncated; use -n to show more entries");
@@ -69,25 +69,31 @@ public final class TrashList extends PathCommand {
         truncated = true;
         return;
       }
-      found.add(file);
+      if (json) {
+        printJson(json(file));
+      } else {
+        addRow(file);
+      }
+      if (!canPrint()) {
+        return;
+      }
     }
   }
 
-  private Table table() {
-    Table table = new Table("ID", "REMOVED", "BY", "SIZE", "PATH");
-    for (TrashedFile file : found) {
-      boolean directory = file.status().isDirectory();
-      table.row(
-          file.id(),
-          TIME.format(file.removedAt()),
-          file.removedBy(),
-          directory ? "-" : Quantity.formatBytes(file.status().size()),
-          file.path() + (directory ? "/" : ""));
+  private void addRow(TrashedFile file) {
+    boolean directory = file.status().isDirectory();
+    table.row(
+        file.id(),
+        TIME.format(file.removedAt()),
+        file.removedBy(),
+        directory ? "-" : Quantity.formatBytes(file.status().size()),
+        file.path() + (directory ? "/" : ""));
+    if (++rows % ROWS_PER_BATCH == 0) {
+      table.print(terminal());
     }
-    return table;
   }
 
-  private static Object json(TrashedFile file) {
+  private static Map<String, Object> json(TrashedFile file) {
     return Json.object(
         "id", file.id(),
         "path", file.path(),

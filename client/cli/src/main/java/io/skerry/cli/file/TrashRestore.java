@@ -12,11 +12,10 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -133,25 +132,28 @@ public final class TrashRestore extends PathCommand {
   }
 
   private void restoreAll(FileSystem files, RemotePath path) throws IOException {
-    List<TrashedFile> found = new ArrayList<>();
-    Predicate<TrashedFile> filter = ageFilter();
-    for (TrashedFile file : files.trash().list(path.path())) {
-      if (filter.test(file)) {
-        found.add(file);
-      }
-    }
-    List<TrashedFile> tree = RemovedTree.of(found, path.path());
+    Stream<TrashedFile> found =
+        StreamSupport.stream(files.trash().list(path.path()).spliterator(), false);
+    IdSet tree = RemovedTree.select(found.filter(ageFilter()), path.path());
     if (tree.isEmpty()) {
       throw notInTrash(path);
     }
-    Set<Long> failedInodes = new HashSet<>();
-    for (TrashedFile file : tree) {
+    IdSet failedInodes = new IdSet();
+    long total = 0;
+    long restored = 0;
+    // A directory is deleted after its entries, so it is listed before them.
+    for (TrashedFile file : files.trash().list(path.path())) {
+      if (!tree.contains(file.id())) {
+        continue;
+      }
+      total++;
       if (failedInodes.contains(file.parent())) {
         failedInodes.add(file.status().inode()); // its parent was not restored
         continue;
       }
       try {
         printRestored(restoreInPlace(files, file));
+        restored++;
       } catch (SkerryException | CommandException e) {
         if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {
           throw remote;
@@ -162,7 +164,7 @@ public final class TrashRestore extends PathCommand {
     }
     if (!failedInodes.isEmpty()) {
       throw CommandException.of(
-          path + ": " + failedInodes.size() + " of " + tree.size() + " not restored");
+          path + ": " + (total - restored) + " of " + total + " not restored");
     }
   }
 }

@@ -1,7 +1,9 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.parallel.OrderedPrefetcher;
 import io.skerry.cli.parallel.ParallelTraversal;
 import io.skerry.cli.parallel.TaskResults;
+import io.skerry.cli.shell.RowSpool;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
@@ -10,20 +12,26 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/// Applies a change to the entries of a tree in parallel.
+/// Applies a change to the entries of a tree in parallel, one level at a time.
 ///
 /// A directory is changed before it is listed, because the change may grant access to it. Symbolic
 /// links are never followed, even if an attacker swaps one in during the traversal to redirect an
 /// administrator's change.
 final class TreeChange {
+  private static final int LEVEL_MEMORY_BYTES = 8 << 20;
   private static final int HELPER_THREADS = 31;
+
+  /// Each holds up to two pages of a listing in memory.
+  private static final int LISTING_THREADS = 11;
 
   private final PathCommand command;
   private final FileSystem files;
   private final Change change;
   private final ParallelTraversal traversal = new ParallelTraversal(HELPER_THREADS);
+  private final ParallelTraversal listings = new ParallelTraversal(LISTING_THREADS);
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
 
   /// The change to one entry. May run on any thread.
@@ -47,26 +55,56 @@ final class TreeChange {
       change.apply(start.path(), start);
       return;
     }
-    visit(start);
+    RowSpool level = new RowSpool(LEVEL_MEMORY_BYTES);
     try {
-      traversal.drain();
+      apply(start, level);
+      for (boolean more = true; more; ) {
+        try (RowSpool parents = level) {
+          level = new RowSpool(LEVEL_MEMORY_BYTES);
+          Iterator<List<String>> directories = parents.read();
+          more = directories.hasNext();
+          changeLevel(directories, level);
+        }
+      }
       outcome.complete(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       outcome.completeExceptionally(new InterruptedIOException("interrupted"));
+    } finally {
+      level.close();
     }
     TaskResults.await(outcome);
   }
 
-  private void visit(FileStatus status) {
+  /// Changes the entries of the directories and adds their subdirectories to `next`.
+  private void changeLevel(Iterator<List<String>> directories, RowSpool next)
+      throws InterruptedException {
+    while (!outcome.isDone() && directories.hasNext()) {
+      String directory = directories.next().getFirst();
+      listings.run(() -> attempt(() -> changeEntries(directory, next)));
+    }
+    listings.drain();
+    traversal.drain();
+  }
+
+  private void changeEntries(String directory, RowSpool next) throws IOException {
+    Iterator<FileStatus> entries = files.list(directory).iterator();
+    while (!outcome.isDone() && entries.hasNext()) {
+      FileStatus entry = entries.next();
+      traversal.run(() -> attempt(() -> apply(entry, next)));
+    }
+  }
+
+  private void attempt(OrderedPrefetcher.Continuation step) {
     try {
-      command.runEntry(() -> changeAll(PinnedPath.of(status), status));
+      command.runEntry(step);
     } catch (IOException | RuntimeException | Error e) {
       outcome.completeExceptionally(e);
     }
   }
 
-  private void changeAll(String path, FileStatus status) throws IOException {
+  private void apply(FileStatus status, RowSpool next) throws IOException {
+    String path = PinnedPath.of(status);
     try {
       change.apply(path, status);
     } catch (SkerryException e) {
@@ -76,11 +114,7 @@ final class TreeChange {
       command.reportOrRethrow(e); // another user's directory may contain the caller's files
     }
     if (status.isDirectory()) {
-      Iterator<FileStatus> entries = files.list(path).iterator();
-      while (!outcome.isDone() && entries.hasNext()) {
-        FileStatus entry = entries.next();
-        traversal.run(() -> visit(entry));
-      }
+      next.add(List.of(path));
     }
   }
 }

@@ -12,7 +12,7 @@ public final class Quantity {
 
   private Quantity() {}
 
-  /// Formats a size as `ls -h` does: 0, 512, 1.5K, 20M.
+  /// Formats a size rounded to the nearest value: 0, 512, 1.5K, 20M.
   public static String formatBytes(long bytes) {
     if (bytes < UNIT) {
       return Long.toString(bytes);
@@ -26,6 +26,21 @@ public final class Quantity {
     return value < 9.95
         ? String.format(Locale.ROOT, "%.1f%c", value, UNITS.charAt(unit))
         : String.format(Locale.ROOT, "%.0f%c", value, UNITS.charAt(unit));
+  }
+
+  /// Formats a size rounded up, as `ls -h`, `du -h` and `df -h` do: 1025 is 1.1K.
+  public static String formatBytesRoundedUp(long bytes) {
+    double unit = 1;
+    while (bytes / unit >= UNIT) {
+      unit *= UNIT;
+    }
+    int steps = bytes / unit < 10 ? 10 : 1;
+    return formatBytes((long) (Math.ceil(bytes / unit * steps) / steps * unit));
+  }
+
+  /// Formats a size rounded up, in KiB or as [#formatBytesRoundedUp] does.
+  public static String formatUsage(long bytes, boolean human) {
+    return human ? formatBytesRoundedUp(bytes) : Long.toString(Math.ceilDiv(bytes, (long) UNIT));
   }
 
   /// Parses a size such as `10`, `4K`, `1.5M` or `2GiB`.

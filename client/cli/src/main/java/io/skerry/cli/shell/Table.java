@@ -6,8 +6,10 @@ import java.util.List;
 /// Prints rows of text in aligned columns.
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
+  private final int[] widths;
 
   public Table(String... headings) {
+    widths = new int[headings.length];
     rows.add(List.of(headings));
   }
 
@@ -20,8 +22,8 @@ public final class Table {
     return this;
   }
 
+  /// Prints the rows added since the last call. Columns never become narrower.
   public void print(Terminal terminal) {
-    int[] widths = new int[rows.getFirst().size()];
     for (List<String> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         widths[i] = Math.max(widths[i], row.get(i).length());
@@ -34,5 +36,6 @@ public final class Table {
       }
       terminal.line(line.toString().stripTrailing());
     }
+    rows.clear();
   }
 }

@@ -3,9 +3,11 @@ package io.skerry.cli.shell;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 
 /// Command output: data goes to standard output and diagnostics to standard error. Always uses
 /// UTF-8, the encoding of file names, regardless of the locale.
@@ -15,9 +17,10 @@ public final class Terminal {
   private final PrintStream out;
   private final PrintStream err;
   private final boolean interactive;
+  private volatile Optional<IOException> outputFailure = Optional.empty();
 
   public Terminal(OutputStream out, OutputStream err, boolean interactive) {
-    this.out = new PrintStream(out, false, StandardCharsets.UTF_8);
+    this.out = new PrintStream(new FailureRecorder(out), false, StandardCharsets.UTF_8);
     this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
     this.interactive = interactive;
   }
@@ -93,8 +96,47 @@ public final class Terminal {
     return out.checkError();
   }
 
+  /// Returns why writing to standard output failed. Unlike [#hasOutputError], does not flush.
+  public Optional<IOException> outputFailure() {
+    return outputFailure;
+  }
+
   /// Returns whether the output is a TTY.
   public boolean isInteractive() {
     return interactive;
+  }
+
+  /// Records the exceptions that [PrintStream] discards.
+  private final class FailureRecorder extends OutputStream {
+    private final OutputStream target;
+
+    FailureRecorder(OutputStream target) {
+      this.target = target;
+    }
+
+    @Override
+    public void write(int b) throws IOException {
+      write(new byte[] {(byte) b}, 0, 1);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+      try {
+        target.write(bytes, offset, length);
+      } catch (IOException e) {
+        outputFailure = Optional.of(e);
+        throw e;
+      }
+    }
+
+    @Override
+    public void flush() throws IOException {
+      try {
+        target.flush();
+      } catch (IOException e) {
+        outputFailure = Optional.of(e);
+        throw e;
+      }
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RemovedTreeTest {
@@ -41,7 +42,8 @@ class RemovedTreeTest {
   }
 
   private static List<Long> restored(String path, TrashedFile... entries) {
-    return RemovedTree.of(List.of(entries), path).stream().map(TrashedFile::id).toList();
+    IdSet ids = RemovedTree.select(Stream.of(entries), path);
+    return Stream.of(entries).map(TrashedFile::id).filter(ids::contains).toList();
   }
 
   @Test

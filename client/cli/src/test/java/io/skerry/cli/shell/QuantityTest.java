@@ -39,4 +39,18 @@ class QuantityTest {
   void rejectsInvalidDuration(String text) {
     assertThrows(CommandException.class, () -> Quantity.parseDuration(text));
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "0,0",
+    "1023,1023",
+    "1024,1.0K",
+    "1025,1.1K",
+    "10239,10K",
+    "10241,11K",
+    "1048575,1.0M"
+  })
+  void roundsUpLikeCoreutils(long bytes, String text) {
+    assertEquals(text, Quantity.formatBytesRoundedUp(bytes));
+  }
 }

@@ -78,9 +78,11 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 
 /// Implements the file API: parses paths, sends namespace operations to the metadata servers and
 /// opens readers and writers. No server stores "/"; it is built from the list of namespaces.
@@ -155,7 +157,7 @@ final class RemoteFileSystem implements FileSystem {
   private DirectoryPage list(RemotePath directory, String after, boolean namesOnly)
       throws SkerryException {
     if (directory.isClusterRoot()) {
-      return listNamespaces();
+      return listNamespaces(after);
     }
     ListRequest request =
         DirectoryPage.request(directory, after).setLimit(PAGE_SIZE).setNamesOnly(namesOnly).build();
@@ -163,7 +165,7 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   /// Lists the namespaces that the caller may access.
-  private DirectoryPage listNamespaces() throws SkerryException {
+  private DirectoryPage listNamespaces(String after) throws SkerryException {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
       try {
@@ -174,6 +176,8 @@ final class RemoteFileSystem implements FileSystem {
         }
       }
     }
+    roots.removeIf(root -> root.name().compareTo(after) <= 0);
+    roots.sort(Comparator.comparing(FileStatus::name));
     return new DirectoryPage(roots, false, "");
   }
 
@@ -577,10 +581,11 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public TreeUsage usage(String path, LinkPolicy links) throws SkerryException {
+  public TreeUsage usage(String path, LinkPolicy links, LongPredicate countLink)
+      throws SkerryException {
     RemotePath tree = parseInNamespace(path);
     var request = SummarizeTreeRequest.newBuilder().setTree(tree.reference(links));
-    TreeUsage sum = new TreeUsage(0, 0, 0, 0);
+    TreeUsage sum = new TreeUsage(0, 0, 0, 0, 0);
     SummarizeTreeReply reply;
     do {
       reply = calls.query(tree, NamespaceServiceGrpc.getSummarizeTreeMethod(), request.build());
@@ -589,7 +594,19 @@ final class RemoteFileSystem implements FileSystem {
               sum.files() + reply.getFiles(),
               sum.directories() + reply.getDirectories(),
               sum.bytes() + reply.getBytes(),
+              sum.blocks() + reply.getBlocks(),
               sum.inaccessible() + reply.getUnreadableDirectories());
+      for (SummarizeTreeReply.HardLink link : reply.getHardLinksList()) {
+        if (!countLink.test(link.getInode())) {
+          sum =
+              new TreeUsage(
+                  sum.files() - 1,
+                  sum.directories(),
+                  sum.bytes() - link.getBytes(),
+                  sum.blocks() - link.getBlocks(),
+                  sum.inaccessible());
+        }
+      }
       request.clearCursor().addAllCursor(reply.getCursorList());
     } while (reply.getCursorCount() > 0);
     return sum;

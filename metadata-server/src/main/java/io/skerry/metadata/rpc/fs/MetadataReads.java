@@ -136,7 +136,16 @@ final class MetadataReads {
     SumTree query =
         new SumTree(resolved.caller(), resolved.target(), resumePath, MAX_SUMMED_ENTRIES);
     SumTree.Sum sum = calls.scan(resolved.location().replica(), query::execute);
-    return SummarizeTreeReply.newBuilder()
+    SummarizeTreeReply.Builder reply = SummarizeTreeReply.newBuilder();
+    for (SumTree.HardLink link : sum.hardLinks()) {
+      reply.addHardLinks(
+          SummarizeTreeReply.HardLink.newBuilder()
+              .setInode(link.inode())
+              .setBytes(link.bytes())
+              .setBlocks(link.blocks()));
+    }
+    return reply
+        .setBlocks(sum.blocks())
         .setFiles(sum.files())
         .setDirectories(sum.directories())
         .setBytes(sum.bytes())

@@ -8,18 +8,19 @@ import io.skerry.client.internal.time.Timers;
 import java.io.UncheckedIOException;
 import java.util.ArrayDeque;
 import java.util.Arrays;
+import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NoSuchElementException;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
+import org.jspecify.annotations.Nullable;
 
 /// Prefetches the first pages of the directories that a depth-first traversal will visit next (ADR
 /// 0031). Prefetching stops when the caller stops iterating.
@@ -29,6 +30,15 @@ public final class TreeWalk {
 
   /// Soft limit on the entries and locations in prefetched pages; requests in flight may exceed it.
   static final int MAX_BUFFERED = 20_000;
+
+  /// Limit on the unvisited entries that the ancestors of a directory keep in memory. The outermost
+  /// ancestors drop theirs and fetch them again later.
+  static final int MAX_RETAINED = 40_000;
+
+  private static final int MAX_QUEUED_BYTES = 16 << 20;
+
+  /// Approximate memory of an entry without its path.
+  private static final int ENTRY_BYTES = 256;
 
   /// The traversal never waits for a free thread: it runs unstarted prefetches itself.
   public static final Executor THREADS = Timers.newPool("skerry-walk", 2 * MAX_CALLS, MAX_PAGES);
@@ -59,7 +69,7 @@ public final class TreeWalk {
   }
 
   public Iterator<TreeEntry> begin(String directory) throws SkerryException {
-    return new Entries(new long[0], directory);
+    return new Entries(null, new long[0], directory);
   }
 
   /// Advances to a position, discards earlier prefetches and returns the one for that position.
@@ -84,11 +94,20 @@ public final class TreeWalk {
         long[] child = childPosition(position, index);
         if (!prefetches.containsKey(child)) {
           queued.put(child, entry.path());
+          int bytes = ENTRY_BYTES + entry.path().length() + Long.BYTES * child.length;
+          while (queued.size() > MAX_QUEUED_BYTES / bytes) {
+            queued.pollLastEntry(); // it will be listed on demand
+          }
         }
       }
       index++;
     }
     startPrefetches();
+  }
+
+  /// Returns how many times an entry of this directory counts toward the limits.
+  private static int entryWeight(String directory) {
+    return 1 + directory.length() / ENTRY_BYTES;
   }
 
   private static long[] childPosition(long[] position, long index) {
@@ -131,7 +150,7 @@ public final class TreeWalk {
         synchronized (TreeWalk.this) {
           if (equals(prefetches.get(position))) {
             weight =
-                page.entries().size()
+                page.entries().size() * entryWeight(directory)
                     + page.locations().values().stream().mapToInt(List::size).sum();
             buffered += weight;
             queueSubdirectories(position, 0, page);
@@ -162,12 +181,14 @@ public final class TreeWalk {
   }
 
   private final class Entry implements TreeEntry {
-    private final long[] position;
+    private final Entries parent;
+    private final long index;
     private final FileStatus status;
     private final Optional<List<ContentLocation>> locations;
 
-    Entry(long[] position, FileStatus status, DirectoryPage page) {
-      this.position = position;
+    Entry(Entries parent, long index, FileStatus status, DirectoryPage page) {
+      this.parent = parent;
+      this.index = index;
       this.status = status;
       this.locations = Optional.ofNullable(page.locations().get(status.name()));
     }
@@ -184,19 +205,22 @@ public final class TreeWalk {
 
     @Override
     public Iterator<TreeEntry> entries() throws SkerryException {
-      return new Entries(position, status.path());
+      parent.trimAncestors();
+      return new Entries(parent, childPosition(parent.position, index), status.path());
     }
   }
 
   /// Iterates over one directory, with one page in memory at a time.
   private final class Entries implements Iterator<TreeEntry> {
+    private final @Nullable Entries parent;
     private final long[] position;
     private final String directory;
-    private final Queue<TreeEntry> remaining = new ArrayDeque<>();
+    private final Deque<TreeEntry> remaining = new ArrayDeque<>();
     private Optional<String> moreAfter = Optional.empty();
     private long count;
 
-    Entries(long[] position, String directory) throws SkerryException {
+    Entries(@Nullable Entries parent, long[] position, String directory) throws SkerryException {
+      this.parent = parent;
       this.position = position;
       this.directory = directory;
       // If the parent was listed again, this position may now be another directory.
@@ -205,10 +229,24 @@ public final class TreeWalk {
       addPage(fetched.isPresent() ? fetched.get() : pages.after(directory, ""));
     }
 
+    private void trimAncestors() {
+      long retained = 0;
+      for (Entries level = this; level != null; level = level.parent) {
+        if (retained > MAX_RETAINED && level.remaining.size() > 1) {
+          TreeEntry next = level.remaining.remove(); // hasNext may have promised it
+          level.count -= level.remaining.size();
+          level.remaining.clear();
+          level.remaining.add(next);
+          level.moreAfter = Optional.of(next.status().name());
+        }
+        retained += (long) level.remaining.size() * entryWeight(level.directory);
+      }
+    }
+
     private void addPage(DirectoryPage page) {
       queueSubdirectories(position, count, page);
       for (FileStatus status : page.entries()) {
-        remaining.add(new Entry(childPosition(position, count++), status, page));
+        remaining.add(new Entry(this, count++, status, page));
       }
       moreAfter = page.hasMore() ? Optional.of(page.last()) : Optional.empty();
     }

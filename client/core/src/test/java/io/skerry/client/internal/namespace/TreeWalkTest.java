@@ -101,6 +101,21 @@ final class TreeWalkTest {
     assertEquals(List.of("/0/1", "/0/1/1"), paths(entry.entries()));
   }
 
+  @Test
+  void p7OuterLevelsOfDeepWideTreeAreDroppedAndFetchedAgain() throws Exception {
+    int depth = TreeWalk.MAX_RETAINED / pageSize + 4;
+    Iterator<TreeEntry> top =
+        walk(1, queued::add, IntStream.range(0, depth).map(i -> pageSize).toArray());
+    Iterator<TreeEntry> level = top;
+    for (int i = 0; i < depth; i++) {
+      level = level.next().entries();
+    }
+    List<String> rest = new ArrayList<>();
+    top.forEachRemaining(entry -> rest.add(entry.status().name()));
+    assertEquals(IntStream.range(1, pageSize).mapToObj(String::valueOf).toList(), rest);
+    assertEquals(2, Collections.frequency(requested, ""));
+  }
+
   private void enter(Iterator<TreeEntry> entries, int count) throws SkerryException {
     for (int i = 0; i < count; i++) {
       entries.next().entries();

@@ -1,0 +1,28 @@
+package io.skerry.cli.file;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/// A sparse bitmap of IDs. Sequentially allocated IDs take about one byte each. Not thread-safe.
+final class IdSet {
+  private final Map<Long, Long> words = new HashMap<>();
+
+  /// Adds an ID and returns whether it was absent.
+  boolean add(long id) {
+    boolean absent = !contains(id);
+    words.merge(id / Long.SIZE, bit(id), (a, b) -> a | b);
+    return absent;
+  }
+
+  boolean contains(long id) {
+    return (words.getOrDefault(id / Long.SIZE, 0L) & bit(id)) != 0;
+  }
+
+  boolean isEmpty() {
+    return words.isEmpty();
+  }
+
+  private static long bit(long id) {
+    return 1L << (id % Long.SIZE);
+  }
+}
