@@ -60,24 +60,38 @@ public final class DiskFreeCommand extends PathCommand {
 
   private void addRow(FileSystem files, String namespace, Table table) throws IOException {
     SpaceStatus space = files.space(namespace);
-    long used = space.capacityBytes() - space.freeBytes();
-    long percent = space.capacityBytes() == 0 ? 0 : Math.ceilDiv(used * 100, space.capacityBytes());
+    long capacity = space.contentCapacityBytes();
+    long used = capacity - space.contentFreeBytes();
+    long percent = capacity == 0 ? 0 : Math.ceilDiv(used * 100, capacity);
     results.add(
         Json.object(
-            "namespace", namespace,
-            "capacityBytes", space.capacityBytes(),
-            "usedBytes", used,
-            "freeBytes", space.freeBytes(),
-            "replicas", space.replicas(),
-            "inodes", space.inodes(),
-            "contentBytes", space.contentBytes(),
-            "quotaBytes", space.quotaBytes(),
-            "quotaInodes", space.quotaInodes()));
+            "namespace",
+            namespace,
+            "capacityBytes",
+            space.capacityBytes(),
+            "usedBytes",
+            space.capacityBytes() - space.freeBytes(),
+            "freeBytes",
+            space.freeBytes(),
+            "contentCapacityBytes",
+            capacity,
+            "contentFreeBytes",
+            space.contentFreeBytes(),
+            "replicas",
+            space.replicas(),
+            "inodes",
+            space.inodes(),
+            "contentBytes",
+            space.contentBytes(),
+            "quotaBytes",
+            space.quotaBytes(),
+            "quotaInodes",
+            space.quotaInodes()));
     table.row(
         '/' + namespace,
-        size(space.capacityBytes()),
+        size(capacity),
         size(used),
-        size(space.freeBytes()),
+        size(space.contentFreeBytes()),
         percent + "%",
         space.replicas(),
         space.inodes(),

@@ -11,6 +11,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -207,7 +208,8 @@ public final class ListCommand extends PathCommand {
 
   private String sortKey(FileStatus entry) {
     if (byTime) {
-      return descending(entry.mtime().getEpochSecond()) + descending(entry.mtime().getNano());
+      Instant time = entry.mtime();
+      return descending(time.getEpochSecond()) + descending(time.getNano());
     }
     return bySize ? descending(entry.size()) : "";
   }
