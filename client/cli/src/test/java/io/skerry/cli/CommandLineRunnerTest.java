@@ -114,7 +114,7 @@ class CommandLineRunnerTest {
     "put onlyone, SOURCE... TARGET",
     "stat, PATH",
     "ls relative/path, not a cluster path",
-    "ls /demo/../etc, '..'",
+    "mv /demo/a, missing TARGET",
     "ls skerry:///x, missing cluster name",
     "ls http://host/x, unknown scheme",
     "chmod u+q /demo/x, invalid mode",

@@ -3,6 +3,7 @@ package io.skerry.cli.admin;
 import io.skerry.cli.admin.namespace.NamespaceSetting;
 import io.skerry.cli.admin.node.NodeUsage;
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
@@ -75,7 +76,7 @@ public final class ExplainCommand extends Subcommand {
     List<RemotePath> paths = path ? List.of(RemotePath.parse(subject)) : List.of();
     try (Skerry skerry = new Connections(context()).open(paths)) {
       if (path) {
-        explainFile(skerry, paths.getFirst());
+        explainFile(skerry, Operands.single(skerry.files(), paths.getFirst()));
       } else if (NUMBERED.matcher(subject).matches()) {
         int id = Integer.parseInt(subject.substring(subject.length() - trailingDigits(subject)));
         if (subject.startsWith("pg")) {

@@ -1,8 +1,8 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.RowSpool;
@@ -58,7 +58,7 @@ public final class FsckCommand extends Subcommand {
       description =
           "Report only on this file or tree, including its data, and on problems that have no path."
               + " Takes as long as a full check.")
-  private String path = "";
+  private Optional<String> path = Optional.empty();
 
   private final RowSpool jsonFindings = new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES);
   private long findings;
@@ -66,7 +66,7 @@ public final class FsckCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Optional<RemotePath> tree =
-        path.isEmpty() ? Optional.empty() : Optional.of(RemotePath.parse(path));
+        path.map(RemotePath::parse);
     try (jsonFindings) {
       int exitCode =
           AdminRunner.run(context(), tree.stream().toList(), skerry -> check(skerry, tree));
@@ -74,10 +74,9 @@ public final class FsckCommand extends Subcommand {
     }
   }
 
-  private void check(Skerry skerry, Optional<RemotePath> tree) throws IOException {
-    if (tree.isPresent()) {
-      requireNoSymlinks(skerry.files(), tree.get());
-    }
+  private void check(Skerry skerry, Optional<RemotePath> operand) throws IOException {
+    Optional<RemotePath> tree =
+        operand.isEmpty() ? operand : Optional.of(realPath(skerry.files(), operand.get()));
     Predicate<FsckFinding> inside = finding -> tree.isEmpty() || isInside(finding, tree.get());
     boolean dataOnly = checkData || !without.isEmpty();
     long rows = 0;
@@ -101,15 +100,9 @@ public final class FsckCommand extends Subcommand {
     }
   }
 
-  /// Rejects a path through a symbolic link. Findings use resolved paths, so none would match it.
-  private static void requireNoSymlinks(FileSystem files, RemotePath tree) throws IOException {
-    String prefix = "";
-    for (String name : tree.names()) {
-      prefix += '/' + name;
-      if (files.stat(prefix).isSymbolicLink()) {
-        throw CommandException.of(prefix + ": is a symbolic link; specify its target instead");
-      }
-    }
+  /// Findings use paths without symbolic links.
+  private static RemotePath realPath(FileSystem files, RemotePath operand) throws IOException {
+    return RemotePath.parse(Operands.realPath(files, Operands.single(files, operand).path()));
   }
 
   private static boolean isInside(FsckFinding finding, RemotePath tree) {

@@ -2,6 +2,7 @@ package io.skerry.cli.bench;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
@@ -38,11 +39,14 @@ final class BenchRun {
   private long missingReplicas;
   private boolean warming;
 
-  private BenchRun(CommandContext context, BenchOptions options, Skerry skerry) {
+  private BenchRun(CommandContext context, BenchOptions options, Skerry skerry) throws IOException {
     this.context = context;
     this.options = options;
     this.skerry = skerry;
-    this.dir = options.path().child(".bench-" + ProcessHandle.current().pid()).path();
+    this.dir =
+        Operands.resolve(skerry.files(), options.path())
+            .child(".bench-" + ProcessHandle.current().pid())
+            .path();
     this.clock = CpuClock.of(new Connections(context).local(List.of(options.path())));
   }
 

@@ -19,9 +19,11 @@ public final class Glob {
           Pattern.DOTALL);
 
   private final List<IntPredicate> tokens = new ArrayList<>();
+  private final boolean leadingDot;
 
   /// Compiles a pattern. An unclosed `[` matches itself.
   public Glob(String pattern) {
+    leadingDot = pattern.startsWith(".") || pattern.startsWith("\\.");
     Matcher bracket = BRACKET.matcher(pattern);
     int i = 0;
     while (i < pattern.length()) {
@@ -57,7 +59,13 @@ public final class Glob {
     return members;
   }
 
-  static boolean isPattern(String text) {
+  /// Like [#matches], but a leading dot must be matched explicitly, as in the shell.
+  public boolean matchesVisible(String name) {
+    return (leadingDot || !name.startsWith(".")) && matches(name);
+  }
+
+  /// Returns whether the text contains a character that is special in a pattern.
+  public static boolean isPattern(String text) {
     return text.chars().anyMatch(c -> "*?[\\".indexOf(c) >= 0);
   }
 

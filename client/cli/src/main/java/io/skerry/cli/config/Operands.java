@@ -1,5 +1,6 @@
 package io.skerry.cli.config;
 
+import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -34,11 +35,32 @@ public final class Operands {
   /// Returns the results of [#glob], each passed through [#resolve].
   public static List<RemotePath> expand(FileSystem files, RemotePath operand) throws IOException {
     List<RemotePath> paths = new ArrayList<>();
-    glob(files, operand, paths::add);
-    for (int i = 0; i < paths.size(); i++) {
-      paths.set(i, resolve(files, paths.get(i)));
+    for (RemotePath match : matches(files, List.of(operand))) {
+      paths.add(resolve(files, match));
     }
     return paths;
+  }
+
+  /// Collects the results of [#glob], for a command that creates names which might match.
+  public static List<RemotePath> matches(FileSystem files, List<RemotePath> operands)
+      throws IOException {
+    List<RemotePath> paths = new ArrayList<>();
+    for (RemotePath operand : operands) {
+      glob(files, operand, paths::add);
+    }
+    return paths;
+  }
+
+  /// Like [#expand], for a command that takes one path.
+  ///
+  /// @throws CommandException if a pattern has several matches
+  public static RemotePath single(FileSystem files, RemotePath operand) throws IOException {
+    List<RemotePath> paths = new ArrayList<>();
+    glob(files, operand, match -> paths.add(match) && paths.size() < 2);
+    if (paths.size() > 1) {
+      throw CommandException.of(operand + ": matches more than one path");
+    }
+    return resolve(files, paths.getFirst());
   }
 
   /// Streams the unresolved paths that match a pattern, in byte order of each component. A name
@@ -99,6 +121,31 @@ public final class Operands {
   /// Returns the path of an existing file without links, `.` or `..`, like `realpath -e`.
   public static String realPath(FileSystem files, String path) throws IOException {
     return real(files, resolve(files, RemotePath.parse(path))).path();
+  }
+
+  /// Returns the real path of a resolved path's directory, followed by its last component. Two
+  /// paths name the same directory entry if the results are equal.
+  public static String entryPath(FileSystem files, RemotePath path) throws IOException {
+    return path.isRoot() ? "/" : real(files, path.parent()).child(path.names().getLast()).path();
+  }
+
+  /// Returns whether following `path` ends at the directory entry of the resolved path `entry`.
+  public static boolean leadsTo(FileSystem files, RemotePath path, RemotePath entry)
+      throws IOException {
+    try {
+      return real(files, resolve(files, path)).path().equals(entryPath(files, entry));
+    } catch (SkerryException e) {
+      if (isUnreachable(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isUnreachable(SkerryException e) {
+    return ABSENT.contains(e.errorCode())
+        || e.errorCode() == ErrorCode.PERMISSION_DENIED
+        || e.errorCode() == ErrorCode.NAME_TOO_LONG;
   }
 
   /// Returns the attributes of a resolved path, or empty if it refers to no file.
@@ -182,7 +229,7 @@ public final class Operands {
           emit(path);
         }
       } catch (SkerryException e) {
-        if (!ABSENT.contains(e.errorCode()) && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+        if (!isUnreachable(e)) {
           throw e;
         }
       } catch (UncheckedIOException e) {
@@ -197,13 +244,11 @@ public final class Operands {
         return;
       }
       Glob glob = new Glob(name);
-      boolean hidden = name.startsWith(".") || name.startsWith("\\.");
       boolean last =
           directory.names().size() + 1 == operand.names().size() && !operand.trailingSlash();
       for (FileStatus entry : files.listNames(resolve(files, directory).path())) {
         if ((last || entry.isDirectory() || entry.isSymbolicLink())
-            && (hidden || !entry.name().startsWith("."))
-            && glob.matches(entry.name())) {
+            && glob.matchesVisible(entry.name())) {
           visit(directory.child(entry.name()), true);
         }
         if (stopped) {

@@ -32,8 +32,8 @@ public final class DirectoryOption {
   public static LocalCluster cluster(CommandContext context, Optional<String> directory) {
     Path dir =
         directory
-            .map(context::localPath)
-            .or(() -> context.variable("SKERRY_DIR").map(context::localPath))
+            .map(context::normalizedPath)
+            .or(() -> context.variable("SKERRY_DIR").map(context::normalizedPath))
             .or(() -> LocalClusterFile.of(context.processEnvironment()).map(LocalClusterFile::dir))
             .orElseGet(() -> inWorkingDirectory(context));
     return new LocalCluster(new LocalLayout(dir));

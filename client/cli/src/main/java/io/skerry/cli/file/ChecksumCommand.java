@@ -1,5 +1,7 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
+import java.nio.file.Files;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.parallel.OrderedPrefetcher;
 import io.skerry.cli.shell.Json;
@@ -48,7 +50,7 @@ public final class ChecksumCommand extends PathCommand {
 
   private void checksumPath(FileSystem files, RemotePath path) throws IOException {
     if (recursive) {
-      FileStatus start = files.stat(path.path());
+      FileStatus start = Operands.referent(files, path);
       if (start.isDirectory()) {
         checksumTree(files, start);
         return;

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.SpaceStatus;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,6 +51,9 @@ public final class DiskFreeCommand extends PathCommand {
 
   private void measure(FileSystem files, RemotePath path, Table table) throws IOException {
     if (!path.isRoot()) {
+      if (!path.isNamespaceRoot()) {
+        files.stat(path.path(), LinkPolicy.FOLLOW); // a missing file is an error
+      }
       addRow(files, path.names().getFirst(), table);
       return;
     }

@@ -59,25 +59,29 @@ abstract class PathCommand extends Subcommand {
 
   /// Runs the action on each path and returns the exit code.
   int forEachPath(List<String> paths, Action action) {
-    return forEachPath(paths, List.of(), action);
-  }
-
-  /// Runs the action on each path and returns the exit code.
-  ///
-  /// @param others the command's other path arguments, which must be in the same cluster
-  int forEachPath(List<String> paths, List<String> others, Action action) {
     return forEachMatch(
-        paths, others, (files, path) -> action.accept(files, Operands.resolve(files, path)));
+        paths, (files, path) -> action.accept(files, Operands.resolve(files, path)));
   }
 
   /// Like [#forEachPath], which expands patterns too, but leaves [Operands#resolve] to the action.
-  int forEachMatch(List<String> paths, List<String> others, Action action) {
+  int forEachMatch(List<String> paths, Action action) {
     severalPaths = paths.size() > 1;
     return connect(
         paths,
-        others,
+        List.of(),
         (files, operands) ->
             runAll(files, operands, (_, operand) -> runMatches(files, operand, action)));
+  }
+
+  /// Like [#forEachPath], for operands that name entries of the trash.
+  int forEachDeleted(List<String> paths, List<String> others, Action action) {
+    Action expand =
+        (files, operand) -> {
+          List<RemotePath> matches = TrashOperands.expand(files, operand);
+          severalPaths = paths.size() > 1 || matches.size() > 1;
+          runAll(files, matches, action);
+        };
+    return connect(paths, others, (files, operands) -> runAll(files, operands, expand));
   }
 
   /// Returns whether there is more than one operand after expansion. Valid inside an action.
@@ -87,6 +91,8 @@ abstract class PathCommand extends Subcommand {
 
   /// Reports the operands that cannot name a file, runs the body on the rest and returns the exit
   /// code.
+  ///
+  /// @param others the command's other path arguments, which must be in the same cluster
   int connect(List<String> paths, List<String> others, Body body) {
     List<RemotePath> operands = new ArrayList<>();
     for (String path : paths) {

@@ -48,16 +48,19 @@ public final class RemoveCommand extends PathCommand {
   @Option(names = "--dry-run", description = "Print the paths to remove, and remove nothing.")
   private boolean dryRun;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories to remove.")
+  @Parameters(paramLabel = "PATH", arity = "0..*", description = "Files or directories to remove.")
   private List<String> paths = List.of();
 
   @Override
   public Integer call() {
+    if (paths.isEmpty() && !force) {
+      throw CommandException.usage("rm: missing PATH");
+    }
     if (emptyDirectories && skipTrash && !recursive) {
       throw CommandException.usage("rm: --skip-trash requires -r to remove a directory");
     }
     return forEachMatch(
-        paths.stream().filter(path -> !force || !path.isEmpty()).toList(), List.of(), this::remove);
+        paths.stream().filter(path -> !force || !path.isEmpty()).toList(), this::remove);
   }
 
   private void remove(FileSystem files, RemotePath operand) throws IOException {

@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
@@ -68,7 +69,9 @@ public final class TouchCommand extends PathCommand {
   @Override
   public Integer call() {
     Optional<Instant> time = date.map(TouchCommand::parseTime);
-    return forEachPath(paths, (files, path) -> touch(files, path, time));
+    return forEachMatch(
+        paths.stream().filter(path -> !noCreate || !path.isEmpty()).toList(),
+        (files, path) -> touch(files, path, time));
   }
 
   static Instant parseTime(String text) {
@@ -92,13 +95,15 @@ public final class TouchCommand extends PathCommand {
 
   private void touch(FileSystem files, RemotePath path, Optional<Instant> time) throws IOException {
     try {
-      setTimes(files, path, time);
+      setTimes(files, Operands.resolve(files, path), time);
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_FOUND || path.names().size() < 2) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND
+          || path.names().size() < 2
+          || (path.trailingSlash() && !noCreate)) {
         throw e;
       }
       if (!noCreate) {
-        create(files, path, time);
+        create(files, Operands.resolve(files, path), time);
       }
     }
   }
@@ -120,14 +125,8 @@ public final class TouchCommand extends PathCommand {
 
   private void create(FileSystem files, RemotePath path, Optional<Instant> time)
       throws IOException {
-    try {
-      files.create(path.path(), CreateOptions.defaults()).close();
-    } catch (SkerryException e) {
-      // Another client may have created the file concurrently.
-      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
-        throw e;
-      }
-    }
+    // Not exclusive: the path may be a dangling link, or another client may create the file first.
+    files.create(path.path(), CreateOptions.defaults().updating()).close();
     if (time.isPresent()) {
       setTimes(files, path, time);
     }

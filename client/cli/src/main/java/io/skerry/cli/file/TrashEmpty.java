@@ -31,7 +31,7 @@ public final class TrashEmpty extends PathCommand {
 
   @Override
   public Integer call() {
-    return forEachPath(paths, this::empty);
+    return forEachDeleted(paths, List.of(), this::empty);
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {

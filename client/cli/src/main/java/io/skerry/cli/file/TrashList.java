@@ -52,7 +52,7 @@ public final class TrashList extends PathCommand {
 
   @Override
   public Integer call() {
-    int exitCode = withJsonArray(json, () -> forEachPath(paths, this::list));
+    int exitCode = withJsonArray(json, () -> forEachDeleted(paths, List.of(), this::list));
     if (rows > 0) {
       table.print(terminal());
     }

@@ -1,11 +1,14 @@
 package io.skerry.cli.file;
 
+import java.util.Optional;
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -51,7 +54,7 @@ public final class TrashRestore extends PathCommand {
       names = "--to",
       paramLabel = "TARGET",
       description = "Restore to this path, or into this directory.")
-  private String to = "";
+  private Optional<String> to = Optional.empty();
 
   @Option(names = "--id", paramLabel = "ID", description = "Restore the entry with this ID.")
   private long id;
@@ -64,14 +67,14 @@ public final class TrashRestore extends PathCommand {
 
   @Override
   public Integer call() {
-    if (recursive && (id != 0 || !to.isEmpty())) {
+    if (recursive && (id != 0 || to.isPresent())) {
       throw CommandException.usage("trash restore: -r cannot be combined with --id or --to");
     }
-    if ((id != 0 || !to.isEmpty()) && paths.size() > 1) {
+    if ((id != 0 || to.isPresent()) && paths.size() > 1) {
       throw CommandException.usage("trash restore: --id and --to require exactly one PATH");
     }
-    List<String> targets = to.isEmpty() ? List.of() : List.of(to);
-    return forEachPath(paths, targets, recursive ? this::restoreAll : this::restoreOne);
+    List<String> targets = to.stream().toList();
+    return forEachDeleted(paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
   private Predicate<TrashedFile> ageFilter() {
@@ -81,6 +84,9 @@ public final class TrashRestore extends PathCommand {
   }
 
   private void restoreOne(FileSystem files, RemotePath path) throws IOException {
+    if ((id != 0 || to.isPresent()) && hasSeveralPaths()) {
+      throw CommandException.of(path + ": --id and --to require a pattern with only one match");
+    }
     Predicate<TrashedFile> filter =
         ageFilter().and(id != 0 ? f -> f.id() == id : f -> f.path().equals(path.path()));
     for (TrashedFile file : files.trash().list(path.path())) {
@@ -126,8 +132,12 @@ public final class TrashRestore extends PathCommand {
 
   /// Resolves `--to`. As with `mv`, an existing directory receives the entry.
   private String target(FileSystem files, TrashedFile file) throws IOException {
-    RemotePath target = RemotePath.parse(to);
-    boolean into = files.exists(target.path()) && files.stat(target.path()).isDirectory();
+    RemotePath target = Operands.resolve(files, RemotePath.parse(to.orElseThrow()));
+    boolean into =
+        Operands.find(files, target, LinkPolicy.FOLLOW).filter(FileStatus::isDirectory).isPresent();
+    if (!into && target.trailingSlash() && !file.status().isDirectory()) {
+      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, target + "/");
+    }
     return into ? target.child(RemotePath.parse(file.path()).name()).path() : target.path();
   }
 

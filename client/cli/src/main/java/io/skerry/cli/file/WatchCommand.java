@@ -2,6 +2,7 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
@@ -9,6 +10,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
+import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -81,12 +83,15 @@ public final class WatchCommand extends Subcommand {
     if (count < 1 || idleSeconds.filter(seconds -> !(seconds > 0 && seconds < 1e9)).isPresent()) {
       throw CommandException.usage("watch: --count and --until-idle must be positive");
     }
-    RemotePath watched = RemotePath.parse(path);
-    try (Skerry skerry = new Connections(context()).open(List.of(watched));
-        ChangeFeed feed =
-            from.isPresent()
-                ? skerry.files().watch(watched.path(), from.get())
-                : skerry.files().watch(watched.path())) {
+    RemotePath operand = RemotePath.parse(path);
+    try (Skerry skerry = new Connections(context()).open(List.of(operand))) {
+      return watch(skerry.files(), Operands.single(skerry.files(), operand));
+    }
+  }
+
+  private int watch(FileSystem files, RemotePath watched) throws IOException, InterruptedException {
+    try (ChangeFeed feed =
+        from.isPresent() ? files.watch(watched.path(), from.get()) : files.watch(watched.path())) {
       if (printCursor) {
         terminal().step(feed.cursor());
         return ExitCode.DONE;

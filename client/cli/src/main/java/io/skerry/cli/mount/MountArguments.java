@@ -108,7 +108,7 @@ final class MountArguments {
 
   /// Resolves symbolic links, giving the mount point as it appears in the mount table.
   static Path mountPoint(CommandContext context, String argument) throws IOException {
-    Path absolute = context.localPath(argument);
+    Path absolute = context.normalizedPath(argument);
     Path parent = absolute.getParent();
     if (parent == null || absolute.getFileName() == null) {
       throw CommandException.usage(argument + ": cannot be used as a mount point");

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -45,9 +46,22 @@ public final class BackupRestore extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Path backup = context().localPath(file);
-    if (!Files.isReadable(backup) || Files.isDirectory(backup)) {
+    if (!Files.isReadable(backup) || Files.isDirectory(backup) || file.endsWith("/")) {
       throw CommandException.of(backup + ": not a readable file");
     }
+    if (Files.isRegularFile(backup)) {
+      return restore(backup.toRealPath());
+    }
+    // The backup is read by a child process, which does not inherit pipes.
+    Path copy = Files.createTempFile("skerry-backup", null);
+    copy.toFile().deleteOnExit();
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      Files.copy(backup, out);
+    }
+    return restore(copy);
+  }
+
+  private int restore(Path backup) throws IOException {
     Path key = servers.masterKey(context());
     boolean copied = !Files.exists(key);
     servers.importMasterKey(context(), context().localPath(masterKey));

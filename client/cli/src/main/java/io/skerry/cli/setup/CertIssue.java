@@ -66,7 +66,7 @@ public final class CertIssue extends Subcommand {
     }
     List<String> arguments = new ArrayList<>(List.of("issue-cert", role, name));
     Stream.of(dir, masterKey, from)
-        .forEach(path -> arguments.add(context().localPath(path).toString()));
+        .forEach(path -> arguments.add(context().normalizedPath(path).toString()));
     MetadataTool.run(context(), arguments);
     printLine("wrote " + dir + "; replace the expired credentials with these files");
     return ExitCode.DONE;

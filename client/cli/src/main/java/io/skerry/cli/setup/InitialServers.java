@@ -41,7 +41,7 @@ final class InitialServers {
 
   /// Returns the output directory.
   Path dir(CommandContext context) {
-    return context.localPath(directory);
+    return context.normalizedPath(directory);
   }
 
   /// Returns the path of the master key file in the output directory. It may not exist yet.

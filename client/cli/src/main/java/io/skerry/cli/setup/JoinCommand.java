@@ -108,7 +108,7 @@ public final class JoinCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     if (directory.isPresent()
-        && Files.exists(context().localPath(directory.get()).resolve("conf"))) {
+        && Files.exists(context().normalizedPath(directory.get()).resolve("conf"))) {
       throw CommandException.of(directory.get() + ": already contains a conf directory");
     }
     hostOption = hostOption.map(HostPort::stripBrackets);
@@ -156,7 +156,7 @@ public final class JoinCommand extends Subcommand {
   private void configureServer(JoinedIdentity identity) throws IOException {
     // The token is now consumed, so tolerate missing or superfluous options rather than lose the
     // identity.
-    Path dir = context().localPath(directory.orElse(identity.name()));
+    Path dir = context().normalizedPath(directory.orElse(identity.name()));
     boolean worker = identity.role().equals(Role.WORKER.label());
     int port = portOption.orElse(identity.bootstrap().isPresent() ? METADATA_PORT : STORAGE_PORT);
     String host = hostOption.orElseGet(() -> localAddressFor(identity.metadataServers()));
@@ -170,7 +170,7 @@ public final class JoinCommand extends Subcommand {
             new HostPort(host, joinPort.orElse(port + 1)).toString());
     Path key =
         masterKey
-            .map(context()::localPath)
+            .map(context()::normalizedPath)
             .orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
     NodeFiles.writeServer(dir, identity, addresses, key, learner);
     if (identity.bootstrap().isPresent() && !Files.exists(key)) {

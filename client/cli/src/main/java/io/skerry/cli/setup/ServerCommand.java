@@ -39,7 +39,7 @@ public final class ServerCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     ServerRole serverRole = ServerRole.of(role);
-    Path file = context().localPath(config);
+    Path file = context().normalizedPath(config);
     if (!Files.isReadable(file)) {
       throw CommandException.of(config + ": No such file or directory");
     }

@@ -1,6 +1,7 @@
 package io.skerry.cli.shell;
 
 import io.skerry.client.config.ProcessEnvironment;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -74,5 +75,24 @@ public record CommandContext(
     }
     RawArguments.requireUtf8(path);
     return directory.resolve(path);
+  }
+
+  /// Like [#localPath], but without `.` and `..`, for a path that is stored or compared.
+  public Path normalizedPath(String path) {
+    return processEnvironment().resolve(localPath(path).toString());
+  }
+
+  /// Like [#localPath], for an operand that must not be a directory.
+  ///
+  /// @throws CommandException if the path is a directory or ends with a slash
+  public Path localFile(String path) {
+    Path file = localPath(path);
+    if (Files.isDirectory(file)) {
+      throw CommandException.of(path + ": is a directory; specify a file name");
+    }
+    if (path.endsWith("/")) {
+      throw CommandException.of(path + ": Not a directory");
+    }
+    return file;
   }
 }

@@ -1,5 +1,7 @@
 package io.skerry.client.config;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,6 +35,19 @@ public record ProcessEnvironment(Map<String, String> environment, Path directory
 
   /// Resolves a local path against the working directory.
   public Path resolve(String path) {
-    return directory.resolve(path).normalize();
+    Path absolute = directory.resolve(path);
+    Path result = absolute.isAbsolute() ? absolute.getRoot() : Path.of("");
+    for (Path name : absolute) {
+      // After a symbolic link, ".." is the parent of the link's target.
+      if (name.toString().equals("..") && Files.isSymbolicLink(result)) {
+        try {
+          result = result.toRealPath();
+        } catch (IOException e) {
+          return absolute; // using the path reports the error
+        }
+      }
+      result = result.resolve(name).normalize();
+    }
+    return result;
   }
 }

@@ -1,16 +1,21 @@
 package io.skerry.cli.admin.backup;
 
 import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupStatus;
+import io.skerry.client.admin.Backups;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Map;
+import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -29,10 +34,14 @@ import picocli.CommandLine.Parameters;
     })
 public final class BackupCreate extends Subcommand {
   private static final int MAX_DAYS = 3_650;
+  private static final Path STDOUT = Path.of("/dev/stdout");
+  private static final int S_IFMT = 0170000;
+  private static final int S_IFBLK = 0060000;
 
   @Parameters(
       paramLabel = "FILE",
-      description = "Output file, preferably outside the cluster's machines.")
+      description =
+          "Output file, preferably outside the cluster's machines; - for standard output.")
   private String file = "";
 
   @Option(
@@ -57,30 +66,77 @@ public final class BackupCreate extends Subcommand {
     if (retention.toDays() < 1 || retention.compareTo(Duration.ofDays(MAX_DAYS)) > 0) {
       throw CommandException.usage("--keep must be between 1 and " + MAX_DAYS + " days");
     }
-    Path target = context().localPath(file);
-    if (Files.isDirectory(target)) {
-      throw CommandException.of(file + ": is a directory; specify a file name");
+    Path target = file.equals("-") ? STDOUT : context().localFile(file);
+    boolean exists = Files.exists(target);
+    if (target.equals(STDOUT)
+        || (exists
+            && Files.exists(STDOUT)
+            && Files.isSameFile(target, STDOUT)
+            && Files.isSymbolicLink(target))) {
+      if (json) {
+        throw CommandException.usage("--json cannot be combined with a backup to standard output");
+      }
+      return AdminRunner.run(
+          context(), cluster -> stream(cluster.backups(), retention, terminal().out(), STDOUT));
     }
-    if (!force && Files.exists(target)) {
+    boolean special = exists && !Files.isRegularFile(target);
+    if (!force && exists && (!special || isBlockDevice(target))) {
       throw CommandException.of(file + ": already exists (use -f to replace it)");
+    }
+    if (special) {
+      try (OutputStream out = Files.newOutputStream(target, StandardOpenOption.WRITE)) {
+        return AdminRunner.run(
+            context(), cluster -> stream(cluster.backups(), retention, out, target));
+      }
+    }
+    if (!exists && Files.isSymbolicLink(target)) {
+      throw CommandException.of(file + ": not writing through a dangling symbolic link");
     }
     Path dir = target.getParent();
     if (dir == null || !Files.isDirectory(dir)) {
       throw CommandException.of(dir + ": no such directory");
     }
+    Path real = exists ? target.toRealPath() : target;
     return AdminRunner.run(
-        context(), cluster -> report(cluster.backups().create(target, retention), target));
+        context(),
+        cluster -> report(cluster.backups().create(real, retention), target, Files.size(real)));
   }
 
-  private void report(BackupStatus backup, Path target) throws IOException {
-    long bytes = Files.size(target);
+  private static boolean isBlockDevice(Path path) throws IOException {
+    return ((int) Files.getAttribute(path, "unix:mode") & S_IFMT) == S_IFBLK;
+  }
+
+  /// Writes to a pipe or device through a temporary file, because a failover restarts the download.
+  private void stream(Backups backups, Duration retention, OutputStream out, Path target)
+      throws IOException {
+    Path temporary = Files.createTempFile("skerry-backup", null);
+    try {
+      BackupStatus backup = backups.create(temporary, retention);
+      try {
+        Files.copy(temporary, out);
+        out.flush();
+        if (terminal().hasOutputError()) {
+          throw new IOException("write error");
+        }
+      } catch (IOException e) {
+        backups.release(backup.id());
+        throw CommandException.of(target + ": " + FailureReason.of(e));
+      }
+      report(backup, target, Files.size(temporary));
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  private void report(BackupStatus backup, Path target, long bytes) {
     if (json) {
       Map<String, Object> object = BackupList.json(backup);
       object.putAll(Json.object("file", target, "bytes", bytes));
       terminal().json(object);
       return;
     }
-    printLine("backup %d: %s, %s".formatted(backup.id(), target, Quantity.formatBytes(bytes)));
-    printLine("data that this backup refers to is retained until " + backup.expires());
+    Consumer<String> print = target.equals(STDOUT) ? terminal()::note : this::printLine;
+    print.accept("backup %d: %s, %s".formatted(backup.id(), target, Quantity.formatBytes(bytes)));
+    print.accept("data that this backup refers to is retained until " + backup.expires());
   }
 }

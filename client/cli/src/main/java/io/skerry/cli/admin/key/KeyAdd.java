@@ -74,7 +74,7 @@ public final class KeyAdd extends Subcommand {
   @Override
   public Integer call() throws IOException {
     KeyStoreText.Entry entry = address.isEmpty() ? generateKey() : transitKey();
-    KeyStoreFile store = new KeyStoreFile(context().localPath(file));
+    KeyStoreFile store = new KeyStoreFile(context().localFile(file));
     if (!address.isEmpty() && !Files.exists(store.path())) {
       store.write(new KeyStoreText(List.of(entry)));
       printLine("created " + store.path() + " with master key " + entry.name());
@@ -107,8 +107,8 @@ public final class KeyAdd extends Subcommand {
           mount,
           key,
           namespace,
-          context().localPath(tokenFile).toString(),
-          caFile.isEmpty() ? "" : context().localPath(caFile).toString());
+          context().normalizedPath(tokenFile).toString(),
+          caFile.isEmpty() ? "" : context().normalizedPath(caFile).toString());
     } catch (IllegalArgumentException e) {
       throw CommandException.usage("--transit: " + e.getMessage());
     }

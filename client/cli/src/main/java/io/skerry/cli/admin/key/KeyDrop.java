@@ -26,7 +26,7 @@ public final class KeyDrop extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    KeyStoreFile store = new KeyStoreFile(context().localPath(file));
+    KeyStoreFile store = new KeyStoreFile(context().localFile(file));
     KeyStoreText text = store.read();
     return AdminRunner.run(context(), cluster -> drop(cluster, store, text));
   }

@@ -19,7 +19,8 @@ import java.util.Set;
 record KeyStoreFile(Path path) {
   KeyStoreText read() throws IOException {
     if (!Files.isRegularFile(path)) {
-      throw CommandException.of(path + ": no such file");
+      throw CommandException.of(
+          path + (Files.exists(path) ? ": not a regular file" : ": no such file"));
     }
     try {
       return KeyStoreText.parse(Files.readString(path, StandardCharsets.ISO_8859_1));
@@ -29,7 +30,9 @@ record KeyStoreFile(Path path) {
   }
 
   void write(KeyStoreText text) throws IOException {
-    Path temporary = path.resolveSibling(path.getFileName() + ".new");
+    // Replacing a symbolic link would leave the old keys in its target.
+    Path file = Files.isSymbolicLink(path) ? path.toRealPath() : path;
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
     Files.deleteIfExists(temporary);
     Set<StandardOpenOption> options =
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -50,8 +53,8 @@ record KeyStoreFile(Path path) {
           .setOwner(Files.getOwner(path));
     }
     Files.move(
-        temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel dir = FileChannel.open(path.toAbsolutePath().getParent())) {
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    try (FileChannel dir = FileChannel.open(file.toAbsolutePath().getParent())) {
       dir.force(true);
     }
   }
