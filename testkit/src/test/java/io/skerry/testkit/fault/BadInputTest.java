@@ -56,7 +56,7 @@ class BadInputTest {
         Case.of(2, "unknown scheme \"http\"", "ls", "http://host/demo"),
         Case.of(2, "missing cluster name", "ls", "skerry:///demo"),
         Case.of(2, "not a cluster path", "ls", "demo"),
-        Case.of(2, "\"..\" is not allowed in a path", "ls", "/demo/../demo"),
+        Case.of(1, "Not a directory", "ls", "/demo/d/f/.."),
         Case.of(2, "--timeout must be at least 1", "--timeout", "0", "ls", "/demo"),
         Case.of(1, "/demo/missing: No such file or directory", "cat", "/demo/missing"),
         Case.of(1, "No such file or directory", "ls", "/nowhere"),

@@ -122,7 +122,10 @@ class ExplainTest {
     cli.succeed("--as", "admin", "mkdir", sibling);
     assertEquals(0, fsck(cli, "--without", "site/b,s3,s4", sibling).exitCode());
     cli.succeed("--as", "admin", "ln", "-s", FILE, sibling + "/link");
-    assertTrue(fsck(cli, sibling + "/link").err().contains("is a symbolic link"));
+    assertTrue(
+        fsck(cli, "--without", "site/b,s3,s4", sibling + "/link")
+            .out()
+            .startsWith(FILE + ": 100000"));
     assertTrue(fsck(cli, sibling + "/missing").err().contains("No such file"));
   }
 

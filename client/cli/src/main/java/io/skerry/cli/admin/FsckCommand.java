@@ -65,8 +65,7 @@ public final class FsckCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    Optional<RemotePath> tree =
-        path.map(RemotePath::parse);
+    Optional<RemotePath> tree = path.map(RemotePath::parse);
     try (jsonFindings) {
       int exitCode =
           AdminRunner.run(context(), tree.stream().toList(), skerry -> check(skerry, tree));

@@ -148,6 +148,12 @@ public final class Operands {
         || e.errorCode() == ErrorCode.NAME_TOO_LONG;
   }
 
+  /// Follows a final link of a resolved path, and returns a status whose path can be pinned.
+  public static FileStatus referent(FileSystem files, RemotePath path) throws IOException {
+    FileStatus status = files.stat(path.path());
+    return status.isSymbolicLink() ? files.stat(real(files, path).path()) : status;
+  }
+
   /// Returns the attributes of a resolved path, or empty if it refers to no file.
   public static Optional<FileStatus> find(FileSystem files, RemotePath path, LinkPolicy links)
       throws SkerryException {

@@ -1,9 +1,9 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
-import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -46,8 +46,7 @@ public final class ChangeModeCommand extends PathCommand {
   }
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
-    FileStatus start =
-        files.stat(path.path(), recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW);
+    FileStatus start = Operands.referent(files, path);
     TreeChange.Change setMode =
         (entry, status) -> {
           if (!status.isSymbolicLink()) {

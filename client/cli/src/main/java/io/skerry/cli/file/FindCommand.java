@@ -1,14 +1,12 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Glob;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
-import java.nio.file.FileSystems;
-import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -96,15 +94,8 @@ public final class FindCommand extends PathCommand {
     if (name.isEmpty()) {
       return status -> true;
     }
-    // Braces are literal in find patterns but special in Java globs.
-    String pattern = name.get().replace("{", "\\{").replace("}", "\\}");
-    PathMatcher matcher;
-    try {
-      matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usage("find: invalid pattern \"" + name.get() + '"');
-    }
-    return status -> matcher.matches(Path.of(status.name()));
+    Glob glob = new Glob(name.get());
+    return status -> glob.matches(status.name());
   }
 
   private Predicate<FileStatus> byType() {

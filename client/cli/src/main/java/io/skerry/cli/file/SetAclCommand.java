@@ -1,10 +1,10 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileSystem;
-import io.skerry.client.LinkPolicy;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,10 +80,7 @@ public final class SetAclCommand extends PathCommand {
             change(files, entry, status.isDirectory(), new AclChanges(toSet, toRemove));
           }
         };
-    new TreeChange(this, files, editAcl)
-        .run(
-            files.stat(path.path(), recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW),
-            recursive);
+    new TreeChange(this, files, editAcl).run(Operands.referent(files, path), recursive);
   }
 
   private record AclChanges(List<AclText.EntrySpec> toSet, List<AclText.EntrySpec> toRemove) {

@@ -1,6 +1,5 @@
 package io.skerry.cli.file;
 
-import java.util.Optional;
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
@@ -16,6 +15,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;

@@ -1,6 +1,7 @@
 package io.skerry.cli.mount;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
@@ -100,7 +101,7 @@ public final class MountCommand extends Subcommand {
                 List.of(remote),
                 mountOptions.metadataCacheBytes(),
                 mountOptions.contentCacheBytes())) {
-      Mount mount = Mount.start(skerry, mountOptions, local, this::logLine);
+      Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine);
       Runtime.getRuntime().addShutdownHook(new Thread(mount::close, "unmount"));
       logLine("mounted " + remote.path() + " on " + local);
       mount.awaitUnmount();
@@ -110,6 +111,10 @@ public final class MountCommand extends Subcommand {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
     }
+  }
+
+  private MountOptions resolvedOptions(Skerry skerry, RemotePath remote) throws IOException {
+    return MountArguments.parse(Operands.single(skerry.files(), remote).path(), options);
   }
 
   private void logLine(String line) {
