@@ -94,6 +94,8 @@
     <version.guava>33.6.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
     <version.jackson>2.22.4</version.jackson>
+    <version.jgit>7.8.1.202611041320-r</version.jgit>
+    <version.jna>5.19.1</version.jna>
     <version.jraft>1.4.1</version.jraft>
     <version.jspecify>1.0.1</version.jspecify>
     <version.jts>1.20.0</version.jts>
@@ -164,6 +166,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-transfer</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -258,6 +265,27 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${version.picocli}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${version.jna}</version>
+      </dependency>
+      <dependency>
+        <!-- For ignore rules and text differences, which need neither of the excluded libraries. -->
+        <groupId>org.eclipse.jgit</groupId>
+        <artifactId>org.eclipse.jgit</artifactId>
+        <version>${version.jgit}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>com.googlecode.javaewah</groupId>
+            <artifactId>JavaEWAH</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>commons-codec</groupId>
+            <artifactId>commons-codec</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

@@ -19,6 +19,7 @@
 
   <modules>
     <module>core</module>
+    <module>transfer</module>
     <module>fuse</module>
     <module>localcluster</module>
     <module>cli</module>

@@ -114,6 +114,11 @@
                   <patternset includes="linux/amd64/*.so" />
                   <mapper type="flatten" />
                 </unzip>
+                <unzip dest="${project.build.directory}/native">
+                  <fileset dir="${cli.lib}" includes="jna-*.jar" />
+                  <patternset includes="com/sun/jna/linux-x86-64/*.so" />
+                  <mapper type="flatten" />
+                </unzip>
                 <mkdir dir="${project.build.directory}/unsigned" />
                 <unsign jar="bcprov-jdk18on-${version.bouncycastle}.jar" />
                 <unsign jar="bcpkix-jdk18on-${version.bouncycastle}.jar" />

@@ -46,4 +46,29 @@ public record EntryAttributes(
         List.of(),
         List.of());
   }
+
+  /// Returns a copy with other permission bits.
+  public EntryAttributes withMode(int newMode) {
+    return new EntryAttributes(newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl);
+  }
+
+  /// Returns a copy with other timestamps.
+  public EntryAttributes withTimes(Optional<Instant> newAtime, Optional<Instant> newMtime) {
+    return new EntryAttributes(mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl);
+  }
+
+  /// Returns a copy with another owner and group.
+  public EntryAttributes withOwners(Optional<String> newOwner, Optional<String> newGroup) {
+    return new EntryAttributes(mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl);
+  }
+
+  /// Returns a copy with other extended attributes.
+  public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
+    return new EntryAttributes(mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl);
+  }
+
+  /// Returns a copy with other ACLs.
+  public EntryAttributes withAcls(List<AclEntry> newAcl, List<AclEntry> newDefaultAcl) {
+    return new EntryAttributes(mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl);
+  }
 }

@@ -284,10 +284,11 @@ public interface FileSystem {
   /// Atomically creates a copy-on-write clone of a directory tree in the same namespace. The caller
   /// owns the clone.
   ///
-  /// @param preserveTimes whether to preserve modification times
+  /// @param exact whether to preserve timestamps, and to fail with NOT_SUPPORTED if the clone would
+  ///   differ in hard links, ACLs, extended attributes or mode bits
   /// @throws SkerryException ALREADY_EXISTS if the target exists; FILE_TOO_LARGE if the tree has
   ///   more than 2,000 files, directories and extents, in which case clone its entries separately
-  TreeClone cloneTree(String source, String target, boolean preserveTimes) throws SkerryException;
+  TreeClone cloneTree(String source, String target, boolean exact) throws SkerryException;
 
   /// Overwrites a range of `target` with a copy-on-write clone of a range of `source`. The two must
   /// be in the same namespace and may be the same file.

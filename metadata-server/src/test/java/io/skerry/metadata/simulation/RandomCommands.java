@@ -174,7 +174,7 @@ final class RandomCommands {
               chance(8) ? targets.any() : targets.ofType(FileType.DIRECTORY),
               targets.newPath(),
               pick(List.of(0, 022)),
-              chance(2),
+              /* exact= */ false,
               fixture::key);
       case 0 -> {
         int length = chance(4) ? 0 : random.nextInt(300);

@@ -63,6 +63,10 @@ class DistributionTest {
         ./skerry server standalone --dir .skerry 2>messages &
         until grep -s ready messages || ! kill -0 $!; do sleep 0.2; done # prints "ready"
         ./skerry cat /demo/file | cmp - file
+        cat file | ./skerry put /dev/stdin /demo/piped && ./skerry get /demo/piped - | cmp - file
+        mkfifo pipe && (./skerry put pipe /demo/cut & echo $! >pid)
+        { cat file && kill $(cat pid); yes || true; } >pipe
+        ./skerry ls /demo/cut # fails with "No such file"
         ./skerry quickstart >again && grep 'all equal' again && grep existing again
         cat again # prints "Permission denied"
         ./skerry dev status # prints "(standalone)"

@@ -91,11 +91,11 @@ class P10QuotaTest {
       files.createDirectory("/demo/grown", 0755);
       files.createDirectory("/demo/grown/0", 0755);
       for (int i = 0; i < 9; i++) {
-        files.cloneTree("/demo/grown/0", "/demo/grown/twin", /* preserveTimes= */ false);
+        files.cloneTree("/demo/grown/0", "/demo/grown/twin", /* exact= */ false);
         files.rename("/demo/grown/twin", "/demo/grown/0/" + i, /* replace= */ false);
       }
       for (int i = 1; i < 9; i++) {
-        files.cloneTree("/demo/grown/0", "/demo/grown/" + i, /* preserveTimes= */ false);
+        files.cloneTree("/demo/grown/0", "/demo/grown/" + i, /* exact= */ false);
       }
 
       files.quotas().set("/demo/grown", 0, 100);

@@ -31,7 +31,7 @@ class P5TreeRemovalTest {
       FileSystem files = bob.files();
       files.createDirectory("/trees/t", 0777);
       for (int i = 0; i < DOUBLINGS; i++) {
-        files.cloneTree("/trees/t", "/trees/copy", /* preserveTimes= */ false);
+        files.cloneTree("/trees/t", "/trees/copy", /* exact= */ false);
         files.rename("/trees/copy", "/trees/t/" + i, /* replace= */ false);
       }
       files.setMode("/trees/t/0", 0777);

@@ -41,8 +41,7 @@ class ClonedTreeTest {
       }
       for (int i = 1; i < DIRECTORIES; i++) {
         String copy = "/demo/cloned/original/" + i;
-        TreeClone result =
-            files.cloneTree("/demo/cloned/original/0", copy, /* preserveTimes= */ false);
+        TreeClone result = files.cloneTree("/demo/cloned/original/0", copy, /* exact= */ false);
         assertEquals(FILES, result.files());
         assertEquals(2, result.directories());
       }

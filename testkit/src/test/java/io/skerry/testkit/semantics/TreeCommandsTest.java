@@ -115,7 +115,7 @@ class TreeCommandsTest {
   void copyIntoItselfThroughSymlinkTerminates() throws IOException {
     alice.files().createSymbolicLink(root + "/link", "0");
     assertFailsOnce("cp", "-r", root + "/0", root + "/link/copy");
-    assertEquals("0\n1\n2", cli.succeed("ls", root + "/0/copy"));
+    assertEquals("0\n1\n2", cli.succeed("ls", root + "/0"));
     assertFailsOnce("cp", "-r", "-f", root + "/link/1", root + "/0");
   }
 

@@ -49,7 +49,7 @@ record NamespaceFiller(int count) implements BenchRun.Phases {
           int dir = i * CLONING_THREADS + t;
           if (dir < dirs) {
             String clone = target + "/" + dir / THOUSAND + "/" + dir % THOUSAND;
-            files.cloneTree(original, clone, /* preserveTimes= */ false);
+            files.cloneTree(original, clone, /* exact= */ false);
           }
           return dir < dirs;
         });

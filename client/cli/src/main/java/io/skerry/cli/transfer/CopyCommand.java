@@ -1,18 +1,8 @@
 package io.skerry.cli.transfer;
 
-import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.FileStatus;
-import io.skerry.client.FileSystem;
-import io.skerry.client.Skerry;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -20,20 +10,17 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "cp",
     header = "Copy files and directories within the cluster.",
+    description = {
+      TransferCommand.FIDELITY,
+      TransferCommand.TARGET_RULE,
+      "Use put and get for local files."
+    },
     footer = {
       "  skerry cp /demo/a.txt /demo/b.txt",
-      "  skerry cp -r -p /demo/photos /backup",
-      "  skerry cp -r --reflink /demo/photos /demo/photos-before",
-      "  skerry put FILE /demo      use put and get for local files"
+      "  skerry cp -r /demo/photos /backup",
+      "  skerry cp -r --reflink /demo/photos /demo/photos-before"
     })
-public final class CopyCommand extends Subcommand {
-  @Mixin private final TransferOptions options = new TransferOptions();
-
-  @Option(
-      names = {"-p", "--preserve"},
-      description = "Preserve modification times.")
-  private boolean preserve;
-
+public final class CopyCommand extends TransferCommand {
   @Option(
       names = "--reflink",
       description =
@@ -43,41 +30,12 @@ public final class CopyCommand extends Subcommand {
   @Parameters(
       paramLabel = "SOURCE... TARGET",
       hideParamSyntax = true,
-      arity = "2..*",
-      description = "Paths to copy, followed by the destination.")
+      arity = "1..*",
+      description = "Cluster paths or quoted patterns, followed by the destination.")
   private List<String> paths = List.of();
 
   @Override
   public Integer call() throws IOException {
-    List<RemotePath> all = new ArrayList<>(paths.stream().map(RemotePath::parse).toList());
-    RemotePath target = all.removeLast();
-    List<RemotePath> sources = List.copyOf(all);
-    all.add(target);
-    try (Skerry skerry = new Connections(context()).open(all)) {
-      FileSystem files = skerry.files();
-      Optional<FileStatus> into = OverwritePolicy.targetDirectory(files, target, sources.size());
-      TransferJob job = new TransferJob(context(), options, "copied");
-      RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
-      for (RemotePath source : sources) {
-        Target destination = Target.ofArgument(target).orEntry(into, source.name());
-        job.runSource(() -> copy(copy, files, source, destination));
-      }
-      int exitCode = job.finish();
-      if (options.json() || options.statistics() || terminal().isInteractive()) {
-        job.printSummary(skerry.statistics());
-      }
-      return exitCode;
-    }
-  }
-
-  private static void copy(RemoteCopy copy, FileSystem files, RemotePath source, Target destination)
-      throws IOException {
-    if (destination.toString().equals(source.path())) {
-      throw CommandException.of(source + " and " + destination + " are the same file");
-    }
-    if (destination.toString().startsWith(source.path() + '/')) {
-      throw CommandException.of(source + ": cannot be copied into itself");
-    }
-    copy.copy(Source.ofArgument(files.stat(source.path())), destination);
+    return transfer(Direction.WITHIN, paths, reflink);
   }
 }

@@ -1,7 +1,13 @@
 package io.skerry.cli.transfer;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.transfer.PathFilter;
+import io.skerry.transfer.TransferSettings;
+import io.skerry.transfer.TransferSettings.Flag;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import picocli.CommandLine.Option;
 
 /// The options that put, get and cp share.
@@ -10,14 +16,79 @@ final class TransferOptions {
   private static final int MAX_PARALLEL = 64;
 
   @Option(
-      names = {"-r", "-R", "--recursive"},
+      names = {"-r", "-R", "-a", "--recursive"},
       description = "Copy directories recursively.")
-  private boolean recursive;
+  boolean recursive;
 
   @Option(
       names = {"-f", "--force"},
       description = "Replace existing files.")
-  private boolean force;
+  boolean force;
+
+  @Option(
+      names = {"-n", "--no-clobber"},
+      description = "Skip existing files. Overrides -f.")
+  boolean noClobber;
+
+  @Option(
+      names = "--resume",
+      description =
+          "Skip files whose size, modification time and attributes match, and continue unfinished"
+              + " large files.")
+  boolean resume;
+
+  @Option(names = "--dry-run", description = "Print what would be copied and change nothing.")
+  boolean dryRun;
+
+  @Option(
+      names = {"-t", "--target-directory"},
+      paramLabel = "DIRECTORY",
+      description = "Copy all operands into this directory.")
+  Optional<String> targetDirectory = Optional.empty();
+
+  @Option(
+      names = {"-T", "--no-target-directory"},
+      description = "Copy to TARGET itself, even if it is a directory.")
+  boolean noTargetDirectory;
+
+  @Option(
+      names = "-H",
+      description = "Follow a SOURCE that is a symbolic link (default without -r).")
+  private boolean followLinks;
+
+  @Option(
+      names = {"-P", "--no-dereference"},
+      description = "Copy a SOURCE that is a symbolic link as a link (default with -r).")
+  private boolean keepLinks;
+
+  @Option(
+      names = {"-p", "--preserve"},
+      hidden = true,
+      description = "Accepted as in cp; attributes are always preserved.")
+  boolean preserve;
+
+  @Option(
+      names = "--owners",
+      description =
+          "Also preserve owner, group, setuid and setgid. Needs privileges at the target.")
+  private boolean owners;
+
+  @Option(names = "--numeric-ids", description = "Match owners and ACL entries by ID, not by name.")
+  private boolean numericIds;
+
+  @Option(
+      names = "--exclude",
+      paramLabel = "PATTERN",
+      description = "Skip entries that match this gitignore pattern. Can be repeated.")
+  private List<String> excludes = List.of();
+
+  @Option(
+      names = "--include",
+      paramLabel = "PATTERN",
+      description =
+          "Copy matching entries despite --exclude; without --exclude, copy only matching files."
+              + " Can be repeated.")
+  private List<String> includes = List.of();
 
   @Option(
       names = "--parallel",
@@ -25,64 +96,57 @@ final class TransferOptions {
       description = "Number of files to copy concurrently (default: 16).")
   private int parallel = DEFAULT_PARALLEL;
 
-  @Option(
-      names = "--exclude",
-      paramLabel = "NAME",
-      description = "Skip files and directories with this name. Can be repeated.")
-  private List<String> excluded = List.of();
-
   @Option(names = "--stats", description = "Also print the bytes transferred per storage node.")
-  private boolean statistics;
+  boolean statistics;
 
   @Option(
       names = {"-q", "--quiet"},
       description = "Suppress the progress bar and summary.")
-  private boolean quiet;
+  boolean quiet;
 
   @Option(
       names = {"-v", "--verbose"},
-      description = "Print each file and link once it has been copied.")
+      description = "Print each entry once it has been copied.")
   private boolean verbose;
 
   @Option(names = "--json", description = "Print the summary as a JSON object.")
-  private boolean json;
+  boolean json;
 
-  boolean recursive() {
-    return recursive;
+  boolean followsSources() {
+    return followLinks || !(recursive || keepLinks);
   }
 
-  boolean force() {
-    return force;
+  boolean printsEntries() {
+    return verbose || (dryRun && !quiet);
   }
 
-  /// Returns whether a tree can be cloned in one operation, without filtering or printing its
-  /// entries.
-  boolean allowsTreeClone() {
-    return excluded.isEmpty() && !verbose;
-  }
-
-  boolean excludes(String name) {
-    return excluded.contains(name);
-  }
-
-  int parallel() {
+  /// @throws CommandException if the options are invalid
+  TransferSettings settings(boolean clone) {
     CommandException.requireInRange("--parallel", parallel, 1, MAX_PARALLEL);
-    return parallel;
-  }
-
-  boolean statistics() {
-    return statistics;
-  }
-
-  boolean quiet() {
-    return quiet;
-  }
-
-  boolean verbose() {
-    return verbose;
-  }
-
-  boolean json() {
-    return json;
+    if (followLinks && keepLinks) {
+      throw CommandException.usage("cannot combine -H and -P");
+    }
+    Set<Flag> flags = EnumSet.noneOf(Flag.class);
+    for (Flag flag : Flag.values()) {
+      boolean set =
+          switch (flag) {
+            case REPLACE -> force && !noClobber;
+            case KEEP_EXISTING -> noClobber;
+            case RESUME -> resume;
+            case OWNERS -> owners;
+            case NUMERIC_IDS -> numericIds;
+            case CLONE -> clone;
+            case ITEMIZE -> verbose;
+            case DRY_RUN -> dryRun;
+          };
+      if (set) {
+        flags.add(flag);
+      }
+    }
+    try {
+      return new TransferSettings(parallel, new PathFilter(excludes, includes), flags);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
   }
 }

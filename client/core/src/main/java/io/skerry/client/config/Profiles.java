@@ -84,7 +84,8 @@ public final class Profiles {
     return cacheDir().resolve(ClientConfigFile.CONTENT_DIR);
   }
 
-  private Path cacheDir() {
+  /// Returns the directory for the user's cached data.
+  public Path cacheDir() {
     return environment
         .variable("XDG_CACHE_HOME")
         .map(Path::of)

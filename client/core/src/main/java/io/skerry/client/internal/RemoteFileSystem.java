@@ -522,15 +522,14 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public TreeClone cloneTree(String source, String target, boolean preserveTimes)
-      throws SkerryException {
+  public TreeClone cloneTree(String source, String target, boolean exact) throws SkerryException {
     RemotePath sourcePath = parseBelowRoot(source);
     RemotePath targetPath = parseBelowRoot(target);
     var request =
         CloneTreeRequest.newBuilder()
             .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
             .setTarget(targetPath.reference())
-            .setPreserveTimes(preserveTimes);
+            .setExact(exact);
     CloneTreeReply reply =
         calls.mutate(
             sourcePath,

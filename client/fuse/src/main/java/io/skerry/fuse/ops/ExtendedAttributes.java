@@ -5,6 +5,7 @@ import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.PosixAcl;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
@@ -57,7 +58,7 @@ final class ExtendedAttributes {
 
   void get(Node node, Operation.GetExtendedAttribute get, Reply reply)
       throws SkerryException, FuseException {
-    if (PosixAcl.isAclName(get.name())) {
+    if (AclXattrs.isAclName(get.name())) {
       reply.xattr(acl(node, get.name()), get.size());
       return;
     }
@@ -81,7 +82,7 @@ final class ExtendedAttributes {
     if (entries.isEmpty()) {
       throw new FuseException(Errno.ENODATA);
     }
-    return PosixAcl.encode(entries, accounts);
+    return AclXattrs.encode(entries, accounts);
   }
 
   private void setAcl(Node node, String name, List<AclEntry> entries)
@@ -129,8 +130,8 @@ final class ExtendedAttributes {
 
   void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
-    if (PosixAcl.isAclName(set.name())) {
-      setAcl(node, set.name(), PosixAcl.decode(value));
+    if (AclXattrs.isAclName(set.name())) {
+      setAcl(node, set.name(), AclXattrs.decode(value));
       return;
     }
     requireUserPrefix(set.name());
@@ -149,7 +150,7 @@ final class ExtendedAttributes {
 
   void remove(Node node, Operation.RemoveExtendedAttribute remove)
       throws SkerryException, FuseException {
-    if (PosixAcl.isAclName(remove.name())) {
+    if (AclXattrs.isAclName(remove.name())) {
       setAcl(node, remove.name(), List.of());
       return;
     }

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 /// other inodes and bytes.
 ///
 /// @param umask the umask of the calling process
-/// @param keepTimes whether to preserve modification times
+/// @param exact whether to preserve timestamps and reject a tree whose clone would lose anything
 /// @param keys supplies a new wrapped key for each file
 public record CloneTree(
     long nowNanos,
@@ -28,7 +28,7 @@ public record CloneTree(
     FileTarget source,
     FileTarget target,
     int umask,
-    boolean keepTimes,
+    boolean exact,
     Supplier<WrappedKey> keys)
     implements NamespaceCommand {
   @Override

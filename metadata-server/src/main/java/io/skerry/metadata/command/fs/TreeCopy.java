@@ -53,7 +53,7 @@ final class TreeCopy {
         Inode child = state.get(entry.childKey()).orElseThrow();
         var _ = copyOne(child, new PathWalk.Slot(next.copy(), entry.name(), Optional.empty()));
       }
-      copyMtime(next.copy(), next.original());
+      copyTimes(next.copy(), next.original());
     }
     return Outcome.done(top.id().value(), firstKey, files, directories, others, bytes);
   }
@@ -84,10 +84,24 @@ final class TreeCopy {
           }
           case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE -> copySpecial(original, slot);
         };
+    if (command.exact() && !isExact(copy, original)) {
+      throw new RejectedException(
+          ErrorCode.NOT_SUPPORTED,
+          "A tree clone would not preserve all attributes; clone the entries separately");
+    }
     if (!original.isDirectory()) {
-      copyMtime(copy, original);
+      copyTimes(copy, original);
     }
     return copy;
+  }
+
+  private boolean isExact(Inode copy, Inode original) {
+    return (original.isDirectory() || original.links() == 1)
+        && original.extras().attributeBytes() == 0
+        && original.extras().acl() == copy.extras().acl()
+        && original.extras().defaultAcl() == copy.extras().defaultAcl()
+        && (original.ownership().mode() & ~command.umask())
+            == (copy.ownership().mode() & ~command.umask());
   }
 
   private Inode copyDirectory(Inode original, PathWalk.Slot slot) throws RejectedException {
@@ -149,13 +163,13 @@ final class TreeCopy {
     return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, command.umask());
   }
 
-  private void copyMtime(Inode copy, Inode original) {
-    if (command.keepTimes()) {
+  private void copyTimes(Inode copy, Inode original) {
+    if (command.exact()) {
       Inode current = state.get(copy.key()).orElseThrow();
       state.put(
           current.withTimes(
               new Inode.Times(
-                  current.times().atimeNanos(),
+                  original.times().atimeNanos(),
                   original.times().mtimeNanos(),
                   command.nowNanos())));
     }

@@ -267,7 +267,7 @@ public final class ContentCalls {
             resolved.target(),
             files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.mode(0, request.getUmask()).umask(),
-            request.getPreserveTimes(),
+            request.getExact(),
             newKeys::next);
     files.submit(
         resolved,

@@ -201,7 +201,7 @@ class SharedDataTest {
         at(source),
         at(target),
         022,
-        /* keepTimes= */ true,
+        /* exact= */ true,
         () -> MetadataFixture.KEY);
   }
 

@@ -1,0 +1,133 @@
+package io.skerry.cli.transfer;
+
+import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.transfer.Side.Operand;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.Profiles;
+import io.skerry.transfer.Transfer;
+import io.skerry.transfer.TransferSettings;
+import io.skerry.transfer.cluster.ClusterStore;
+import io.skerry.transfer.local.LocalStore;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import picocli.CommandLine.Mixin;
+
+/// The implementation of put, get and cp.
+abstract class TransferCommand extends Subcommand {
+  /// Help text for all three commands.
+  static final String FIDELITY =
+      "Preserves modes, timestamps, symbolic links, hard links, holes, user extended attributes and"
+          + " ACLs. A file appears only when it is complete.";
+
+  static final String TARGET_RULE =
+      "As with cp, sources are copied into TARGET if it is a directory; otherwise TARGET is the new"
+          + " name. Existing files are replaced only with -f.";
+
+  @Mixin final TransferOptions options = new TransferOptions();
+
+  /// Which sides of a transfer are in the cluster.
+  enum Direction {
+    UP("uploaded"),
+    DOWN("downloaded"),
+    WITHIN("copied");
+
+    private final String verb;
+
+    Direction(String verb) {
+      this.verb = verb;
+    }
+  }
+
+  /// Runs the transfer and returns the exit code.
+  final int transfer(Direction direction, List<String> operands, boolean clone) throws IOException {
+    TransferSettings settings = options.settings(clone);
+    if (options.targetDirectory.isPresent() && options.noTargetDirectory) {
+      throw CommandException.usage("cannot combine -t and -T");
+    }
+    if (options.targetDirectory.isEmpty() && operands.size() < 2) {
+      throw CommandException.usage("missing TARGET after '" + operands.getFirst() + "'");
+    }
+    List<String> sources = new ArrayList<>(operands);
+    String target = options.targetDirectory.orElseGet(sources::removeLast);
+    List<RemotePath> remote = new ArrayList<>();
+    if (direction != Direction.DOWN) {
+      remote.add(RemotePath.parse(target));
+    }
+    if (direction != Direction.UP) {
+      sources.forEach(source -> parseSource(source).ifPresent(remote::add));
+    }
+    if (direction != Direction.WITHIN) {
+      // Load the native library while the client starts. A failure recurs on first use.
+      var _ = CompletableFuture.supplyAsync(LocalStore::currentUid);
+    }
+    try (Skerry client = new Connections(context()).open(remote)) {
+      return run(client, direction, settings, sources, target);
+    }
+  }
+
+  /// Returns empty for a source whose error is reported later, without stopping the others.
+  private static Optional<RemotePath> parseSource(String source) {
+    try {
+      return Optional.of(RemotePath.parse(source));
+    } catch (CommandException e) {
+      if (e.exitCode() == ExitCode.USAGE) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  private int run(
+      Skerry client,
+      Direction direction,
+      TransferSettings settings,
+      List<String> sources,
+      String targetArgument)
+      throws IOException {
+    Path cache = new Profiles(context().processEnvironment()).cacheDir().resolve("transfers");
+    LocalStore local = new LocalStore(cache, options.resume);
+    Side cluster = new Side.Cluster(new ClusterStore(client), client);
+    Side from = direction == Direction.UP ? new Side.Local(local, context(), 0) : cluster;
+    Side to = direction == Direction.DOWN ? new Side.Local(local, context(), 1) : cluster;
+    Operand target = to.resolve(targetArgument);
+    boolean toStandardOutput = target.descriptor().orElse(-1) == 1 && !options.dryRun;
+    if (toStandardOutput && (options.json || options.statistics || options.printsEntries())) {
+      throw CommandException.usage(
+          "--json, --stats and -v need standard output, which is the target");
+    }
+    options.quiet |=
+        toStandardOutput
+            || (direction == Direction.WITHIN
+                && !(terminal().isInteractive() || options.statistics || options.dryRun));
+    TransferReport report = new TransferReport(terminal(), options, direction.verb);
+    Transfer transfer = new Transfer(from.store(), to.store(), settings, report);
+    try (var _ = new CancelOnSignal(transfer, local, terminal());
+        client) {
+      try (local;
+          transfer) {
+        new OperandCopier(
+                new OperandCopier.Setup(from, to, settings.filter(), terminal(), cache),
+                new StreamCopy(client, options, report, transfer),
+                target)
+            .copyAll(sources);
+      } finally {
+        report.close();
+      }
+      if (transfer.isStopped() && !report.hasProblems()) {
+        report.failed(
+            CommandException.of("interrupted; repeat the command with --resume to continue"));
+      }
+      report.printSummary(client.statistics());
+      terminal().flush();
+    }
+    return report.hasProblems() ? ExitCode.FAILED : ExitCode.DONE;
+  }
+}

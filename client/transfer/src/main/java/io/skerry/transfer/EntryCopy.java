@@ -1,0 +1,116 @@
+package io.skerry.transfer;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.TransferSettings.Flag;
+import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Location;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.Optional;
+
+/// The copy of one entry, as a chain of steps that run on the threads of a transfer.
+abstract class EntryCopy implements Runnable {
+  final TransferContext context;
+  final Entry source;
+  final Location target;
+  final Optional<DirectoryCopy> parent;
+
+  /// A step that either throws or arranges for [#finish] to be called.
+  interface Step {
+    void run() throws IOException;
+  }
+
+  EntryCopy(
+      TransferContext context, Entry source, Location target, Optional<DirectoryCopy> parent) {
+    this.context = context;
+    this.source = source;
+    this.target = target;
+    this.parent = parent;
+  }
+
+  static EntryCopy root(TransferContext context, Entry source, Location target) {
+    return source.isDirectory()
+        ? new DirectoryCopy(context, source, target, Optional.empty(), "")
+        : new FileCopy(context, source, target, Optional.empty());
+  }
+
+  /// The first step.
+  ///
+  /// @param existing what is currently at the target
+  abstract void start(Optional<Entry> existing) throws IOException;
+
+  @Override
+  public final void run() {
+    attempt(() -> start(findExisting()));
+  }
+
+  private Optional<Entry> findExisting() throws IOException {
+    Optional<Entry> existing =
+        parent.filter(DirectoryCopy::isNew).isPresent()
+            ? Optional.empty()
+            : context.to.find(target);
+    if (existing.isEmpty() || (has(Flag.KEEP_EXISTING) && !source.isDirectory())) {
+      return existing;
+    }
+    if (context.sameStore && isSameFile(existing.get())) {
+      throw new IOException(source.path() + " and " + target + " are the same file");
+    }
+    if (existing.get().isDirectory() != source.isDirectory()) {
+      throw failure(
+          source.isDirectory()
+              ? "cannot overwrite a non-directory with a directory"
+              : "Is a directory");
+    }
+    return existing;
+  }
+
+  /// Also detects a symbolic link that is about to replace the file that it points to.
+  private boolean isSameFile(Entry existing) throws IOException {
+    if (source.isSymbolicLink() == existing.isSymbolicLink()) {
+      return source.id().equals(existing.id());
+    }
+    Entry link = source.isSymbolicLink() ? source : existing;
+    Entry file = source.isSymbolicLink() ? existing : source;
+    try {
+      return context
+          .to
+          .resolve(link.path())
+          .filter(found -> found.id().equals(file.id()))
+          .isPresent();
+    } catch (IOException e) {
+      if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {
+        throw e;
+      }
+      return false; // the link leads nowhere
+    }
+  }
+
+  final void attempt(Step step) {
+    try {
+      if (!context.isStopped()) {
+        step.run();
+      }
+    } catch (IOException | RuntimeException e) {
+      context.report(e);
+      finish();
+    }
+  }
+
+  /// Ends this copy, successful or not.
+  void finish() {
+    parent.ifPresent(DirectoryCopy::release);
+  }
+
+  final boolean has(Flag flag) {
+    return context.settings.has(flag);
+  }
+
+  final void reportCopied() {
+    context.listener.copied(source.path(), target.path(), source.type());
+  }
+
+  final IOException failure(String reason) {
+    return new FileSystemException(target.path(), null, reason);
+  }
+}

@@ -1,0 +1,225 @@
+package io.skerry.transfer;
+
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.TransferSettings.Flag;
+import io.skerry.transfer.store.Content;
+import io.skerry.transfer.store.Creation;
+import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Location;
+import io.skerry.transfer.store.PendingFile;
+import io.skerry.worker.task.WorkerTasks.Step;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.FileAlreadyExistsException;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+
+/// Copies a regular file, symbolic link or special file.
+final class FileCopy extends EntryCopy {
+  private static final long MIN_RESUMABLE_BYTES = 16 << 20;
+
+  /// The coarsest timestamp resolution in use, that of FAT.
+  private static final long RESOLUTION_SECONDS = 2;
+
+  /// Errors after which the data copied so far is still worth keeping.
+  private static final Set<ErrorCode> OUTAGES =
+      EnumSet.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          ErrorCode.SESSION_LOST,
+          ErrorCode.OUTCOME_UNKNOWN,
+          ErrorCode.UNAUTHENTICATED);
+
+  /// Whether the file's other names are waiting for this copy.
+  private boolean isFirstName;
+
+  private boolean replace;
+
+  FileCopy(TransferContext context, Entry source, Location target, Optional<DirectoryCopy> parent) {
+    super(context, source, target, parent);
+  }
+
+  @Override
+  void start(Optional<Entry> existing) throws IOException {
+    if (existing.isPresent() && has(Flag.KEEP_EXISTING)) {
+      context.listener.skipped(target.path());
+      finish();
+      return;
+    }
+    if (existing.filter(Entry::isDevice).isPresent() && !source.isDevice()) {
+      throw failure("will not replace a device");
+    }
+    replace = existing.isPresent() || has(Flag.REPLACE);
+    if (source.links() > 1) {
+      HardLinkTable.Role role = context.hardLinks.claim(source.id(), this);
+      if (role == HardLinkTable.Role.LINK) {
+        link(context.hardLinks.firstCopy(source.id()), existing);
+      }
+      if (role != HardLinkTable.Role.COPY) {
+        return;
+      }
+      isFirstName = true;
+    }
+    if (existing.isPresent() && isUpToDate(existing.get())) {
+      context.listener.skipped(target.path());
+      completed(existing.get().id().inode());
+    } else {
+      copy();
+    }
+  }
+
+  private void link(Creation.HardLink first, Optional<Entry> existing) throws IOException {
+    if (existing.isPresent()) {
+      if (existing.get().id().inode() == first.inode()) {
+        context.listener.skipped(target.path());
+        finish();
+        return;
+      }
+      if (!has(Flag.REPLACE) && !isIdentical(existing.get())) {
+        throw new FileAlreadyExistsException(target.path());
+      }
+    }
+    if (has(Flag.DRY_RUN)) {
+      reportCopied();
+      finish();
+      return;
+    }
+    context.create(
+        new Creation(target, first, EntryAttributes.ofMode(0), replace),
+        result ->
+            attempt(
+                () -> {
+                  try {
+                    copied(result.get());
+                  } catch (IOException e) {
+                    context.report(e);
+                    context.reportLoss(
+                        target + ": cannot preserve the hard link to " + first.path());
+                    context.scheduler.submit(List.of(() -> attempt(this::copy)));
+                  }
+                }));
+  }
+
+  /// @throws FileAlreadyExistsException if the target differs and must not be replaced
+  private boolean isUpToDate(Entry existing) throws IOException {
+    if (has(Flag.REPLACE)) {
+      return has(Flag.RESUME) && isIdentical(existing);
+    }
+    if (!isIdentical(existing)) {
+      throw new FileAlreadyExistsException(target.path());
+    }
+    return true;
+  }
+
+  private boolean isIdentical(Entry existing) throws IOException {
+    long skew = Math.abs(existing.mtime().getEpochSecond() - source.mtime().getEpochSecond());
+    boolean sameTime = existing.mtime().equals(source.mtime());
+    boolean roundedTime = skew <= RESOLUTION_SECONDS && existing.mtime().getNano() % 100 == 0;
+    if (existing.type() != source.type()
+        || existing.size() != source.size()
+        || !(sameTime || roundedTime)
+        || !context.attributes.matches(source, existing)) {
+      return false;
+    }
+    if (source.isRegular()) {
+      return (sameTime && has(Flag.RESUME)) || context.contents.haveSameData(source, existing);
+    }
+    return source.isSymbolicLink()
+        ? source.linkTarget().equals(existing.linkTarget())
+        : source.device() == existing.device();
+  }
+
+  private void copy() throws IOException {
+    if (has(Flag.DRY_RUN)) {
+      context.listener.advanced(source.isRegular() ? source.size() : 0, true);
+      reportCopied();
+      completed(0);
+    } else if (source.isSymbolicLink()) {
+      create(new Creation.SymbolicLink(source.linkTarget()), source, 0);
+    } else if (!source.isRegular()) {
+      create(new Creation.Special(source.type(), source.device()), source, 0);
+    } else if (has(Flag.CLONE) && source.size() > 0) {
+      copied(cloneData());
+    } else {
+      copyData().run();
+    }
+  }
+
+  private Entry cloneData() throws IOException {
+    try (PendingFile file = context.to.begin(target, "", false)) {
+      file.appendClone(source);
+      return file.publish(context.attributesFor(source), replace, context::reportLoss);
+    }
+  }
+
+  /// Reads the source and returns the step to take once it is closed.
+  private Step copyData() throws IOException {
+    try (Content content = source.open()) {
+      Entry opened = content.entry();
+      context.listener.discovered(opened.size());
+      Optional<ByteBuffer> data = context.contents.readSmall(content);
+      if (data.isPresent()) {
+        return () -> create(new Creation.Regular(data.get()), opened, data.get().limit());
+      }
+      Entry copy = copyLarge(content);
+      return () -> copied(copy);
+    }
+  }
+
+  private Entry copyLarge(Content content) throws IOException {
+    Entry opened = content.entry();
+    EntryAttributes attributes = context.attributesFor(opened);
+    String tag = opened.size() < MIN_RESUMABLE_BYTES ? "" : opened.version();
+    try (PendingFile file = context.to.begin(target, tag, has(Flag.RESUME))) {
+      try {
+        context.contents.copy(content, file);
+        return file.publish(attributes, replace, context::reportLoss);
+      } catch (CancellationException e) {
+        file.suspend(true);
+        throw e;
+      } catch (SkerryException e) {
+        if (OUTAGES.contains(e.errorCode())) {
+          file.suspend(false);
+        }
+        throw e;
+      }
+    }
+  }
+
+  private void create(Creation.Body body, Entry original, long bytes) throws IOException {
+    context.create(
+        new Creation(target, body, context.attributesFor(original), replace),
+        result ->
+            attempt(
+                () -> {
+                  Entry copy = result.get();
+                  context.listener.advanced(bytes, true);
+                  copied(copy);
+                }));
+  }
+
+  private void copied(Entry copy) throws IOException {
+    reportCopied();
+    completed(copy.id().inode());
+  }
+
+  private void completed(long inode) throws IOException {
+    if (isFirstName) {
+      context.hardLinks.recordCopy(source.id(), target.path(), inode);
+    }
+    finish();
+  }
+
+  @Override
+  void finish() {
+    if (isFirstName) {
+      context.scheduler.submit(context.hardLinks.release(source.id()));
+    }
+    super.finish();
+  }
+}

@@ -1,0 +1,123 @@
+package io.skerry.transfer;
+
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.store.Creation;
+import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Store;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.EnumSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/// The state that the threads of one [Transfer] share.
+final class TransferContext {
+  /// Errors that would recur for every remaining entry.
+  private static final Set<ErrorCode> FATAL =
+      EnumSet.of(
+          ErrorCode.UNAVAILABLE,
+          ErrorCode.NO_SPACE,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
+          ErrorCode.UNAUTHENTICATED,
+          ErrorCode.WRONG_CLUSTER);
+
+  final Store to;
+  final boolean sameStore;
+  final TransferSettings settings;
+  final TransferListener listener;
+  final AttributeMapper attributes;
+  final ContentCopier contents;
+  final Scheduler scheduler;
+  final HardLinkTable hardLinks = new HardLinkTable();
+
+  private final Scheduler.Batcher<QueuedCreation> creations;
+  private final Scheduler.Batcher<QueuedUpdate> updates;
+  private final AtomicBoolean stopped = new AtomicBoolean();
+
+  private record QueuedCreation(Creation creation, Consumer<Entry.Lookup> callback) {}
+
+  private record QueuedUpdate(Store.Update update, Runnable callback) {}
+
+  TransferContext(Store from, Store to, TransferSettings settings, TransferListener listener) {
+    this.to = to;
+    this.sameStore = from.equals(to);
+    this.settings = settings;
+    this.listener = listener;
+    attributes = new AttributeMapper(from, to, settings);
+    contents = new ContentCopier(listener, stopped::get);
+    scheduler = new Scheduler(settings.parallelism(), this::abort);
+    creations = scheduler.batcher(to.batchSize(), this::createAll);
+    updates = scheduler.batcher(to.batchSize(), this::updateAll);
+  }
+
+  EntryAttributes attributesFor(Entry source) throws IOException {
+    return attributes.forCopyOf(source, listener::warned, this::reportLoss);
+  }
+
+  /// Creates an entry with the next batch and passes the result to `callback`.
+  void create(Creation creation, Consumer<Entry.Lookup> callback) {
+    long bytes = creation.body() instanceof Creation.Regular file ? file.data().limit() : 0;
+    for (byte[] value : creation.attributes().xattrs().values()) {
+      bytes += value.length;
+    }
+    creations.add(new QueuedCreation(creation, callback), bytes);
+  }
+
+  private void createAll(List<QueuedCreation> batch) {
+    if (!isStopped()) {
+      Iterator<Entry.Lookup> results =
+          to.createAll(batch.stream().map(QueuedCreation::creation).toList(), this::reportLoss)
+              .iterator();
+      batch.forEach(queued -> queued.callback().accept(results.next()));
+    }
+  }
+
+  /// Sets attributes with the next batch and then runs `callback`, even after a failure.
+  void update(Store.Update update, Runnable callback) {
+    updates.add(new QueuedUpdate(update, callback), 0);
+  }
+
+  private void updateAll(List<QueuedUpdate> batch) {
+    if (!isStopped()) {
+      to.updateAll(batch.stream().map(QueuedUpdate::update).toList(), this::reportLoss);
+      batch.forEach(queued -> queued.callback().run());
+    }
+  }
+
+  void reportLoss(String message) {
+    report(new IOException(message));
+  }
+
+  /// Reports the failure of one entry. Failures after a stop are its consequences and are dropped.
+  void report(Exception failure) {
+    Throwable cause =
+        failure instanceof UncheckedIOException
+            ? Objects.requireNonNull(failure.getCause())
+            : failure;
+    if (cause instanceof SkerryException remote && FATAL.contains(remote.errorCode())) {
+      abort(cause);
+    } else if (!isStopped()) {
+      listener.failed(cause);
+    }
+  }
+
+  private void abort(Throwable failure) {
+    if (!stopped.getAndSet(true)) {
+      listener.failed(failure);
+    }
+  }
+
+  void stop() {
+    stopped.set(true);
+  }
+
+  boolean isStopped() {
+    return stopped.get();
+  }
+}

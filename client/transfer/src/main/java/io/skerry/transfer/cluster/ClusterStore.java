@@ -1,0 +1,299 @@
+package io.skerry.transfer.cluster;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.NewEntry;
+import io.skerry.client.Skerry;
+import io.skerry.client.StagedFile;
+import io.skerry.client.TreeClone;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.admin.UserGroup;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.store.Accounts;
+import io.skerry.transfer.store.Creation;
+import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Location;
+import io.skerry.transfer.store.Losses;
+import io.skerry.transfer.store.PendingFile;
+import io.skerry.transfer.store.Store;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// The namespaces of a cluster. Thread-safe. Every completed change is durable.
+public final class ClusterStore implements Store {
+  private static final int BATCH_SIZE = 256;
+  private static final Instant EARLIEST = Instant.EPOCH.plusNanos(Long.MIN_VALUE);
+  private static final Instant LATEST = Instant.EPOCH.plusNanos(Long.MAX_VALUE);
+  private static final int MAX_XATTR_BYTES = 128 * 1024;
+  private static final int XATTR_OVERHEAD_BYTES = 64;
+
+  /// Setgid passes on the group that the directory itself may have inherited.
+  private static final EntryAttributes PRIVATE_DIRECTORY = EntryAttributes.ofMode(02700);
+
+  /// Reasons to copy a tree entry by entry, which also identifies any entry that fails.
+  private static final Set<ErrorCode> CLONE_FALLBACK =
+      EnumSet.of(
+          ErrorCode.FILE_TOO_LARGE,
+          ErrorCode.NOT_SUPPORTED,
+          ErrorCode.PERMISSION_DENIED,
+          ErrorCode.NOT_PERMITTED);
+
+  private final FileSystem files;
+  private final Accounts users;
+  private final Accounts groups;
+
+  /// Creates a store on a client, which the caller remains responsible for closing.
+  public ClusterStore(Skerry client) {
+    files = client.files();
+    users =
+        new ClusterAccounts(
+            () ->
+                client.cluster().users().stream()
+                    .collect(Collectors.toMap(UserAccount::name, UserAccount::uid)));
+    groups =
+        new ClusterAccounts(
+            () ->
+                client.cluster().groups().stream()
+                    .collect(Collectors.toMap(UserGroup::name, UserGroup::gid)));
+  }
+
+  static String pinned(Location location) throws SkerryException {
+    return location.parentInode() == 0
+        ? location.path()
+        : PinnedPath.inDirectory(location.path(), location.parentInode());
+  }
+
+  private static String pinned(Entry entry) throws SkerryException {
+    return PinnedPath.of(((ClusterEntry) entry).status());
+  }
+
+  @Override
+  public Optional<Entry> find(Location location) throws IOException {
+    return stat(location, LinkPolicy.NO_FOLLOW);
+  }
+
+  @Override
+  public Optional<Entry> resolve(String path) throws IOException {
+    return stat(Location.of(path), LinkPolicy.FOLLOW);
+  }
+
+  private Optional<Entry> stat(Location location, LinkPolicy links) throws IOException {
+    try {
+      return Optional.of(
+          new ClusterEntry(files, files.stat(pinned(location), links), location.parentInode()));
+    } catch (SkerryException e) {
+      // A missing namespace cannot be created like a missing file.
+      if (e.errorCode() == ErrorCode.NOT_FOUND && !location.parentPath().equals("/")) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public int batchSize() {
+    return BATCH_SIZE;
+  }
+
+  @Override
+  public List<Entry.Lookup> createAll(List<Creation> creations, Losses losses) {
+    List<NewEntry> entries = new ArrayList<>();
+    List<CreateOutcome> outcomes = new ArrayList<>();
+    List<Entry.Lookup> results = new ArrayList<>();
+    for (Creation creation : creations) {
+      try {
+        NewEntry entry = newEntry(creation, losses);
+        int index = entries.size();
+        entries.add(creation.replace() ? entry.replacing() : entry);
+        results.add(() -> entryOf(outcomes.get(index)));
+      } catch (SkerryException e) {
+        results.add(
+            () -> {
+              throw e;
+            });
+      }
+    }
+    outcomes.addAll(files.createAll(entries));
+    return results;
+  }
+
+  private Entry entryOf(CreateOutcome outcome) throws SkerryException {
+    if (outcome instanceof CreateOutcome.Failed failed) {
+      throw failed.failure();
+    }
+    return new ClusterEntry(files, ((CreateOutcome.Created) outcome).status(), 0);
+  }
+
+  private static NewEntry newEntry(Creation creation, Losses losses) throws SkerryException {
+    String path = pinned(creation.target());
+    Creation.Body body = creation.body();
+    EntryAttributes attributes = storable(creation.target().path(), creation.attributes(), losses);
+    if (body instanceof Creation.Regular file) {
+      return NewEntry.file(path, file.data(), attributes);
+    }
+    if (body instanceof Creation.SymbolicLink link) {
+      return NewEntry.symbolicLink(path, link.text(), attributes);
+    }
+    if (body instanceof Creation.Special special) {
+      return NewEntry.special(path, special.type(), special.device(), attributes);
+    }
+    if (body instanceof Creation.HardLink link) {
+      return NewEntry.hardLink(path, PinnedPath.of(link.path(), link.inode()));
+    }
+    return NewEntry.directory(path, PRIVATE_DIRECTORY);
+  }
+
+  /// Reports and removes what exceeds the cluster's limits, so that the data is still copied.
+  private static EntryAttributes storable(String path, EntryAttributes attributes, Losses losses) {
+    Map<String, byte[]> xattrs = new TreeMap<>();
+    int free = MAX_XATTR_BYTES;
+    for (Map.Entry<String, byte[]> xattr : attributes.xattrs().entrySet()) {
+      int size =
+          xattr.getKey().getBytes(UTF_8).length + xattr.getValue().length + XATTR_OVERHEAD_BYTES;
+      if (size <= free) {
+        xattrs.put(xattr.getKey(), xattr.getValue());
+        free -= size;
+      } else {
+        losses.report(
+            path
+                + ": cannot preserve extended attribute "
+                + xattr.getKey()
+                + ": the limit is 128 KiB per file");
+      }
+    }
+    return attributes
+        .withXattrs(xattrs)
+        .withTimes(
+            attributes.atime().map(time -> storable(path, time, losses)),
+            attributes.mtime().map(time -> storable(path, time, losses)));
+  }
+
+  private static Instant storable(String path, Instant time, Losses losses) {
+    if (!time.isBefore(EARLIEST) && !time.isAfter(LATEST)) {
+      return time;
+    }
+    Instant nearest = time.isAfter(LATEST) ? LATEST : EARLIEST;
+    losses.report(path + ": cannot preserve timestamp " + time + ": stored as " + nearest);
+    return nearest;
+  }
+
+  @Override
+  public void updateAll(List<Update> updates, Losses losses) {
+    Consumer<SkerryException> report =
+        e -> losses.report(e.getMessage() + "; attributes not preserved");
+    List<Map.Entry<String, EntryAttributes>> changes = new ArrayList<>();
+    for (Update update : updates) {
+      try {
+        changes.add(
+            Map.entry(
+                pinned(update.entry()),
+                storable(update.entry().path(), update.attributes(), losses)));
+      } catch (SkerryException e) {
+        report.accept(e);
+      }
+    }
+    files.attributes().setAll(changes).forEach(failure -> failure.ifPresent(report));
+  }
+
+  @Override
+  public PendingFile begin(Location target, String tag, boolean resume) throws IOException {
+    return new Upload(target, files.stage(pinned(target), tag, resume), !tag.isEmpty());
+  }
+
+  @Override
+  public Optional<TreeClone> cloneTree(Entry source, Location target) throws IOException {
+    try {
+      return Optional.of(files.cloneTree(pinned(source), pinned(target), /* exact= */ true));
+    } catch (SkerryException e) {
+      if (CLONE_FALLBACK.contains(e.errorCode())) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Accounts users() {
+    return users;
+  }
+
+  @Override
+  public Accounts groups() {
+    return groups;
+  }
+
+  /// A file that is staged on the server.
+  private final class Upload implements PendingFile {
+    private final Location target;
+    private final StagedFile file;
+    private final boolean resumable;
+    private boolean keep;
+
+    Upload(Location target, StagedFile file, boolean resumable) {
+      this.target = target;
+      this.file = file;
+      this.resumable = resumable;
+    }
+
+    @Override
+    public long position() {
+      return file.position();
+    }
+
+    @Override
+    public void write(byte[] buffer, int length) throws IOException {
+      file.write(buffer, 0, length);
+    }
+
+    @Override
+    public void skip(long length) throws IOException {
+      file.skip(length);
+    }
+
+    @Override
+    public void appendClone(Entry source) throws IOException {
+      file.append(pinned(source), ((ClusterEntry) source).status().version(), 0, source.size());
+    }
+
+    @Override
+    public Entry publish(EntryAttributes attributes, boolean replace, Losses losses)
+        throws IOException {
+      FileStatus status = file.publish(storable(target.path(), attributes, losses), replace);
+      keep = true;
+      return new ClusterEntry(files, status, target.parentInode());
+    }
+
+    @Override
+    public void suspend(boolean flush) throws IOException {
+      keep = true;
+      if (flush && resumable) {
+        file.checkpoint();
+      }
+    }
+
+    @Override
+    public void close() throws IOException {
+      if (keep) {
+        file.close();
+      } else {
+        file.discard();
+      }
+    }
+  }
+}

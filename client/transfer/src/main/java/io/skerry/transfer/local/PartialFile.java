@@ -1,0 +1,203 @@
+package io.skerry.transfer.local;
+
+import io.skerry.client.EntryAttributes;
+import io.skerry.proto.types.FileType;
+import io.skerry.transfer.store.Entry;
+import io.skerry.transfer.store.Losses;
+import io.skerry.transfer.store.PendingFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.OpenOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// A local file that is written under a temporary name beside its target. A resumable file is
+/// fsynced in the background, and its name records how much of it is durable.
+final class PartialFile implements PendingFile {
+  private static final long CHECKPOINT_BYTES = 32 << 20;
+  private static final Set<PosixFilePermission> PRIVATE =
+      PosixFilePermissions.fromString("rw-------");
+
+  /// The attempts of this process. Probing their locks would release them.
+  private static final Set<String> OPEN = ConcurrentHashMap.newKeySet();
+
+  private final LocalStore store;
+  private final Path target;
+  private final boolean resumable;
+  private final FileChannel channel;
+  private PartialName name;
+  private long position;
+  private boolean finished;
+
+  /// Completes with the number of durable bytes.
+  private CompletableFuture<Long> checkpoint;
+
+  PartialFile(LocalStore store, Path target, PartialName name, boolean resumable)
+      throws IOException {
+    this.store = store;
+    this.target = target;
+    this.name = name;
+    this.resumable = resumable;
+    position = name.durableBytes();
+    checkpoint = CompletableFuture.completedFuture(position);
+    OpenOption creation = position == 0 ? StandardOpenOption.CREATE_NEW : LinkOption.NOFOLLOW_LINKS;
+    channel =
+        FileChannel.open(
+            path(),
+            Set.of(creation, StandardOpenOption.WRITE),
+            PosixFilePermissions.asFileAttribute(PRIVATE));
+    OPEN.add(name.attempt());
+    try {
+      channel.tryLock();
+    } catch (IOException | OverlappingFileLockException e) {
+      // Without the lock, a concurrent transfer to the same target can make this one fail.
+    }
+  }
+
+  static boolean isOpen(Path file) {
+    return PartialName.parse(file).filter(name -> OPEN.contains(name.attempt())).isPresent();
+  }
+
+  private Path path() {
+    return target.resolveSibling(name.text());
+  }
+
+  /// Drops the bytes after the last checkpoint, which a power failure may have damaged.
+  synchronized void rewind() throws IOException {
+    channel.truncate(position);
+  }
+
+  @Override
+  public synchronized long position() {
+    return position;
+  }
+
+  @Override
+  public synchronized void write(byte[] buffer, int length) throws IOException {
+    try {
+      ByteBuffer data = ByteBuffer.wrap(buffer, 0, length);
+      while (data.hasRemaining()) {
+        position += channel.write(data, position);
+      }
+      if (resumable && checkpoint.isDone()) {
+        recordDurable(awaitCheckpoint());
+        if (position - name.durableBytes() >= CHECKPOINT_BYTES) {
+          startCheckpoint(position);
+        }
+      }
+    } catch (IOException e) {
+      throw LocalStore.withPath(target.toString(), e);
+    }
+  }
+
+  private void startCheckpoint(long length) {
+    CompletableFuture<Long> result = new CompletableFuture<>();
+    Runnable force =
+        () -> {
+          try {
+            channel.force(false);
+            result.complete(length);
+          } catch (IOException e) {
+            result.completeExceptionally(e);
+          }
+        };
+    new Thread(force, "transfer-checkpoint").start();
+    checkpoint = result;
+  }
+
+  private long awaitCheckpoint() throws IOException {
+    try {
+      return checkpoint.join();
+    } catch (CompletionException e) {
+      throw (IOException) Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  private void recordDurable(long length) throws IOException {
+    if (length != name.durableBytes()) {
+      PartialName next = name.withDurableBytes(length);
+      Files.move(path(), target.resolveSibling(next.text()), StandardCopyOption.ATOMIC_MOVE);
+      name = next;
+    }
+  }
+
+  @Override
+  public synchronized void skip(long length) {
+    position += length;
+  }
+
+  @Override
+  public void appendClone(Entry source) throws IOException {
+    throw new FileSystemException(target.toString(), null, "cannot clone to a local file");
+  }
+
+  @Override
+  public synchronized Entry publish(EntryAttributes attributes, boolean replace, Losses losses)
+      throws IOException {
+    try {
+      awaitCheckpoint();
+      if (channel.size() < position) {
+        // A channel cannot extend a file, so write beyond the final hole and cut that off.
+        channel.write(ByteBuffer.allocate(1), position + (1 << 16));
+        channel.truncate(position);
+      }
+      // A network file system reports write errors only now.
+      channel.close();
+      LocalEntry entry =
+          new LocalAttributes(path().toString(), target.toString(), losses)
+              .apply(FileType.REGULAR, attributes);
+      LocalStore.rename(path(), target, replace);
+      finish();
+      return entry.renamed(target.toString());
+    } catch (IOException e) {
+      throw LocalStore.withPath(target.toString(), e);
+    }
+  }
+
+  @Override
+  public synchronized void suspend(boolean flush) throws IOException {
+    try {
+      if (!finished && resumable && position > 0) {
+        awaitCheckpoint();
+        channel.force(false);
+        recordDurable(channel.size());
+        if (store.retain(path())) {
+          finish();
+        }
+      }
+    } finally {
+      close();
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    if (!finished) {
+      try {
+        Files.deleteIfExists(path());
+      } finally {
+        finish();
+      }
+    }
+  }
+
+  private void finish() throws IOException {
+    finished = true;
+    store.forget(this);
+    OPEN.remove(name.attempt());
+    channel.close();
+  }
+}

@@ -1,0 +1,49 @@
+package io.skerry.transfer.store;
+
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.TreeClone;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// A file system that transfers read from or write to. Thread-safe. Paths are absolute. Attributes
+/// passed to a store identify accounts by decimal ID.
+public interface Store {
+  /// Looks up an entry without following a final symbolic link; empty if there is none.
+  Optional<Entry> find(Location location) throws IOException;
+
+  /// Looks up an entry, following symbolic links; empty if there is none or a link dangles.
+  Optional<Entry> resolve(String path) throws IOException;
+
+  /// Returns the number of entries worth passing to [#createAll] and [#updateAll] at once.
+  int batchSize();
+
+  /// Creates entries in existing directories. Each succeeds or fails on its own.
+  ///
+  /// @param losses told about attributes that the store cannot hold
+  /// @return for each creation, in order, the new entry or the failure
+  List<Entry.Lookup> createAll(List<Creation> creations, Losses losses);
+
+  /// New attributes for an entry of this store.
+  record Update(Entry entry, EntryAttributes attributes) {}
+
+  /// Sets attributes, and reports each failure to `losses`.
+  void updateAll(List<Update> updates, Losses losses);
+
+  /// Starts a file of any size. The caller must close the result.
+  ///
+  /// @param tag identifies the intended content; empty if the file need not be resumable
+  /// @param resume whether to continue an unfinished file with the same target and tag
+  PendingFile begin(Location target, String tag, boolean resume) throws IOException;
+
+  /// Clones a tree of this store in one step, with all attributes except owners.
+  ///
+  /// @return empty if the caller must copy the entries one by one instead
+  default Optional<TreeClone> cloneTree(Entry source, Location target) throws IOException {
+    return Optional.empty();
+  }
+
+  Accounts users();
+
+  Accounts groups();
+}

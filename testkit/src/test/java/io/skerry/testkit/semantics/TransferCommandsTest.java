@@ -1,0 +1,174 @@
+package io.skerry.testkit.semantics;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Operands and fidelity of `put`, `get` and `cp`.
+@ExtendWith(SharedCluster.class)
+class TransferCommandsTest {
+  @TempDir Path home;
+  private final String root = "/demo/transfer-" + UUID.randomUUID();
+  private CliRun cli;
+
+  @BeforeEach
+  void connect(LocalCluster cluster) throws IOException {
+    cli = CliRun.of(cluster, home, List.of("alice", "admin"));
+    skerry("mkdir @");
+  }
+
+  @AfterEach
+  void cleanUp() {
+    skerry("--as admin rm -r --skip-trash @");
+  }
+
+  /// Runs a command in which "@" stands for this test's cluster directory.
+  private String skerry(String command) {
+    return cli.succeed(command.replace("@", root).split(" ", -1));
+  }
+
+  private void assertFails(String reason, String command) {
+    CliRun.Result result = cli.run(List.of(command.replace("@", root).split(" ", -1)));
+    assertEquals(1, result.exitCode(), result::toString);
+    assertEquals(1, result.errorLines().size(), result::toString);
+    assertTrue(result.err().contains(reason), result::toString);
+  }
+
+  private Process start(String script) throws IOException {
+    return new ProcessBuilder("sh", "-ec", script)
+        .directory(home.toFile())
+        .redirectErrorStream(true)
+        .start();
+  }
+
+  private String shell(String script) throws Exception {
+    Process process = start(script);
+    String output = new String(process.getInputStream().readAllBytes(), UTF_8);
+    assertEquals(0, process.waitFor(), output);
+    return output.strip();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"-r", "-r --reflink"})
+  void aTreeSurvivesARoundTripExactly(String copyOptions) throws Exception {
+    shell(
+        """
+        mkdir -p t/ro t/plain; cd t; echo a >ro/a; ln ro/a b; ln -s 'x//y/' link; mkfifo pipe
+        truncate -s 64M sparse; echo middle >>sparse; truncate -s 128M sparse; echo x >tagged
+        echo p >plain/p; touch -d @0 b; touch -h -d @-86400.5 link; chmod 555 ro; chmod 400 b
+        """);
+    Files.setAttribute(home.resolve("t/tagged"), "user:tag", new byte[] {0, 1});
+    skerry("put -r t @");
+    skerry("cp " + copyOptions + " @/t @/u");
+    skerry("get -r @/u");
+    String listing = "; find . -printf '%p %y %m %n %T@ %l\\n' | sort";
+    assertEquals(shell("cd t" + listing), shell("cd u" + listing));
+    shell("cmp t/sparse u/sparse; test $(stat -c %b u/sparse) -lt 200; test u/b -ef u/ro/a");
+    assertArrayEquals(
+        new byte[] {0, 1}, (byte[]) Files.getAttribute(home.resolve("u/tagged"), "user:tag"));
+    assertTrue(skerry("put -r t @").contains("7 already present"));
+    shell("chmod -R u+w t u");
+  }
+
+  @Test
+  void aCopyHasTheAclAndModeOfItsSourceOnly() throws Exception {
+    shell("echo public >f; chmod 644 f");
+    skerry("setfacl -m d:u:bob:rwx @");
+    skerry("put f @");
+    assertFalse(skerry("getfacl @/f").contains("bob"));
+    shell("chmod 600 f");
+    assertFails("File exists", "put f @");
+    skerry("put -f f @");
+    skerry("setfacl -m u:4242:rw @/f");
+    skerry("get @/f g");
+    skerry("put g @");
+    assertTrue(skerry("getfacl @/g").contains("user:4242:rw-\ngroup::---\nmask::rw-\nother::---"));
+  }
+
+  @Test
+  void ownersAndSetuidNeedTheFlag() {
+    skerry("touch @/f");
+    skerry("chmod 4755 @/f");
+    assertTrue(
+        cli.run(List.of("--as", "admin", "cp", root + "/f", root + "/g")).err().contains("setuid"));
+    skerry("--as admin cp --owners @/f @/h");
+    assertEquals("admin:755\nalice:4755", skerry("stat -c %U:%a @/g @/h"));
+  }
+
+  @Test
+  void pipesAreReadAndWrittenButNeverReplaced() throws Exception {
+    shell("mkfifo pipe; ln -s pipe link");
+    Process writer = start("echo payload >pipe");
+    skerry("put link @/f");
+    assertEquals(0, writer.waitFor());
+    Process reader = start("cat pipe >out");
+    skerry("get -f @/f link");
+    assertEquals(0, reader.waitFor());
+    assertEquals("payload", shell("test -p pipe; test -L link; cat out"));
+    assertEquals("payload", skerry("get @/f -"));
+  }
+
+  @Test
+  void operandsMeanWhatTheyMeanToCp() throws Exception {
+    shell("mkdir -p real/sub out; ln -s real/sub link; echo meant >real/f; echo other >f");
+    assertFails("No such file", "put -r  @/copy");
+    assertFails("Not a directory", "put f/ @");
+    assertFails("will not overwrite", "put -f link/../f f @");
+    assertEquals("f", skerry("ls @"));
+    skerry("cp @/f @/g");
+    assertFails("Not a directory", "get @/? new");
+    skerry("get @/? out");
+    assertEquals("meant\nmeant", shell("cat out/f out/g"));
+  }
+
+  @Test
+  void filtersApplyAndADryRunChangesNothing() throws Exception {
+    shell("mkdir -p t/cache; touch t/a.key t/b.key t/cache/c t/keep");
+    String command = "put -r --exclude *.key --exclude cache/ --include b.key t @";
+    assertTrue(skerry(command + " --dry-run").contains("would copy 2 files, 1 directory"));
+    assertEquals("", skerry("ls @"));
+    skerry(command);
+    assertEquals("b.key\nkeep", skerry("ls @/t"));
+  }
+
+  @Test
+  void repeatingAFailedCommandCompletesTheSameCopy() throws Exception {
+    shell("mkdir t; echo a >t/a; ln -s \"$(printf 'caf\\351')\" t/link");
+    assertFails("not valid UTF-8", "put -r t @/new");
+    assertEquals("a", skerry("ls @/new"));
+    shell("ln -sf a t/link");
+    skerry("put -r t @/new");
+    skerry("put -r --resume t @/new");
+    assertEquals("a\nlink", skerry("ls @/new"));
+    skerry("put -r t @/new");
+    assertEquals("a\nlink\nt", skerry("ls @/new"), "a finished copy is an ordinary directory");
+  }
+
+  @Test
+  void equalSizeAndTimeDoNotHideDifferentData() throws Exception {
+    shell("echo a >f; touch -d @5 f");
+    skerry("put f @");
+    shell("echo b >f; touch -d @5 f");
+    assertFails("File exists", "put f @");
+    skerry("put -n f @");
+    assertEquals("a", skerry("cat @/f"));
+  }
+}
