@@ -42,9 +42,20 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
 
   /// Returns the permission bits to use when copying the file without its ACL. The group bits are
   /// the owning group's effective permissions, whereas [FileStatus#mode] shows the ACL mask there.
+  /// What a named entry denies is removed from every class that its users could fall into.
   public int modeWithoutAcl() {
     int group = permissionsOf(Tag.OWNING_GROUP).orElse(7);
-    return status.mode() & (~070 | group << 3);
+    int other = 7;
+    int mask = permissionsOf(Tag.MASK).orElse(7);
+    for (AclEntry entry : access) {
+      if (entry.tag().isNamed()) {
+        other &= entry.permissions() & mask;
+      }
+      if (entry.tag() == Tag.USER) {
+        group &= entry.permissions();
+      }
+    }
+    return status.mode() & (~077 | group << 3 | other);
   }
 
   private boolean isAllowedByAcl(UserAccount caller, int requested) {

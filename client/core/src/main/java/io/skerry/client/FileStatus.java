@@ -12,8 +12,8 @@ import java.util.Optional;
 /// @param mode permission bits, within 07777
 /// @param owner name of the owning user
 /// @param group name of the owning user group
-/// @param uid cluster-wide ID of the owner
-/// @param gid cluster-wide ID of the user group
+/// @param uid cluster-wide ID of the owner, unsigned
+/// @param gid cluster-wide ID of the user group, unsigned
 /// @param size size in bytes; for a symbolic link, the length of its target
 /// @param links hard link count
 /// @param atime access time; reads do not update it

@@ -5,8 +5,8 @@ import java.util.List;
 
 /// The credentials of a local process to impersonate; see [FileSystem#impersonate].
 ///
-/// @param uid user ID
-/// @param gid primary group ID
+/// @param uid user ID, unsigned
+/// @param gid primary group ID, unsigned
 /// @param groups supplementary group IDs; only the first 512 are used
 public record PosixUser(int uid, int gid, List<Integer> groups) {
   public PosixUser {

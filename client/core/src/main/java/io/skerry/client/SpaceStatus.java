@@ -31,4 +31,10 @@ public record SpaceStatus(
     long usable = freeBytes / Math.max(1, replicas);
     return quotaBytes == 0 ? usable : Math.max(0, Math.min(usable, quotaBytes - contentBytes));
   }
+
+  /// Returns the remaining inode quota. Without a quota there is no fixed limit, and the result is
+  /// a large constant that 32-bit programs can represent.
+  public long freeInodes() {
+    return quotaInodes == 0 ? Integer.MAX_VALUE : Math.max(0, quotaInodes - inodes);
+  }
 }

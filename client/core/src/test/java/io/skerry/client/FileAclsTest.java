@@ -108,4 +108,12 @@ final class FileAclsTest {
     assertEquals(true, allowed(dave, 0647, acl, READ | WRITE));
     assertEquals(true, allowed(ALICE, 0700, acl, EXECUTE));
   }
+
+  @Test
+  void modeWithoutAclKeepsDenials() {
+    List<AclEntry> user = List.of(new AclEntry(Tag.USER, "bob", 0));
+    List<AclEntry> group = List.of(new AclEntry(Tag.GROUP, "guests", 0));
+    assertEquals(0600, new FileAcls(file(0644), user, List.of()).modeWithoutAcl());
+    assertEquals(0640, new FileAcls(file(0644), group, List.of()).modeWithoutAcl());
+  }
 }

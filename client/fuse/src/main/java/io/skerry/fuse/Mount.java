@@ -18,6 +18,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// A FUSE mount of a cluster directory, served by this process. Thread-safe.
@@ -26,6 +29,7 @@ import java.util.function.Consumer;
 /// which requires the identity to have impersonation permission (ADR 0007).
 public final class Mount implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final long START_WAIT_SECONDS = 15;
 
   /// How long files that are still open continue to be served after a lazy unmount.
   private static final Duration UNMOUNT_GRACE_PERIOD = Duration.ofSeconds(10);
@@ -53,7 +57,7 @@ public final class Mount implements AutoCloseable {
   }
 
   /// Mounts the directory and returns once it is usable. A stale mount left at `dir` by a dead
-  /// process is removed first.
+  /// process is removed first. A failure leaves nothing mounted, and JVM shutdown closes the mount.
   ///
   /// @param dir canonical absolute path of the mount point
   /// @param log receives warnings and errors
@@ -85,24 +89,52 @@ public final class Mount implements AutoCloseable {
             : CallerFileSystems.singleUser(skerry.files());
     RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
-    FuseDevice device = mountPoint.mount(options.source(), options.flags());
-    FuseServer server = new FuseServer(device, options.staleness(), dispatcher, log);
-    CachedFiles.of(skerry.files())
-        .setInvalidationListener(
-            new KernelCacheInvalidator(
-                dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache()));
+    // Registered first, so that a signal during the mount cannot leave it behind.
+    CompletableFuture<Optional<Mount>> started = new CompletableFuture<>();
+    Runnable unmount =
+        () ->
+            started
+                .completeOnTimeout(Optional.empty(), START_WAIT_SECONDS, TimeUnit.SECONDS)
+                .join()
+                .ifPresent(Mount::close);
+    Runtime.getRuntime().addShutdownHook(new Thread(unmount, "unmount"));
     try {
+      Mount mount = attach(skerry, options, mountPoint, dispatcher, log);
+      started.complete(Optional.of(mount));
+      return mount;
+    } finally {
+      started.complete(Optional.empty());
+    }
+  }
+
+  private static Mount attach(
+      Skerry skerry,
+      MountOptions options,
+      MountPoint mountPoint,
+      RequestDispatcher dispatcher,
+      Consumer<String> log)
+      throws IOException {
+    FuseDevice device = mountPoint.mount(options.source(), options.flags());
+    try {
+      FuseServer server = new FuseServer(device, options.staleness(), dispatcher, log);
+      CachedFiles.of(skerry.files())
+          .setInvalidationListener(
+              new KernelCacheInvalidator(
+                  dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache()));
       server.start(options.threads());
-    } catch (IOException e) {
-      mountPoint.unmount(/* lazily= */ true);
-      device.close();
+      mountPoint.increaseReadAhead();
+      mountPoint.startWatchdog(log);
+      Mount mount = new Mount(skerry, mountPoint, dispatcher.openFiles(), server, log);
+      mount.writeBack.start(options.commitInterval());
+      return mount;
+    } catch (IOException | RuntimeException | Error e) {
+      try (device) {
+        mountPoint.unmount(/* lazily= */ true);
+      } catch (IOException unmountFailure) {
+        e.addSuppressed(unmountFailure);
+      }
       throw e;
     }
-    mountPoint.increaseReadAhead();
-    mountPoint.startWatchdog(log);
-    Mount mount = new Mount(skerry, mountPoint, dispatcher.openFiles(), server, log);
-    mount.writeBack.start(options.commitInterval());
-    return mount;
   }
 
   /// Blocks until the file system is unmounted.

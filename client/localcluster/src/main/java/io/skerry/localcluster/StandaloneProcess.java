@@ -47,6 +47,8 @@ public record StandaloneProcess(LocalLayout layout) {
       command.addAll(List.of("--port=0", "--demo"));
     }
     ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command));
+    // The server runs in its own directory, where a relative JAVA_HOME would not resolve.
+    program.environment().put("SKERRY_JAVA", System.getProperty("java.home"));
     Process process = ServerProcess.spawn(program, layout.dir(), log());
     await(pid(), process::isAlive);
   }

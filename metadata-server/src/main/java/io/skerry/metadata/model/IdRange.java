@@ -1,14 +1,20 @@
 package io.skerry.metadata.model;
 
-/// An inclusive range of uids.
+import io.skerry.proto.types.PosixId;
+
+/// An inclusive range of unsigned uids.
 public record IdRange(int first, int last) {
   public IdRange {
-    if (first < 0 || last < first) {
-      throw new IllegalArgumentException(first + "-" + last + " is not a valid ID range");
+    if (last == PosixId.INVALID || Integer.compareUnsigned(last, first) < 0) {
+      throw new IllegalArgumentException(
+          Integer.toUnsignedString(first)
+              + "-"
+              + Integer.toUnsignedString(last)
+              + " is not a valid ID range");
     }
   }
 
   public boolean contains(int id) {
-    return first <= id && id <= last;
+    return Integer.compareUnsigned(first, id) <= 0 && Integer.compareUnsigned(id, last) <= 0;
   }
 }

@@ -249,4 +249,16 @@ class NioLibrariesTest {
         .setPermissions(EnumSet.of(permission))
         .build();
   }
+
+  @Test
+  void copyByAnotherUserDropsSetuid() throws Exception {
+    Path dir = Files.createDirectory(root.resolve("setuid"));
+    Files.setAttribute(dir, "unix:mode", 0777);
+    Path program = Files.writeString(dir.resolve("program"), "x");
+    Files.setAttribute(program, "user:note", new byte[1]);
+    Files.setAttribute(program, "unix:mode", 06555);
+    Path copy = bob.getPath(dir + "/copy");
+    Files.copy(bob.getPath(program.toString()), copy, StandardCopyOption.COPY_ATTRIBUTES);
+    assertEquals(0555, (int) Files.getAttribute(copy, "unix:mode") & 07777);
+  }
 }

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.client.Skerry;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,33 @@ class MountAttributesTest extends MountFixture {
     assertEquals(
         files().stat(remote + "/inner").inode() + " " + files().stat(remote).inode(),
         python(dir, script));
+  }
+
+  @Test
+  void timestampsAndLinkTextAreExact() throws Exception {
+    String script =
+        """
+        for time in -2**63, -1, 0, 2**63 - 1:
+          f = os.open('file', os.O_CREAT | os.O_WRONLY)
+          os.write(f, b'x')
+          os.utime(f, ns=(time, time))
+          os.close(f)
+          assert os.stat('file').st_mtime_ns == os.stat('file').st_atime_ns == time, time
+        os.utime('file', (2**62, 2**62))
+        os.symlink('a//b/', 'link')
+        print(os.readlink('link'), call('symlink', bytes([255]), b'bad'))
+        """;
+    assertEquals("a//b/ EILSEQ", python(dir("one"), script));
+  }
+
+  @Test
+  void statfsReportsUsedAndFreeInodes() throws Exception {
+    Path dir = mount("own").dir();
+    assertEquals("True", python(dir, "s = os.statvfs('.'); print(0 < s.f_ffree < s.f_files)"));
+    try (Skerry admin = cluster.orElseThrow().connect("admin")) {
+      admin.files().quotas().set(remote, 0, 10);
+    }
+    shell(dir, "touch a b c");
+    assertEquals("10 " + (10 - files().space(remote).inodes()), shell(dir, "stat -f -c '%c %d' ."));
   }
 }

@@ -66,7 +66,7 @@ public final class MountProcess implements AutoCloseable {
     return mount;
   }
 
-  private static List<String> javaCommand(Path home) {
+  static List<String> javaCommand(Path home) {
     return TestJvm.client(
         Main.class,
         "-Xmx384m",

@@ -358,4 +358,16 @@ class MultiUserMountTest {
     assertEquals(1, result.errorLines().size(), result.err());
     assertTrue(result.err().contains("skerry user impersonate alice"), result.err());
   }
+
+  @Test
+  void largeIdsOwnAndAccessFiles() throws Exception {
+    String script =
+        """
+        echo secret >f; chmod 640 f; chown 1000000000:4294967294 f
+        setpriv --reuid=4294967294 --regid=2147483648 --groups=4294967294 cp f g
+        stat -c %u:%g f g
+        """;
+    assertEquals(
+        "1000000000:4294967294\n4294967294:2147483648", MountFixture.shell(mount("admin"), script));
+  }
 }

@@ -242,7 +242,8 @@ public final class ExplainCommand extends Subcommand {
         user ->
             emit(
                 String.format(
-                    "%s: user, uid %d, primary group %s", name, user.uid(), user.group())));
+                    "%s: user, uid %d, primary group %s",
+                    name, Integer.toUnsignedLong(user.uid()), user.group())));
     if (match.isPresent()) {
       printDiagnosis(skerry, "user " + name, true);
     }

@@ -56,7 +56,8 @@ public final class Connections {
         .filter(local -> !Collections.disjoint(servers, local.profile().servers()));
   }
 
-  private Skerry connect(ClientConfig config) {
+  /// Connects, and warns if the certificate is about to expire.
+  public Skerry connect(ClientConfig config) {
     try {
       Skerry skerry = Skerry.connect(config);
       if (config.login().isEmpty()
@@ -75,11 +76,11 @@ public final class Connections {
     }
   }
 
-  /// Connects with cache sizes that override the profile.
+  /// Returns the configuration with cache sizes that override the profile.
   ///
   /// @param metadataCacheBytes size of the metadata cache; 0 disables it
   /// @param contentCacheBytes size of the on-disk data cache; 0 uses the profile's setting
-  public Skerry openWithCaches(
+  public ClientConfig configWithCaches(
       List<RemotePath> paths, long metadataCacheBytes, long contentCacheBytes) {
     ClientConfig config = config(clusterInUris(paths));
     if (contentCacheBytes > 0) {
@@ -93,7 +94,7 @@ public final class Connections {
     if (metadataCacheBytes == 0) {
       config = config.withMetadataStaleness(Duration.ZERO).withFollowerReads(false);
     }
-    return connect(config.withMetadataCacheBytes(metadataCacheBytes));
+    return config.withMetadataCacheBytes(metadataCacheBytes);
   }
 
   /// Connects to the selected cluster, for commands without a path.

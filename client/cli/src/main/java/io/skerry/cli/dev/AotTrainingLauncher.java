@@ -20,11 +20,13 @@ public final class AotTrainingLauncher {
     File devNull = Path.of("/dev/null").toFile();
     ProcessBuilder builder =
         new ProcessBuilder(launcher.toString(), "ls", "-l", "/")
+            .directory(new File("/"))
             .redirectInput(ProcessBuilder.Redirect.from(devNull))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().put("SKERRY_TRAIN", "1");
     builder.environment().put("SKERRY_DIR", dir.toString());
+    builder.environment().put("SKERRY_JAVA", System.getProperty("java.home"));
     builder.start();
   }
 }

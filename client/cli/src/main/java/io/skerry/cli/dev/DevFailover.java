@@ -93,9 +93,11 @@ public final class DevFailover extends Subcommand {
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
     CommandContext local = context().withVariable("SKERRY_DIR", cluster.layout().dir().toString());
+    Connections connections = new Connections(local);
     long errors;
     try (Skerry admin = cluster.admin(ADMIN_TIMEOUT);
-        Skerry user = new Connections(local).openWithCaches(List.of(path), CACHE_BYTES, 0)) {
+        Skerry user =
+            connections.connect(connections.configWithCaches(List.of(path), CACHE_BYTES, 0))) {
       user.files().createDirectory(path.path(), 0755);
       FailoverLoad load = new FailoverLoad(user.files(), path.path(), threads);
       try (load) {

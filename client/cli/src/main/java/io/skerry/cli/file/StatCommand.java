@@ -82,9 +82,9 @@ public final class StatCommand extends PathCommand {
             "Access: (%04o/%s)  Uid: (%d/%s)  Gid: (%d/%s)",
             status.mode(),
             ModeText.symbolic(status),
-            status.uid(),
+            Integer.toUnsignedLong(status.uid()),
             status.owner(),
-            status.gid(),
+            Integer.toUnsignedLong(status.gid()),
             status.group()));
     printLine("Access: " + StatusText.fullTime(status.atime()));
     printLine("Modify: " + StatusText.fullTime(status.mtime()));
@@ -115,8 +115,8 @@ public final class StatCommand extends PathCommand {
       case 'A' -> ModeText.symbolic(status);
       case 'U' -> status.owner();
       case 'G' -> status.group();
-      case 'u' -> Integer.toString(status.uid());
-      case 'g' -> Integer.toString(status.gid());
+      case 'u' -> Integer.toUnsignedString(status.uid());
+      case 'g' -> Integer.toUnsignedString(status.gid());
       case 'F' -> ModeText.typeName(status);
       case 'h' -> Integer.toString(status.links());
       case 'i' -> Long.toString(status.inode());

@@ -116,7 +116,7 @@ final class MountArguments {
     Path dir = parent.toRealPath().resolve(absolute.getFileName());
     // Do not stat an active mount, which may hang.
     boolean link = !new MountPoint(dir).isMounted() && Files.isSymbolicLink(dir);
-    return link ? dir.toRealPath() : dir;
+    return link ? dir.toRealPath() : dir.normalize();
   }
 
   /// Returns the log file of the background process.
@@ -127,7 +127,7 @@ final class MountArguments {
     Path state =
         context
             .variable("XDG_STATE_HOME")
-            .map(Path::of)
+            .map(context::localPath)
             .orElseGet(() -> context.home().resolve(".local/state"));
     return state.resolve("skerry").resolve("mount.log");
   }

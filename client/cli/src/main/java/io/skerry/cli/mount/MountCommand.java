@@ -7,8 +7,10 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.fuse.Mount;
 import io.skerry.fuse.MountOptions;
+import io.skerry.fuse.linux.CurrentProcess;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -95,17 +97,23 @@ public final class MountCommand extends Subcommand {
       background.start(path, options);
       return ExitCode.DONE;
     }
-    try (Skerry skerry =
-        new Connections(context())
-            .openWithCaches(
-                List.of(remote),
-                mountOptions.metadataCacheBytes(),
-                mountOptions.contentCacheBytes())) {
-      Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine);
-      Runtime.getRuntime().addShutdownHook(new Thread(mount::close, "unmount"));
+    boolean daemon = BackgroundMount.isDaemon(context());
+    if (daemon) {
+      BackgroundMount.exitUnlessConfirmed();
+      CurrentProcess.releaseWorkingDirectory();
+    }
+    Connections connections = new Connections(context());
+    ClientConfig config =
+        connections.configWithCaches(
+            List.of(remote), mountOptions.metadataCacheBytes(), mountOptions.contentCacheBytes());
+    RequiredFiles.checkNotHidden(local, RequiredFiles.of(context(), config));
+    try (Skerry skerry = connections.connect(config);
+        Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine)) {
       logLine("mounted " + remote.path() + " on " + local);
+      if (daemon) {
+        BackgroundMount.reportReady(context());
+      }
       mount.awaitUnmount();
-      mount.close();
       return ExitCode.DONE;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -56,7 +56,9 @@ public record LocalClusterFile(Path dir) {
       Object owner = Files.getAttribute(dir, OWNER, LinkOption.NOFOLLOW_LINKS);
       return owner.equals(0)
           || owner.equals(Files.getAttribute(ownedByUser, OWNER))
-          || environment.variable("SUDO_UID").equals(Optional.of(owner.toString()));
+          || environment
+              .variable("SUDO_UID")
+              .equals(Optional.of(Integer.toUnsignedString((Integer) owner)));
     } catch (IOException e) {
       return false;
     }

@@ -88,7 +88,7 @@ public final class Profiles {
   public Path cacheDir() {
     return environment
         .variable("XDG_CACHE_HOME")
-        .map(Path::of)
+        .map(environment::resolve)
         .orElseGet(() -> environment.home().resolve(".cache"))
         .resolve("skerry");
   }

@@ -76,6 +76,7 @@ import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -410,6 +411,10 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileStatus createSymbolicLink(String link, String target) throws SkerryException {
     RemotePath parsed = parseBelowRoot(link);
+    if (!StandardCharsets.UTF_8.newEncoder().canEncode(target)) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT, link, link + ": the link text is not valid Unicode");
+    }
     var request =
         CreateSymbolicLinkRequest.newBuilder().setLink(parsed.reference()).setTarget(target);
     return calls.mutateToStatus(

@@ -1,6 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.LinkPolicy;
+import io.skerry.proto.types.PosixId;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.attribute.AclEntry;
@@ -212,8 +213,8 @@ final class AttributeNames {
       throws IOException {
     switch (name) {
       case "mode" -> views.setMode((Integer) value & 07777);
-      case "uid" -> views.chown(Optional.of(value.toString()), Optional.empty());
-      case "gid" -> views.chown(Optional.empty(), Optional.of(value.toString()));
+      case "uid" -> views.chown(formatId((Integer) value), Optional.empty());
+      case "gid" -> views.chown(Optional.empty(), formatId((Integer) value));
       default -> {
         return false;
       }
@@ -223,5 +224,10 @@ final class AttributeNames {
 
   private static UnsupportedOperationException unsupportedView(String name) {
     return new UnsupportedOperationException("View '" + name + "' not available");
+  }
+
+  /// As in the JDK, an ID is unsigned and -1 leaves it unchanged.
+  private static Optional<String> formatId(int id) {
+    return id == PosixId.INVALID ? Optional.empty() : Optional.of(Integer.toUnsignedString(id));
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
+import io.skerry.proto.types.PosixId;
 import java.io.IOException;
 import java.nio.file.attribute.GroupPrincipal;
 import java.nio.file.attribute.UserPrincipal;
@@ -69,7 +70,7 @@ final class PrincipalLookupService extends UserPrincipalLookupService {
   @Override
   public UserPrincipal lookupPrincipalByName(String name) throws IOException {
     boolean exists =
-        isNumber(name)
+        PosixId.parse(name).isPresent()
             || List.of(OWNER, OWNING_GROUP, EVERYONE).contains(new User(name))
             || fileSystem.skerry().cluster().users().stream()
                 .map(UserAccount::name)
@@ -83,7 +84,7 @@ final class PrincipalLookupService extends UserPrincipalLookupService {
   @Override
   public GroupPrincipal lookupPrincipalByGroupName(String name) throws IOException {
     boolean exists =
-        isNumber(name)
+        PosixId.parse(name).isPresent()
             || fileSystem.skerry().cluster().groups().stream()
                 .map(UserGroup::name)
                 .anyMatch(name::equals);
@@ -91,9 +92,5 @@ final class PrincipalLookupService extends UserPrincipalLookupService {
       throw new UserPrincipalNotFoundException(name);
     }
     return new Group(name);
-  }
-
-  private static boolean isNumber(String name) {
-    return !name.isEmpty() && name.chars().allMatch(c -> c >= '0' && c <= '9');
   }
 }

@@ -239,7 +239,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     FileStatus status = Attributes.stat(skerryPath, LinkPolicy.NO_FOLLOW);
     String target =
         status.linkTarget().orElseThrow(() -> new NotLinkException(skerryPath.toString()));
-    return SkerryPath.parse(skerryPath.getFileSystem(), target);
+    return SkerryPath.ofLinkText(skerryPath.getFileSystem(), target);
   }
 
   @Override

@@ -32,8 +32,16 @@ final class SkerryPath implements Path {
   /// Base of a relative path: the inode path of an open directory, or empty for "/".
   private final String basePath;
 
+  /// The exact text if this path was read from a symbolic link, including redundant slashes.
+  private final @Nullable String linkText;
+
   private SkerryPath(
-      SkerryFileSystem fileSystem, boolean absolute, List<String> names, String basePath) {
+      SkerryFileSystem fileSystem,
+      boolean absolute,
+      List<String> names,
+      String basePath,
+      @Nullable String linkText) {
+    this.linkText = linkText;
     this.fileSystem = fileSystem;
     this.basePath = absolute ? "" : basePath;
     this.absolute = absolute;
@@ -57,7 +65,13 @@ final class SkerryPath implements Path {
         names.add(name);
       }
     }
-    return new SkerryPath(fileSystem, text.startsWith("/"), names, "");
+    return new SkerryPath(fileSystem, text.startsWith("/"), names, "", null);
+  }
+
+  /// Parses the text of a symbolic link, which [#toString] returns unchanged.
+  static SkerryPath ofLinkText(SkerryFileSystem fileSystem, String text) {
+    SkerryPath path = parse(fileSystem, text);
+    return new SkerryPath(fileSystem, path.absolute, path.names, "", text);
   }
 
   /// Casts a path to this provider's type.
@@ -72,14 +86,14 @@ final class SkerryPath implements Path {
   }
 
   private SkerryPath with(boolean isAbsolute, List<String> newNames) {
-    return new SkerryPath(fileSystem, isAbsolute, newNames, basePath);
+    return new SkerryPath(fileSystem, isAbsolute, newNames, basePath, null);
   }
 
   /// Returns this path anchored at an open directory. Absolute paths are unaffected.
   ///
   /// @param directory inode path of the directory
   SkerryPath anchoredAt(String directory) {
-    return new SkerryPath(fileSystem, absolute, names, directory);
+    return new SkerryPath(fileSystem, absolute, names, directory, null);
   }
 
   private boolean isEmpty() {
@@ -255,7 +269,7 @@ final class SkerryPath implements Path {
 
   @Override
   public URI toUri() {
-    return SkerryUri.of(fileSystem.cluster(), toAbsolutePath().toString());
+    return SkerryUri.of(fileSystem.cluster(), toAbsolutePath().joinNames());
   }
 
   /// Resolves a relative path against "/".
@@ -287,7 +301,7 @@ final class SkerryPath implements Path {
     }
     return absolutePath.hasDotDot()
         ? RealPath.resolveDotDot(absolutePath)
-        : absolutePath.toString();
+        : absolutePath.joinNames();
   }
 
   @Override
@@ -307,7 +321,7 @@ final class SkerryPath implements Path {
   }
 
   private byte[] utf8() {
-    return toString().getBytes(StandardCharsets.UTF_8);
+    return joinNames().getBytes(StandardCharsets.UTF_8);
   }
 
   @Override
@@ -326,6 +340,10 @@ final class SkerryPath implements Path {
 
   @Override
   public String toString() {
+    return linkText == null ? joinNames() : linkText;
+  }
+
+  private String joinNames() {
     String joined = String.join("/", names);
     return absolute ? "/" + joined : joined;
   }

@@ -18,6 +18,7 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.util.EnumSet;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +28,7 @@ import java.util.UUID;
 /// clone and a move is a rename; otherwise the data is streamed through this client.
 final class Transfer {
   private static final int BUFFER_BYTES = 256 * 1024;
+  private static final int SET_ID_BITS = 06000;
 
   /// Errors ignored when copying ownership and ACLs, which the caller may not be able to set on the
   /// target.
@@ -142,7 +144,7 @@ final class Transfer {
   }
 
   private void createCopy(FileStatus original, String copyPath) throws IOException {
-    int mode = modeWithoutAcl(original);
+    int mode = initialMode(original);
     if (!sameNamespace() || !tryClone(copyPath, mode)) {
       copyData(copyPath, mode);
     }
@@ -169,8 +171,12 @@ final class Transfer {
     }
   }
 
-  /// Returns the permission bits for a plain copy, which does not inherit the source's ACL.
-  private int modeWithoutAcl(FileStatus original) throws SkerryException {
+  /// Returns the mode to create the copy with. A plain copy does not inherit the source's ACL. A
+  /// copy with attributes is private until it has its owner and ACL.
+  private int initialMode(FileStatus original) throws SkerryException {
+    if (options.attributes()) {
+      return original.isDirectory() ? 0700 : 0600;
+    }
     return sourceFiles.attributes().modeWithoutAcl(original) & 0777;
   }
 
@@ -183,29 +189,30 @@ final class Transfer {
   }
 
   private void copyData(String copyPath, int mode) throws IOException {
-    FileReader reader = sourceFiles.open(sourcePath);
-    FileWriter writer = targetFiles.create(copyPath, CreateOptions.defaults().withMode(mode));
-    try (reader;
+    try (FileReader reader = sourceFiles.open(sourcePath);
         InputStream in = reader.stream()) {
-      byte[] buffer = new byte[BUFFER_BYTES];
-      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
-        writer.write(buffer, 0, count);
+      FileWriter writer = targetFiles.create(copyPath, CreateOptions.defaults().withMode(mode));
+      try {
+        byte[] buffer = new byte[BUFFER_BYTES];
+        for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+          writer.write(buffer, 0, count);
+        }
+      } catch (IOException | RuntimeException e) {
+        writer.abort();
+        throw e;
       }
-    } catch (IOException e) {
-      writer.abort();
-      throw e;
+      writer.close();
     }
-    writer.close();
   }
 
   private void copyOther(FileStatus original) throws IOException {
     if (original.isDirectory()) {
-      targetFiles.createDirectory(targetPath, modeWithoutAcl(original), 0);
+      targetFiles.createDirectory(targetPath, initialMode(original), 0);
     } else if (original.isSymbolicLink()) {
       targetFiles.createSymbolicLink(targetPath, original.linkTarget().orElseThrow());
     } else {
       targetFiles.createSpecial(
-          targetPath, original.type(), modeWithoutAcl(original), original.device());
+          targetPath, original.type(), initialMode(original), original.device());
     }
     if (options.attributes()) {
       copyAttributes(original, targetPath);
@@ -221,16 +228,8 @@ final class Transfer {
             .set(copyPath, xattr.getKey(), xattr.getValue(), FileAttributes.SetMode.ANY);
       }
     }
-    try {
-      targetFiles.setOwner(
-          copyPath,
-          Optional.of(original.owner()),
-          Optional.of(original.group()),
-          LinkPolicy.NO_FOLLOW);
-    } catch (SkerryException e) {
-      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
-        throw e;
-      }
+    if (!trySetOwner(copyPath, Optional.of(original.owner()), original.group())) {
+      trySetOwner(copyPath, Optional.empty(), original.group());
     }
     if (!original.isSymbolicLink()) {
       copyPermissions(original, copyPath);
@@ -242,12 +241,32 @@ final class Transfer {
         LinkPolicy.NO_FOLLOW);
   }
 
+  private boolean trySetOwner(String copyPath, Optional<String> owner, String group)
+      throws SkerryException {
+    try {
+      targetFiles.setOwner(copyPath, owner, Optional.of(group), LinkPolicy.NO_FOLLOW);
+      return true;
+    } catch (SkerryException e) {
+      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
   /// Copies the mode and ACLs. If the ACLs cannot be set, for example because their principals are
   /// unknown in the target cluster, the owning group gains no permissions.
   private void copyPermissions(FileStatus original, String copyPath) throws IOException {
-    FileStatus updated =
-        targetFiles.setMode(copyPath, sourceFiles.attributes().modeWithoutAcl(original));
-    if (!original.hasAcl() && !updated.hasAcl() && !original.isDirectory()) {
+    FileStatus copy = targetFiles.stat(copyPath, LinkPolicy.NO_FOLLOW);
+    if (copy.hasAcl()) {
+      // Setting the mode would activate the entries inherited from the target directory.
+      targetFiles.attributes().setAcl(copyPath, List.of());
+    }
+    int mode = sourceFiles.attributes().modeWithoutAcl(original);
+    boolean sameOwners =
+        copy.owner().equals(original.owner()) && copy.group().equals(original.group());
+    targetFiles.setMode(copyPath, sameOwners ? mode : mode & ~SET_ID_BITS);
+    if (!original.hasAcl() && !original.isDirectory()) {
       return;
     }
     FileAcls acls = sourceFiles.attributes().acl(sourcePath);

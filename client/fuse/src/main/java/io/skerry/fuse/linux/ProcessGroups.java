@@ -74,9 +74,7 @@ public final class ProcessGroups {
   private static List<Integer> groups(String status) {
     return Arrays.stream(field(status, "Groups").split(" "))
         .filter(token -> !token.isEmpty())
-        .map(Long::parseLong)
-        .filter(gid -> gid <= Integer.MAX_VALUE)
-        .map(Long::intValue)
+        .map(Integer::parseUnsignedInt)
         .toList();
   }
 

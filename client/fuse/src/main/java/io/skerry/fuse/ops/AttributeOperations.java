@@ -144,7 +144,8 @@ final class AttributeOperations {
     reply.statfs(
         space.contentCapacityBytes() / BLOCK_BYTES,
         space.contentFreeBytes() / BLOCK_BYTES,
-        space.inodes(),
+        space.inodes() + space.freeInodes(),
+        space.freeInodes(),
         BLOCK_BYTES);
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.linux.ProcessGroups;
 import io.skerry.fuse.protocol.RequestHeader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.PosixId;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Map;
@@ -91,9 +92,9 @@ public final class CallerFileSystems {
     if (header.uid() == multiUser.get().mountOwnerUid()) {
       return mountFiles;
     }
-    // The cluster does not support IDs of 2^31 and above.
-    int gid = header.gid() < 0 ? NOBODY.gid() : header.gid();
-    return header.uid() < 0
+    // The kernel sends an invalid ID if the caller has none in the mount's user namespace.
+    int gid = header.gid() == PosixId.INVALID ? NOBODY.gid() : header.gid();
+    return header.uid() == PosixId.INVALID
         ? files(NOBODY)
         : files(
             new PosixUser(header.uid(), gid, groups.of(header.pid(), header.uid(), header.gid())));

@@ -358,8 +358,8 @@ public final class Reply {
   }
 
   /// Encodes `fuse_statfs_out`.
-  public Reply statfs(long blocks, long free, long files, int blockBytes) {
-    int64(blocks).int64(free).int64(free).int64(files).int64(Integer.MAX_VALUE);
+  public Reply statfs(long blocks, long free, long files, long freeFiles, int blockBytes) {
+    int64(blocks).int64(free).int64(free).int64(files).int64(freeFiles);
     return int32(blockBytes).int32(MAX_NAME_BYTES).int32(blockBytes).zeros(28);
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.fuse.linux;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.proto.types.PosixId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ class ProcessGroupsTest {
   void readsGroupsFromProcStatus() throws IOException {
     writeGroups(1, "4 27 4294967294 1000", NO_CAPABILITIES);
     writeGroups(2, "", NO_CAPABILITIES);
-    assertEquals(List.of(4, 27, 1000), groups.of(1, 5, 5));
+    assertEquals(List.of(4, 27, PosixId.MAX, 1000), groups.of(1, 5, 5));
     assertEquals(List.of(), groups.of(2, 5, 5));
   }
 

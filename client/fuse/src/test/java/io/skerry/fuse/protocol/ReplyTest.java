@@ -53,7 +53,7 @@ final class ReplyTest {
     reply.attributesWithTimeout(FILE);
     assertEquals(16 + 104, reply.finish(5, 0).byteSize());
     reply.clear(0);
-    reply.statfs(1, 2, 3, 4096);
+    reply.statfs(1, 2, 3, 2, 4096);
     assertEquals(16 + 80, reply.finish(5, 0).byteSize());
   }
 

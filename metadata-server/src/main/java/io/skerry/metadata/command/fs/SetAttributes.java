@@ -15,6 +15,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.PosixId;
 
 /// Changes the mode, owner, group or timestamps. Outcome: the inode ID.
 public record SetAttributes(long nowNanos, Caller caller, FileTarget target, AttributeChange change)
@@ -42,8 +43,8 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     Permissions.requireOwner(caller, inode);
     int uid = change.uid().orElse(ownership.uid());
     int gid = change.gid().orElse(ownership.gid());
-    if (uid < 0 || gid < 0) {
-      throw invalid("IDs must not be negative");
+    if (uid == PosixId.INVALID || gid == PosixId.INVALID) {
+      throw invalid(PosixId.RULE);
     }
     Permissions.requireChown(caller, ownership, uid, gid);
     int mode = inode.isDirectory() ? ownership.mode() : Permissions.withoutSetId(caller, ownership);

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.PosixId;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -40,12 +41,12 @@ final class PosixIds {
 
   private static int allocate(Overlay state, Counter.Kind kind, Set<Integer> taken, int requested)
       throws RejectedException {
-    if (requested < 0) {
-      throw invalid("IDs must not be negative");
+    if (requested == PosixId.INVALID) {
+      throw invalid(PosixId.RULE);
     }
-    if (requested > 0) {
+    if (requested != 0) {
       if (taken.contains(requested)) {
-        throw alreadyExists("ID " + requested + " is already in use");
+        throw alreadyExists("ID " + Integer.toUnsignedString(requested) + " is already in use");
       }
       return requested;
     }

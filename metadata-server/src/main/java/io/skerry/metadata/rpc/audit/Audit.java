@@ -123,7 +123,7 @@ public final class Audit implements ServerInterceptor {
     return header == null
         ? ""
         : Impersonation.parse(header)
-            .map(claim -> " as uid " + claim.uid())
+            .map(claim -> " as uid " + Integer.toUnsignedLong(claim.uid()))
             .orElse(" with a malformed impersonation header");
   }
 

@@ -27,7 +27,7 @@ final class ImpersonationPolicy {
       throw notPermitted(authenticated, "uid 0, the initial administrator");
     }
     if (!authenticated.superuser() && !user.mayImpersonate(claim.uid())) {
-      throw notPermitted(authenticated, "uid " + claim.uid());
+      throw notPermitted(authenticated, "uid " + Integer.toUnsignedLong(claim.uid()));
     }
     Optional<User> impersonated = rows.userByUid(claim.uid());
     TreeSet<Integer> groups = new TreeSet<>();

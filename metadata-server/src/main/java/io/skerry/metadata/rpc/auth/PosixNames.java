@@ -5,13 +5,13 @@ import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
+import io.skerry.proto.types.PosixId;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 
 /// Resolves user and group names, or decimal IDs, to POSIX IDs.
 public final class PosixNames {
-  private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
   private final RequestResolver resolver;
 
@@ -30,8 +30,9 @@ public final class PosixNames {
   /// Tries the numeric form first: names never start with a digit, and a lookup miss costs a round
   /// trip to the root group's leader.
   private int id(String name, String kind, Function<RootGroupSnapshot, Optional<Integer>> lookup) {
-    if (NUMBER.matcher(name).matches()) {
-      return Integer.parseInt(name);
+    OptionalInt number = PosixId.parse(name);
+    if (number.isPresent()) {
+      return number.getAsInt();
     }
     return resolver
         .find(lookup)

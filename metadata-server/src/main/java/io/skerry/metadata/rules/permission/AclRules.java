@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Acl.Tag;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.PosixId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class AclRules {
   public static final int MAX_ENTRIES = 64;
 
   private static final Comparator<Entry> ORDER =
-      Comparator.comparing(Entry::tag).thenComparingInt(Entry::id);
+      Comparator.comparing(Entry::tag).thenComparing(Entry::id, Integer::compareUnsigned);
 
   private AclRules() {}
 
@@ -42,9 +43,8 @@ public final class AclRules {
       if (!seen.add(entry)) {
         throw invalidAcl("duplicate entry");
       }
-      if (entry.permissions() < 0 || entry.permissions() > 7 || entry.id() < 0) {
-        throw invalidAcl(
-            "permissions must be a combination of r, w and x, and IDs must not be negative");
+      if (entry.permissions() < 0 || entry.permissions() > 7 || entry.id() == PosixId.INVALID) {
+        throw invalidAcl("permissions must be a combination of r, w and x, and " + PosixId.RULE);
       }
       named |= entry.tag().isNamed();
     }

@@ -4,11 +4,12 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Context;
 import io.grpc.Metadata;
 import io.skerry.proto.rpc.ImpersonatedIdentity;
+import io.skerry.proto.types.PosixId;
 import java.util.List;
 import java.util.Optional;
 
 /// The POSIX credentials of the user that a caller asks to impersonate. The metadata server
-/// authorizes the impersonation on every call (ADR 0007). IDs must not be negative. Immutable.
+/// authorizes the impersonation on every call (ADR 0007). IDs are unsigned. Immutable.
 ///
 /// @param groups supplementary group IDs; at most [#MAX_GROUPS]
 public record Impersonation(int uid, int gid, List<Integer> groups) {
@@ -24,9 +25,15 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
 
   public Impersonation {
     groups = List.copyOf(groups);
-    if (uid < 0 || gid < 0 || groups.size() > MAX_GROUPS || groups.stream().anyMatch(g -> g < 0)) {
+    if (uid == PosixId.INVALID
+        || gid == PosixId.INVALID
+        || groups.size() > MAX_GROUPS
+        || groups.contains(PosixId.INVALID)) {
       throw new IllegalArgumentException(
-          "invalid impersonation (negative ID or too many groups): " + uid + ':' + gid);
+          "invalid impersonation (reserved ID or too many groups): "
+              + Integer.toUnsignedString(uid)
+              + ':'
+              + Integer.toUnsignedString(gid));
     }
   }
 

@@ -18,7 +18,11 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin group create video --gid 44"
     })
 public final class GroupCreate extends AdminCommand {
-  @Option(names = "--gid", paramLabel = "N", description = "Group ID (default: the next free one).")
+  @Option(
+      names = "--gid",
+      paramLabel = "N",
+      converter = PosixIdConverter.class,
+      description = "Group ID (default: the next free one).")
   private int gid;
 
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
@@ -30,7 +34,8 @@ public final class GroupCreate extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     UserGroup group = cluster.createGroup(name, gid);
-    String message = "created group " + group.name() + ", gid " + group.gid();
+    String message =
+        "created group " + group.name() + ", gid " + Integer.toUnsignedLong(group.gid());
     printLine(json ? Json.text(GroupList.json(group)) : message);
   }
 }

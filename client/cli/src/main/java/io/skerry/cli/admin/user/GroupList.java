@@ -26,7 +26,7 @@ public final class GroupList extends AdminCommand {
     Table table = new Table("GROUP", "GID");
     List<Object> array = new ArrayList<>();
     for (UserGroup group : cluster.groups()) {
-      table.row(group.name(), group.gid());
+      table.row(group.name(), Integer.toUnsignedLong(group.gid()));
       array.add(json(group));
     }
     if (json) {
@@ -37,6 +37,6 @@ public final class GroupList extends AdminCommand {
   }
 
   static Map<String, Object> json(UserGroup group) {
-    return Json.object("name", group.name(), "gid", group.gid());
+    return Json.object("name", group.name(), "gid", Integer.toUnsignedLong(group.gid()));
   }
 }

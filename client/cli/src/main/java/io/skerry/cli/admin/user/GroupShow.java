@@ -47,7 +47,7 @@ public final class GroupShow extends AdminCommand {
       return;
     }
     new Table("name:", group.name())
-        .row("gid:", group.gid())
+        .row("gid:", Integer.toUnsignedLong(group.gid()))
         .row("members:", members.isEmpty() ? "none" : String.join(", ", members))
         .print(terminal());
   }

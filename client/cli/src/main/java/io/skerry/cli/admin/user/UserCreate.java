@@ -19,7 +19,11 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin user create dave --uid 5001 --groups staff,video"
     })
 public final class UserCreate extends AdminCommand {
-  @Option(names = "--uid", paramLabel = "N", description = "User ID (default: the next free one).")
+  @Option(
+      names = "--uid",
+      paramLabel = "N",
+      converter = PosixIdConverter.class,
+      description = "User ID (default: the next free one).")
   private int uid;
 
   @Option(
@@ -38,7 +42,7 @@ public final class UserCreate extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     UserAccount user = cluster.createUser(name, uid, groups);
-    String message = "created user " + user.name() + ", uid " + user.uid();
+    String message = "created user " + user.name() + ", uid " + Integer.toUnsignedLong(user.uid());
     printLine(json ? Json.text(UserList.json(user)) : message);
   }
 }

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.proto.types.PosixId;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +33,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class UserImpersonate extends AdminCommand {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
-  private static final IdRange ALL = new IdRange(1, Integer.MAX_VALUE);
+  private static final IdRange ALL = new IdRange(1, PosixId.MAX);
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
@@ -80,9 +81,9 @@ public final class UserImpersonate extends AdminCommand {
     }
     long first = Long.parseLong(matcher.group(1));
     long last = matcher.group(2) == null ? first : Long.parseLong(matcher.group(2));
-    if (last < first || last > Integer.MAX_VALUE) {
+    if (last < first || last > Integer.toUnsignedLong(PosixId.MAX)) {
       throw CommandException.usage(
-          item + ": a uid range must be ascending and must not exceed 2147483647");
+          item + ": a uid range must be ascending and must not exceed 4294967294");
     }
     return new IdRange((int) first, (int) last);
   }

@@ -35,9 +35,9 @@ public final class UserList extends AdminCommand {
     for (UserAccount user : users) {
       table.row(
           user.name(),
-          user.uid(),
+          Integer.toUnsignedLong(user.uid()),
           user.group(),
-          user.gid(),
+          Integer.toUnsignedLong(user.gid()),
           String.join(", ", user.groups()),
           formatRevokedAt(user),
           formatImpersonation(user, ""));
@@ -48,9 +48,9 @@ public final class UserList extends AdminCommand {
   static Map<String, Object> json(UserAccount user) {
     return Json.object(
         "name", user.name(),
-        "uid", user.uid(),
+        "uid", Integer.toUnsignedLong(user.uid()),
         "group", user.group(),
-        "gid", user.gid(),
+        "gid", Integer.toUnsignedLong(user.gid()),
         "groups", user.groups(),
         "revokedAt", formatRevokedAt(user),
         "mayImpersonate", formatImpersonation(user, ""));

@@ -35,8 +35,8 @@ public final class UserShow extends AdminCommand {
       return;
     }
     new Table("name:", user.name())
-        .row("uid:", user.uid())
-        .row("group:", user.group() + ", gid " + user.gid())
+        .row("uid:", Integer.toUnsignedLong(user.uid()))
+        .row("group:", user.group() + ", gid " + Integer.toUnsignedLong(user.gid()))
         .row("other groups:", user.groups().isEmpty() ? "none" : String.join(", ", user.groups()))
         .row(
             "revoked:",
