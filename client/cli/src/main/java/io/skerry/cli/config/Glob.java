@@ -9,7 +9,9 @@ import java.util.regex.Pattern;
 /// A shell pattern for one file name, as in `fnmatch(3)`: `*`, `?`, bracket expressions and
 /// backslash escapes. Every string is a valid pattern. Immutable.
 public final class Glob {
-  private static final IntPredicate STAR = _ -> true;
+  /// The token for `*`, which is recognized by identity.
+  private static final IntPredicate STAR = Character::isValidCodePoint;
+
   private static final Pattern BRACKET =
       Pattern.compile("\\[([!^]?+)(]?+(?:\\[:[a-z]+:]|\\\\.|[^]])*+)]", Pattern.DOTALL);
   private static final Pattern MEMBER =
