@@ -75,6 +75,7 @@
     <compiler.checks>-XDnone</compiler.checks>
     <checkstyle.skip>true</checkstyle.skip>
 
+    <version.accp>2.5.0</version.accp>
     <version.archunit>1.5.0</version.archunit>
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
@@ -377,6 +378,12 @@
         <artifactId>zstd-jni</artifactId>
         <version>${version.zstd}</version>
         <classifier>cloud</classifier>
+      </dependency>
+      <dependency>
+        <groupId>software.amazon.cryptools</groupId>
+        <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+        <version>${version.accp}</version>
+        <classifier>linux-x86_64</classifier>
       </dependency>
       <dependency>
         <!-- Matches the version used by jackson-dataformat-yaml. -->

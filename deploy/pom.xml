@@ -18,6 +18,7 @@
   <description>Assembles the distribution: launcher, jars for each role, systemd units and licence.</description>
 
   <properties>
+    <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-linux-x86_64.jar</accp.jar>
     <cli.lib>${maven.multiModuleProjectDirectory}/client/cli/target/lib</cli.lib>
     <metadata.lib>${maven.multiModuleProjectDirectory}/metadata-server/target/lib</metadata.lib>
   </properties>
@@ -88,9 +89,10 @@
               <target>
                 <macrodef name="unsign">
                   <attribute name="jar" />
+                  <attribute name="from" default="${metadata.lib}" />
                   <sequential>
                     <jar destfile="${project.build.directory}/unsigned/@{jar}" filesetmanifest="skip">
-                      <zipfileset src="${metadata.lib}/@{jar}">
+                      <zipfileset src="@{from}/@{jar}">
                         <exclude name="META-INF/*.SF" />
                         <exclude name="META-INF/*.DSA" />
                         <exclude name="META-INF/*.RSA" />
@@ -111,7 +113,8 @@
                 </unzip>
                 <unzip dest="${project.build.directory}/native">
                   <fileset dir="${cli.lib}" includes="zstd-jni-*.jar" />
-                  <patternset includes="linux/amd64/*.so" />
+                  <fileset dir="${cli.lib}" includes="${accp.jar}" />
+                  <patternset includes="linux/amd64/*.so,com/amazon/**/*.so" />
                   <mapper type="flatten" />
                 </unzip>
                 <unzip dest="${project.build.directory}/native">
@@ -120,6 +123,7 @@
                   <mapper type="flatten" />
                 </unzip>
                 <mkdir dir="${project.build.directory}/unsigned" />
+                <unsign jar="${accp.jar}" from="${cli.lib}" />
                 <unsign jar="bcprov-jdk18on-${version.bouncycastle}.jar" />
                 <unsign jar="bcpkix-jdk18on-${version.bouncycastle}.jar" />
                 <unsign jar="bcutil-jdk18on-${version.bouncycastle}.jar" />

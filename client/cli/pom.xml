@@ -26,6 +26,12 @@
       <artifactId>skerry-client</artifactId>
     </dependency>
     <dependency>
+      <groupId>software.amazon.cryptools</groupId>
+      <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+      <classifier>linux-x86_64</classifier>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-transfer</artifactId>
     </dependency>

@@ -63,6 +63,16 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/client/cli/target/lib</directory>
       <outputDirectory>lib/cli</outputDirectory>
+      <excludes>
+        <exclude>${accp.jar}</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/unsigned</directory>
+      <outputDirectory>lib/cli</outputDirectory>
+      <includes>
+        <include>${accp.jar}</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/client/cli/target</directory>
@@ -81,6 +91,9 @@
     <fileSet>
       <directory>${project.build.directory}/unsigned</directory>
       <outputDirectory>lib/metadata</outputDirectory>
+      <includes>
+        <include>bc*-jdk18on-*.jar</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/metadata-server/target</directory>
@@ -103,6 +116,16 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/client/worker/target/lib</directory>
       <outputDirectory>lib/worker</outputDirectory>
+      <excludes>
+        <exclude>${accp.jar}</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/unsigned</directory>
+      <outputDirectory>lib/worker</outputDirectory>
+      <includes>
+        <include>${accp.jar}</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/client/worker/target</directory>

@@ -227,8 +227,8 @@ final class PlainClientIT {
     return entries;
   }
 
-  /// Zstandard is exempt because its native code looks up classes by name. Any version of those
-  /// classes works (ADR 0015).
+  /// Zstandard and the Corretto provider are exempt because their native code looks up classes by
+  /// name. Any version of those classes works (ADR 0015).
   @Test
   void shadedJarRelocatesThirdPartyClasses() throws IOException {
     List<String> unshaded = new ArrayList<>();
@@ -238,6 +238,7 @@ final class PlainClientIT {
         String unversioned = name.replaceFirst("^META-INF/versions/[0-9]+/", "");
         if (name.endsWith(".class")
             && !unversioned.startsWith("io/skerry/")
+            && !unversioned.startsWith("com/amazon/corretto/crypto/")
             && !unversioned.startsWith("com/github/luben/zstd/")) {
           unshaded.add(name);
         }

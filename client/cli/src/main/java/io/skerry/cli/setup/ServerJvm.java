@@ -23,6 +23,7 @@ public final class ServerJvm {
       List.of(
           "--enable-native-access=ALL-UNNAMED",
           "--sun-misc-unsafe-memory-access=allow",
+          "-Dcom.amazon.corretto.crypto.provider.useExternalLib=true",
           "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.leakDetection.level=disabled",
@@ -50,8 +51,8 @@ public final class ServerJvm {
   private static final List<String> QUICK_COMPILER =
       List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1");
 
-  /// Workers need the AES-GCM intrinsics, which only C2 provides. Compiles the cipher code early,
-  /// and other code only when it is very hot.
+  /// Without the native cipher, workers need the AES-GCM intrinsics, which only C2 provides.
+  /// Compiles the cipher code early, and other code only when it is very hot.
   private static final List<String> CIPHERS_FIRST =
       List.of(
           "-XX:Tier4InvocationThreshold=50000",

@@ -16,16 +16,16 @@ import javax.crypto.spec.SecretKeySpec;
 public final class ChunkCipher {
   private static final int TAG_BITS = BlockLayout.TAG_BYTES * 8;
 
-  /// Creating a cipher costs as much as encrypting 4 KiB.
-  private static final ThreadLocal<Cipher> CIPHER = ThreadLocal.withInitial(ChunkCipher::cipher);
-
-  private static final CipherWarmup ENCRYPT_WARMUP = new CipherWarmup(Cipher.ENCRYPT_MODE);
-  private static final CipherWarmup DECRYPT_WARMUP = new CipherWarmup(Cipher.DECRYPT_MODE);
-
+  private final AesGcm aesGcm;
   private final ChunkId chunk;
   private final SecretKeySpec key;
 
   public ChunkCipher(byte[] fileKey, ChunkId chunk) {
+    this(fileKey, chunk, AesGcm.SHARED);
+  }
+
+  ChunkCipher(byte[] fileKey, ChunkId chunk, AesGcm aesGcm) {
+    this.aesGcm = aesGcm;
     this.chunk = chunk;
     this.key = new SecretKeySpec(Macs.sign(fileKey, BlockLayout.chunkContext(chunk)), "AES");
   }
@@ -36,7 +36,8 @@ public final class ChunkCipher {
   /// @param target must fit the plaintext length plus 16 bytes at `offset`
   public void encrypt(int block, ByteBuffer plain, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
-    encrypt(initCipher(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
+    encrypt(
+        initCipher(Cipher.ENCRYPT_MODE, block, context, plain.remaining()), plain, target, offset);
   }
 
   /// Encrypts a compressed block, which the associated data marks as such.
@@ -44,12 +45,13 @@ public final class ChunkCipher {
   /// @param frame may be located in `target` at `offset`
   public void encryptCompressed(int block, ByteBuffer frame, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
-    encrypt(initCipher(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
+    encrypt(
+        initCipher(Cipher.ENCRYPT_MODE, block, context, frame.remaining()), frame, target, offset);
   }
 
   private void encrypt(Cipher cipher, ByteBuffer plain, byte[] target, int offset) {
     try {
-      finish(cipher, plain, target, offset, ENCRYPT_WARMUP);
+      finish(cipher, plain, target, offset);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a block of " + chunk + " cannot be encrypted", e);
     }
@@ -61,18 +63,26 @@ public final class ChunkCipher {
   /// @return false if authentication fails
   public boolean decrypt(int block, ByteBuffer encrypted, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
-    return decrypt(initCipher(Cipher.DECRYPT_MODE, block, context), encrypted, target, offset);
+    return decrypt(
+        initCipher(Cipher.DECRYPT_MODE, block, context, encrypted.remaining()),
+        encrypted,
+        target,
+        offset);
   }
 
   /// Decrypts a compressed block without decompressing it.
   public boolean decryptCompressed(int block, ByteBuffer encrypted, byte[] target) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
-    return decrypt(initCipher(Cipher.DECRYPT_MODE, block, context), encrypted, target, 0);
+    return decrypt(
+        initCipher(Cipher.DECRYPT_MODE, block, context, encrypted.remaining()),
+        encrypted,
+        target,
+        0);
   }
 
   private boolean decrypt(Cipher cipher, ByteBuffer encrypted, byte[] target, int offset) {
     try {
-      finish(cipher, encrypted, target, offset, DECRYPT_WARMUP);
+      finish(cipher, encrypted, target, offset);
       return true;
     } catch (AEADBadTagException e) {
       return false;
@@ -81,31 +91,20 @@ public final class ChunkCipher {
     }
   }
 
-  private static void finish(
-      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherWarmup warmup)
+  private static void finish(Cipher cipher, ByteBuffer source, byte[] target, int offset)
       throws GeneralSecurityException {
-    long startNanos = System.nanoTime();
     int start = source.arrayOffset() + source.position();
-    int bytes = cipher.doFinal(source.array(), start, source.remaining(), target, offset);
-    warmup.recordBlock(bytes, System.nanoTime() - startNanos);
+    int unused = cipher.doFinal(source.array(), start, source.remaining(), target, offset);
   }
 
-  private Cipher initCipher(int mode, int block, byte[] context) {
+  private Cipher initCipher(int mode, int block, byte[] context, int bytes) {
     try {
-      Cipher cipher = CIPHER.get();
+      Cipher cipher = aesGcm.cipher(mode, bytes);
       cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, BlockLayout.nonce(block)));
       cipher.updateAAD(context);
       return cipher;
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot initialize AES-GCM for chunk " + chunk, e);
-    }
-  }
-
-  private static Cipher cipher() {
-    try {
-      return Cipher.getInstance("AES/GCM/NoPadding");
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JVM does not support AES-GCM", e);
     }
   }
 }
