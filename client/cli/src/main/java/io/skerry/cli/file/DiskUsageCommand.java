@@ -66,6 +66,10 @@ public final class DiskUsageCommand extends PathCommand {
   /// other operands in a directory.
   private final NavigableSet<String> operands = new TreeSet<>();
 
+  // Consecutive operands usually share their parent.
+  private String lastParent = "/";
+  private String lastRealParent = "/";
+
   /// The totals of a tree.
   private record Usage(long bytes, long blocks, long files) {
     Usage plus(Usage other) {
@@ -99,10 +103,13 @@ public final class DiskUsageCommand extends PathCommand {
   }
 
   /// Resolves all links but a final one, and appends a slash.
-  private static String realPath(FileSystem files, FileStatus entry) throws IOException {
-    int slash = entry.path().lastIndexOf('/');
-    String parent = slash == 0 ? "" : Operands.realPath(files, entry.path().substring(0, slash));
-    return (parent + '/' + entry.name() + '/').replace("//", "/");
+  private String realPath(FileSystem files, FileStatus entry) throws IOException {
+    String parent = entry.path().substring(0, entry.path().lastIndexOf('/') + 1);
+    if (!parent.equals(lastParent)) {
+      lastRealParent = Operands.realPath(files, parent);
+      lastParent = parent;
+    }
+    return (lastRealParent + '/' + entry.name() + '/').replaceAll("/+", "/");
   }
 
   private boolean isInsideEarlierOperand(String real) {

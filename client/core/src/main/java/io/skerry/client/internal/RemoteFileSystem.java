@@ -244,21 +244,25 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   private void createWithParents(RemotePath directory, int mode, int umask) throws SkerryException {
-    if (directory.isClusterRoot()) {
-      return;
-    }
-    if (directory.isNamespaceRoot()) {
-      requireDirectory(calls.stat(directory, LinkPolicy.NO_FOLLOW, 0));
-      return;
-    }
-    try {
-      createIfAbsent(directory, mode, umask);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_FOUND) {
-        throw e;
+    RemotePath current = directory;
+    while (!current.names().isEmpty()) {
+      try {
+        createIfAbsent(current, mode, umask);
+        break;
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_FOUND) {
+          throw e;
+        }
+        current = current.parent();
       }
-      createWithParents(directory.parent(), mode, umask);
-      createIfAbsent(directory, mode, umask);
+    }
+    if (current.names().isEmpty() && !current.isClusterRoot()) {
+      requireDirectory(calls.stat(current, LinkPolicy.NO_FOLLOW, 0));
+    }
+    for (int i = current.names().size(); i < directory.names().size(); i++) {
+      current =
+          i == directory.names().size() - 1 ? directory : current.child(directory.names().get(i));
+      createIfAbsent(current, mode, umask);
     }
   }
 
