@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -66,6 +68,11 @@ class P5AuditTest {
       assertAuditedOnce(cluster, "alice", "file=/demo/none", "failed: ");
       assertAuditedOnce(cluster, "bob", "List directory=/demo/c", "denied: ");
       assertAuditedOnce(cluster, "alice", "name=user.note");
+      EntryAttributes mode = EntryAttributes.ofMode(0500);
+      files.createAll(
+          List.of(NewEntry.directory("/demo/e", mode), NewEntry.directory("/demo/e/f", mode)));
+      assertAuditedOnce(cluster, "ApplyBatch file=/demo/e ", "mode=0500", "done, inode ");
+      assertAuditedOnce(cluster, "ApplyBatch file=/demo/e/f ", "denied: ");
       assertFalse(auditLines(cluster).toString().contains("hidden"));
     }
   }
