@@ -234,6 +234,7 @@ public final class SampleRows {
           new Session(78, "user/bob", 1, 1_700_000_000_001L, true, 3, List.of()),
           new Session(79, "user/bob", 1, 0).withBlockedGroups(List.of(2, 5)),
           new OutcomeRecord(77, 13, 0, "", List.of(17L, -1L), List.of(CHUNK, new ChunkId(1, 2))),
+          new OutcomeRecord(77, 15, 0, "", List.of(-2L), List.of(), List.of("File exists")),
           new OutcomeRecord(77, 14, 2, "File exists", List.of(), List.of()),
           new DetachedInode(6, 3, new InodeId(99)),
           new DirectoryQuota(

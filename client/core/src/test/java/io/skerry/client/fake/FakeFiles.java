@@ -4,7 +4,10 @@ import com.google.protobuf.ByteString;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.AllocateChunksRequest;
+import io.skerry.proto.rpc.ApplyBatchReply;
+import io.skerry.proto.rpc.ApplyBatchRequest;
 import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.BatchEntry;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.CommitFileRequest;
@@ -274,6 +277,23 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     StatReply reply =
         StatReply.newBuilder().setAttributes(attributes()).setCommittedVersion(committed).build();
     send(response, reply);
+  }
+
+  /// Records a commit for each entry. Stops at the first whose inline data is rejected.
+  @Override
+  public synchronized void applyBatch(
+      ApplyBatchRequest request, StreamObserver<ApplyBatchReply> response) {
+    ApplyBatchReply.Builder reply = ApplyBatchReply.newBuilder();
+    for (BatchEntry entry : request.getEntriesList()) {
+      List<NewChunk> chunks = entry.getData().getChunksList();
+      if (chunks.stream().anyMatch(it -> it.getCiphertext().size() > enforcedInlineBytes)) {
+        reply.addResultsBuilder().getErrorBuilder().setCode(ErrorCode.NOT_INLINE.number());
+        break;
+      }
+      commits.add(CommitFileRequest.newBuilder().addAllChunks(chunks).build());
+      reply.addResultsBuilder().setAttributes(attributes());
+    }
+    send(response, reply.build());
   }
 
   private long sizeAfter(CommitFileRequest request) {

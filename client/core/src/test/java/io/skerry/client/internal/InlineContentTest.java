@@ -8,9 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ContentLocation;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
+import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
@@ -18,6 +21,7 @@ import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -165,5 +169,23 @@ final class InlineContentTest {
     assertEquals(ErrorCode.UNAVAILABLE, failure.errorCode());
     assertTrue(
         String.valueOf(failure.getMessage()).contains("corrupt inline data"), failure.getMessage());
+  }
+
+  @Test
+  void batchFallsBackToStorageNodesInOrder() throws Exception {
+    cluster.files().enableInline(INLINE_THRESHOLD, 1_000);
+    EntryAttributes mode = EntryAttributes.ofMode(0644);
+    List<Integer> sizes = List.of(10, 5_000, 20);
+    List<NewEntry> entries =
+        sizes.stream()
+            .map(size -> NewEntry.file(PATH + size, ByteBuffer.wrap(bytes(size)), mode))
+            .toList();
+    for (CreateOutcome outcome : cluster.skerry().files().createAll(entries)) {
+      assertEquals(CreateOutcome.Created.class, outcome.getClass());
+    }
+    List<NewChunk> chunks = cluster.files().commits().stream().map(it -> it.getChunks(0)).toList();
+    assertEquals(sizes, chunks.stream().map(NewChunk::getLength).toList());
+    assertEquals(
+        List.of(false, true, true), chunks.stream().map(it -> it.getReceiptsCount() > 0).toList());
   }
 }
