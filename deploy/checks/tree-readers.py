@@ -21,7 +21,7 @@ WRITERS = 2
 DIRECTORIES = [f"d{number}" for number in range(4)]
 FILES = [f"f{number:02}" for number in range(24)]
 # Sizes from an empty file and inline data up to a chunk of two blocks.
-SIZES = [0, 100, 5_000, 70_000]
+SIZES = [0, 100, 20_000, 70_000]
 OTHER_UIDS = [47110, 47111]
 OPEN, UNLISTED, CLOSED = 0o755, 0o711, 0o700
 seed, interval, roots = sys.argv[1], float(sys.argv[2]), [Path(root) for root in sys.argv[3:]]

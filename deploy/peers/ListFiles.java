@@ -10,7 +10,7 @@ import org.apache.hadoop.fs.Path;
 
 /// Times Hadoop's recursive `listFiles`, which jobs use to plan their input splits.
 ///
-/// Arguments: `URI DIRECTORIES FILES_PER_DIRECTORY ROUNDS`. Creates a tree of 16 KiB files if it
+/// Arguments: `URI DIRECTORIES FILES_PER_DIRECTORY ROUNDS`. Creates a tree of 20 KiB files if it
 /// does not exist, and leaves it for later runs.
 final class ListFiles {
   private ListFiles() {}
@@ -37,7 +37,7 @@ final class ListFiles {
 
   private static void write(FileSystem files, Path path) {
     try (OutputStream out = files.create(path)) {
-      out.write(new byte[16 << 10]);
+      out.write(new byte[20 << 10]);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

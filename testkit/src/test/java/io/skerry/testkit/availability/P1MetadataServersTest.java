@@ -214,7 +214,7 @@ class P1MetadataServersTest {
     eventually(
         cluster,
         names,
-        () -> Contents.overwrite(alice.files(), "/demo/after", Contents.of(7, 7_000)));
+        () -> Contents.overwrite(alice.files(), "/demo/after", Contents.of(7, 70_000)));
   }
 
   /// Retries `step` until it succeeds. On timeout, reports the last failure and the servers' logs.

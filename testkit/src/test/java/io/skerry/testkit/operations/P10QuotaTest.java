@@ -34,7 +34,7 @@ import org.junit.jupiter.api.function.Executable;
 class P10QuotaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int WRITERS = 4;
-  private static final int FILE_BYTES = 10_007;
+  private static final int FILE_BYTES = 20_011;
   private static final long QUOTA = 25L * FILE_BYTES + 5_000;
 
   @Test

@@ -48,7 +48,7 @@ public record CreateNamespace(
   static final int MIN_REPLICAS_DEFAULT = 2;
   static final int MAX_REPLICAS = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
-  private static final int INLINE_BYTES_DEFAULT = 4 << 10;
+  private static final int INLINE_BYTES_DEFAULT = 16 << 10;
 
   /// Selects the default for the policy's `inlineBytes`, where 0 disables inlining.
   public static final int INLINE_BY_DEFAULT = -1;
