@@ -66,12 +66,11 @@ final class SequenceExecution {
     Overlay overlay = new Overlay(changes);
     Outcome outcome = NamespaceUsage.apply(command, overlay, changes);
     work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
-    if (outcome instanceof Outcome.Rejected rejected) {
+    if (outcome instanceof Outcome.Rejected) {
       Overlay discarded = overlay;
       overlay = new Overlay(changes);
-      if (rejected.code() == ErrorCode.QUOTA_EXCEEDED) {
-        NamespaceUsage.recordShortfall(discarded, overlay);
-      }
+      outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
+      work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
     }
     DentryChanges entries = DentryChanges.apply(overlay, changes);
     if (entries.added().isEmpty()) {

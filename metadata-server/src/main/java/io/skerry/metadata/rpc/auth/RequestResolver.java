@@ -33,8 +33,8 @@ import java.util.function.Function;
 public final class RequestResolver {
   private static final Duration IMPORT_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Maximum inline data per metadata group (a million files at the default limit). A server that joins
-  /// the group must copy all of it.
+  /// Maximum inline data per metadata group (a million files at the default limit). A server that
+  /// joins the group must copy all of it.
   private static final long MAX_INLINE_BYTES = 16L << 30;
 
   private final LocalGroups groups;
