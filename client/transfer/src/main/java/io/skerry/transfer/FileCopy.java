@@ -13,11 +13,13 @@ import io.skerry.worker.task.WorkerTasks.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
+import java.time.Instant;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
+import java.util.stream.IntStream;
 
 /// Copies a regular file, symbolic link or special file.
 final class FileCopy extends EntryCopy {
@@ -117,12 +119,10 @@ final class FileCopy extends EntryCopy {
   }
 
   private boolean isIdentical(Entry existing) throws IOException {
-    long skew = Math.abs(existing.mtime().getEpochSecond() - source.mtime().getEpochSecond());
     boolean sameTime = existing.mtime().equals(source.mtime());
-    boolean roundedTime = skew <= RESOLUTION_SECONDS && existing.mtime().getNano() % 100 == 0;
     if (existing.type() != source.type()
         || existing.size() != source.size()
-        || !(sameTime || roundedTime)
+        || !(sameTime || isRounded(source.mtime(), existing.mtime()))
         || !context.attributes.matches(source, existing)) {
       return false;
     }
@@ -132,6 +132,15 @@ final class FileCopy extends EntryCopy {
     return source.isSymbolicLink()
         ? source.linkTarget().equals(existing.linkTarget())
         : source.device() == existing.device();
+  }
+
+  /// Returns whether `stored` is what a file system with coarser timestamps makes of `time`.
+  private static boolean isRounded(Instant time, Instant stored) {
+    if (stored.getNano() == 0) {
+      return Math.abs(stored.getEpochSecond() - time.getEpochSecond()) <= RESOLUTION_SECONDS;
+    }
+    return IntStream.of(100, 1_000, 10_000_000)
+        .anyMatch(nanos -> stored.equals(time.minusNanos(time.getNano() % nanos)));
   }
 
   private void copy() throws IOException {
