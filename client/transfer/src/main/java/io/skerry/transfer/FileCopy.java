@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -140,7 +141,9 @@ final class FileCopy extends EntryCopy {
       return Math.abs(stored.getEpochSecond() - time.getEpochSecond()) <= RESOLUTION_SECONDS;
     }
     return IntStream.of(100, 1_000, 10_000_000)
-        .anyMatch(nanos -> stored.equals(time.minusNanos(time.getNano() % nanos)));
+        .anyMatch(
+            nanos ->
+                stored.equals(time.minusNanos(time.getLong(ChronoField.NANO_OF_SECOND) % nanos)));
   }
 
   private void copy() throws IOException {

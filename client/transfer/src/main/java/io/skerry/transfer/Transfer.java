@@ -2,7 +2,6 @@ package io.skerry.transfer;
 
 import static org.awaitility.Awaitility.await;
 
-import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.Store;
@@ -54,7 +53,7 @@ public final class Transfer implements Closeable {
     }
   }
 
-  /// Stops copying, without waiting. Unfinished large files are kept for [Flag#RESUME].
+  /// Stops copying, without waiting. Unfinished large files are kept for resuming.
   public void cancel() {
     context.stop();
   }

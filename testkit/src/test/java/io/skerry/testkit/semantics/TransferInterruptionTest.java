@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -82,7 +83,7 @@ class TransferInterruptionTest {
           @Override
           public void advanced(long count, boolean transferred) {
             if (transferred && bytes.addAndGet(count) == HALF) {
-              assertDoesNotThrow(() -> halfway.apply(running.get()));
+              assertDoesNotThrow(() -> halfway.apply(Objects.requireNonNull(running.get())));
             }
           }
         };

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -142,9 +143,9 @@ final class LocalAttributes {
   private boolean setTimes(EntryAttributes attributes) {
     long[] times = {
       attributes.atime().map(Instant::getEpochSecond).orElse(0L),
-      attributes.atime().map(time -> (long) time.getNano()).orElse(UTIME_OMIT),
+      attributes.atime().map(time -> time.getLong(ChronoField.NANO_OF_SECOND)).orElse(UTIME_OMIT),
       attributes.mtime().map(Instant::getEpochSecond).orElse(0L),
-      attributes.mtime().map(time -> (long) time.getNano()).orElse(UTIME_OMIT)
+      attributes.mtime().map(time -> time.getLong(ChronoField.NANO_OF_SECOND)).orElse(UTIME_OMIT)
     };
     return succeeded(
         Libc.utimensat(Libc.AT_FDCWD, file, times, Libc.AT_SYMLINK_NOFOLLOW), "timestamps");
