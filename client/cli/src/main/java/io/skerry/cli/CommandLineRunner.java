@@ -36,7 +36,10 @@ public final class CommandLineRunner {
       int exitCode = commandLine.execute(arguments);
       context.terminal().flush();
       Optional<IOException> failure = context.terminal().outputFailure();
-      failure.ifPresent(e -> context.terminal().error("write error: " + FailureReason.of(e)));
+      // As in coreutils, a reader that has seen enough, such as head, causes no message.
+      failure
+          .filter(e -> !"Broken pipe".equals(e.getMessage()))
+          .ifPresent(e -> context.terminal().error("write error: " + FailureReason.of(e)));
       return exitCode == ExitCode.DONE && failure.isPresent() ? ExitCode.FAILED : exitCode;
     } catch (CommandLine.PicocliException | Error e) {
       return handleFailure(e);

@@ -44,18 +44,26 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
   /// the owning group's effective permissions, whereas [FileStatus#mode] shows the ACL mask there.
   /// What a named entry denies is removed from every class that its users could fall into.
   public int modeWithoutAcl() {
-    int group = permissionsOf(Tag.OWNING_GROUP).orElse(7);
-    int other = 7;
-    int mask = permissionsOf(Tag.MASK).orElse(7);
-    for (AclEntry entry : access) {
+    return modeWithoutAcl(status.mode(), access);
+  }
+
+  /// Returns the widest mode that grants no user more than an ACL does. A named entry can deny as
+  /// well as grant, so it also limits the group and other bits.
+  ///
+  /// @param mode the file's mode, whose group bits are the ACL's mask
+  public static int modeWithoutAcl(int mode, List<AclEntry> acl) {
+    int mask = mode >> 3 & 7;
+    int group = mask;
+    int other = mode & 7;
+    for (AclEntry entry : acl) {
+      if (entry.tag() == Tag.OWNING_GROUP || entry.tag() == Tag.USER) {
+        group &= entry.permissions();
+      }
       if (entry.tag().isNamed()) {
         other &= entry.permissions() & mask;
       }
-      if (entry.tag() == Tag.USER) {
-        group &= entry.permissions();
-      }
     }
-    return status.mode() & (~077 | group << 3 | other);
+    return (mode & ~077) | group << 3 | other;
   }
 
   private boolean isAllowedByAcl(UserAccount caller, int requested) {

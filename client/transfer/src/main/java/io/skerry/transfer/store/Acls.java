@@ -6,28 +6,9 @@ import io.skerry.client.EntryAttributes;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Converts between POSIX ACLs and mode bits.
+/// Applies default ACLs, which stores do not.
 public final class Acls {
   private Acls() {}
-
-  /// Returns the widest mode that grants no user more than an ACL does. A named entry can deny as
-  /// well as grant, so it also limits the group and other bits.
-  ///
-  /// @param mode the file's mode, whose group bits are the ACL's mask
-  public static int modeWithout(int mode, List<AclEntry> acl) {
-    int mask = mode >> 3 & 7;
-    int group = mask;
-    int other = mode & 7;
-    for (AclEntry entry : acl) {
-      if (entry.tag() == Tag.OWNING_GROUP || entry.tag() == Tag.USER) {
-        group &= entry.permissions();
-      }
-      if (entry.tag().isNamed()) {
-        other &= entry.permissions() & mask;
-      }
-    }
-    return (mode & ~077) | group << 3 | other;
-  }
 
   /// Returns the attributes of a file created with `mode` under a default ACL, as in `acl(5)`.
   public static EntryAttributes inherit(List<AclEntry> defaults, int mode) {
