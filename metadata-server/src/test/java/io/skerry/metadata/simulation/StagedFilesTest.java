@@ -12,9 +12,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.gc.ExpireStagedFile;
@@ -31,6 +33,7 @@ import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -253,6 +256,17 @@ class StagedFilesTest {
     done(killed.write(700));
     done(new Upload(ALICE, "d/f", "t", false).write(700));
     assertFails(ErrorCode.STALE, killed.publish());
+  }
+
+  @Test
+  void batchedCreationEvictsToo() {
+    fixture.runOk(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 2)));
+    Upload abandoned = new Upload(ALICE, "q/a", "t", false);
+    abandoned.close();
+    Command mkdir = new MakeDirectory(fixture.tick(), ALICE, at("q/b"), Mode.of(0755));
+    abandoned.submit(new CommandSequence(NAMESPACE, List.of(mkdir)));
+    assertTrue(fixture.exists("q/b"));
+    assertFalse(abandoned.isStaged());
   }
 
   @ParameterizedTest

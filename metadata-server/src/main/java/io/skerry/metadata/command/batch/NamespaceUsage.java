@@ -152,7 +152,7 @@ final class NamespaceUsage {
   ///
   /// @param rejected the rejected command's changes
   /// @param overlay the changes that are committed instead
-  static void recordShortfall(Overlay rejected, Overlay overlay) {
+  private static void recordShortfall(Overlay rejected, Overlay overlay) {
     if (DirectoryUsage.anyExceeded(rejected, overlay)) {
       return; // evicting unrelated trash would not help a directory quota
     }

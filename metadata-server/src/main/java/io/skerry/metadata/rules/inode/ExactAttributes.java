@@ -12,6 +12,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
@@ -39,7 +40,7 @@ public record ExactAttributes(
         OptionalLong.empty(),
         OptionalInt.empty(),
         OptionalInt.empty(),
-        Map.of(),
+        Collections.emptyMap(),
         List.of(),
         List.of());
   }
