@@ -3,9 +3,9 @@ package io.skerry.transfer;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
 import io.skerry.transfer.TransferSettings.Flag;
 import io.skerry.transfer.store.Accounts;
-import io.skerry.transfer.store.Acls;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Losses;
 import io.skerry.transfer.store.Store;
@@ -74,7 +74,7 @@ final class AttributeMapper {
     List<AclEntry> acl = translate(source, attributes.acl(), losses);
     return attributes
         .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
-        .withMode(acl.isEmpty() ? Acls.modeWithout(mode, attributes.acl()) : mode);
+        .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
   }
 
   /// Returns whether `copy` has the permissions, xattrs and owners that a new copy would get.

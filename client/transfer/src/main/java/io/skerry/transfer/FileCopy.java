@@ -9,7 +9,6 @@ import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.PendingFile;
-import io.skerry.worker.task.WorkerTasks.Step;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,7 +1,5 @@
 package io.skerry.transfer;
 
-import static org.awaitility.Awaitility.await;
-
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
 import io.skerry.transfer.store.Store;

@@ -4,9 +4,9 @@ import static io.skerry.transfer.local.Libc.cString;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
-import io.skerry.transfer.store.Acls;
 import io.skerry.transfer.store.Losses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,7 +94,7 @@ final class LocalAttributes {
         setAcl(PosixAcl.DEFAULT, attributes.defaultAcl());
       }
       if (!setAcl(PosixAcl.ACCESS, attributes.acl())) {
-        mode = Acls.modeWithout(mode, attributes.acl());
+        mode = FileAcls.modeWithoutAcl(mode, attributes.acl());
       }
       modeSet = setMode(mode);
     }

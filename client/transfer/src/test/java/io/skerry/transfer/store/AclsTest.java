@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -20,9 +21,9 @@ class AclsTest {
 
   @Test
   void droppingAnAclGrantsNothing() {
-    assertEquals(0600, Acls.modeWithout(0660, acl(6, 0, 6, 0)));
-    assertEquals(0600, Acls.modeWithout(0644, acl(0, 4, 4, 4)), "user 7 was denied");
-    assertEquals(0604, Acls.modeWithout(0604, List.of()));
+    assertEquals(0600, FileAcls.modeWithoutAcl(0660, acl(6, 0, 6, 0)));
+    assertEquals(0600, FileAcls.modeWithoutAcl(0644, acl(0, 4, 4, 4)), "user 7 was denied");
+    assertEquals(0604, FileAcls.modeWithoutAcl(0604, List.of()));
   }
 
   @Test
