@@ -53,7 +53,7 @@ abstract class EntryCopy implements Runnable {
     if (existing.isEmpty() || (has(Flag.KEEP_EXISTING) && !source.isDirectory())) {
       return existing;
     }
-    if (context.sameStore && isSameFile(existing.get())) {
+    if (isSameFile(existing.get())) {
       throw new IOException(source.path() + " and " + target + " are the same file");
     }
     if (existing.get().isDirectory() != source.isDirectory()) {
@@ -68,15 +68,20 @@ abstract class EntryCopy implements Runnable {
   /// Also detects a symbolic link that is about to replace the file that it points to.
   private boolean isSameFile(Entry existing) throws IOException {
     if (source.isSymbolicLink() == existing.isSymbolicLink()) {
-      return source.id().equals(existing.id());
+      return context.sameStore && source.id().equals(existing.id());
     }
     Entry link = source.isSymbolicLink() ? source : existing;
     Entry file = source.isSymbolicLink() ? existing : source;
     try {
-      return context
-          .to
+      // A local path can lead into the cluster through a mount, where only the volume differs.
+      return (source.isSymbolicLink() ? context.from : context.to)
           .resolve(link.path())
-          .filter(found -> found.id().equals(file.id()))
+          .filter(found -> found.id().inode() == file.id().inode())
+          .filter(
+              found ->
+                  context.sameStore
+                      ? found.id().equals(file.id())
+                      : found.mtime().equals(file.mtime()))
           .isPresent();
     } catch (IOException e) {
       if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {

@@ -27,6 +27,7 @@ final class TransferContext {
           ErrorCode.UNAUTHENTICATED,
           ErrorCode.WRONG_CLUSTER);
 
+  final Store from;
   final Store to;
   final boolean sameStore;
   final TransferSettings settings;
@@ -45,6 +46,7 @@ final class TransferContext {
   private record QueuedUpdate(Store.Update update, Runnable callback) {}
 
   TransferContext(Store from, Store to, TransferSettings settings, TransferListener listener) {
+    this.from = from;
     this.to = to;
     this.sameStore = from.equals(to);
     this.settings = settings;

@@ -64,6 +64,8 @@ class DistributionTest {
         until grep -s ready messages || ! kill -0 $!; do sleep 0.2; done # prints "ready"
         ./skerry cat /demo/file | cmp - file
         cat file | ./skerry put /dev/stdin /demo/piped && ./skerry get /demo/piped - | cmp - file
+        ./skerry put -f - /demo/file <&- # fails with "Bad file descriptor"
+        ./skerry put -f /dev/fd/3 /demo/file 3<&- # fails with "No such file"
         mkfifo pipe && (./skerry put pipe /demo/cut & echo $! >pid)
         { cat file && kill $(cat pid); yes || true; } >pipe
         ./skerry ls /demo/cut # fails with "No such file"

@@ -171,4 +171,12 @@ class TransferCommandsTest {
     skerry("put -n f @");
     assertEquals("a", skerry("cat @/f"));
   }
+
+  @Test
+  void aHardLinkNeverGetsTheDataOfAnotherFile() throws Exception {
+    shell("mkdir x y z out; echo one >x/f; echo two >y/f; ln x/f z/g");
+    skerry("put -r x y z @");
+    cli.run(List.of("get", "-rf", root + "/x/.", root + "/y/.", root + "/z/.", "out"));
+    assertEquals("one", shell("cat out/g"));
+  }
 }

@@ -82,7 +82,7 @@ class TransferInterruptionTest {
 
           @Override
           public void advanced(long count, boolean transferred) {
-            if (transferred && bytes.addAndGet(count) == HALF) {
+            if (transferred && bytes.getAndAdd(count) < HALF && bytes.get() >= HALF) {
               assertDoesNotThrow(() -> halfway.apply(Objects.requireNonNull(running.get())));
             }
           }
@@ -152,5 +152,21 @@ class TransferInterruptionTest {
     assertInstanceOf(FileAlreadyExistsException.class, failures.getFirst());
     assertEquals("mine", Files.readString(file));
     assertEquals(List.of(file), list(home));
+  }
+
+  @Test
+  void aSparseDownloadResumesUnlessItsPartialFileIsDamaged() throws IOException {
+    copy(true, _ -> {});
+    alice.files().punchHole(root + "/f", 1 << 19, 3 << 20);
+    byte[] expected = Contents.read(alice.files(), root + "/f");
+    for (boolean damage : List.of(false, true)) {
+      Files.delete(home.resolve("f"));
+      copy(false, Transfer::cancel);
+      if (damage) {
+        Files.writeString(list(cache).getFirst(), "damage", StandardOpenOption.WRITE);
+      }
+      assertEquals(damage, copy(false, _ -> {}, Flag.RESUME) > HALF);
+      assertArrayEquals(expected, Files.readAllBytes(home.resolve("f")));
+    }
   }
 }

@@ -123,7 +123,8 @@ abstract class TransferCommand extends Subcommand {
       }
       if (transfer.isStopped() && !report.hasProblems()) {
         report.failed(
-            CommandException.of("interrupted; repeat the command with --resume to continue"));
+            CommandException.of(
+                "interrupted; repeat the command (--resume continues regular files)"));
       }
       report.printSummary(client.statistics());
       terminal().flush();

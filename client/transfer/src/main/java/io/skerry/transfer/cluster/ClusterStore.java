@@ -180,16 +180,16 @@ public final class ClusterStore implements Store {
     return attributes
         .withXattrs(xattrs)
         .withTimes(
-            attributes.atime().map(time -> storable(path, time, losses)),
-            attributes.mtime().map(time -> storable(path, time, losses)));
+            attributes.atime().map(time -> storable(path, "access", time, losses)),
+            attributes.mtime().map(time -> storable(path, "modification", time, losses)));
   }
 
-  private static Instant storable(String path, Instant time, Losses losses) {
+  private static Instant storable(String path, String kind, Instant time, Losses losses) {
     if (!time.isBefore(EARLIEST) && !time.isAfter(LATEST)) {
       return time;
     }
     Instant nearest = time.isAfter(LATEST) ? LATEST : EARLIEST;
-    losses.report(path + ": cannot preserve timestamp " + time + ": stored as " + nearest);
+    losses.report(path + ": cannot preserve " + kind + " time " + time + ": stored as " + nearest);
     return nearest;
   }
 

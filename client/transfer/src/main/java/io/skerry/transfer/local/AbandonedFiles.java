@@ -37,7 +37,7 @@ final class AbandonedFiles {
   /// Deletes the earlier attempts at a target, except one that can be resumed, which is renamed.
   ///
   /// @param fresh the name of the new attempt
-  /// @return the name to use in the target's directory; the file exists if it has durable bytes
+  /// @return the name to use in the target's directory; the file exists if its length is not 0
   PartialName claim(Path target, PartialName fresh, boolean resume) {
     PartialName result = fresh;
     for (Path directory : List.of(Objects.requireNonNull(target.getParent()), cache)) {
@@ -50,10 +50,10 @@ final class AbandonedFiles {
           boolean sameContent = name.content().equals(fresh.content());
           if (resume
               && sameContent
-              && result.durableBytes() == 0
-              && name.durableBytes() > 0
-              && LocalEntry.of(file.toString()).size() >= name.durableBytes()) {
-            PartialName resumed = fresh.withDurableBytes(name.durableBytes());
+              && result.length() == 0
+              && name.length() > 0
+              && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            PartialName resumed = fresh.withCheckpoint(name.length(), name.checksum());
             Files.move(file, target.resolveSibling(resumed.text()), StandardCopyOption.ATOMIC_MOVE);
             result = resumed;
           } else if (sameContent || !directory.equals(cache)) {

@@ -116,16 +116,17 @@ final class LocalAttributes {
   }
 
   private boolean setAcl(String name, List<AclEntry> acl) {
+    String kind = name.equals(PosixAcl.DEFAULT) ? "the default ACL" : "the ACL";
     if (acl.isEmpty()) {
       // Remove what the file has inherited from its directory.
       int result = Libc.lremovexattr(file, cString(name));
       return result == 0
           || Libc.errno() == Libc.ENODATA
           || Libc.errno() == Libc.ENOTSUP
-          || succeeded(result, "the ACL");
+          || succeeded(result, kind);
     }
     byte[] value = PosixAcl.encode(acl);
-    if (succeeded(Libc.lsetxattr(file, cString(name), value, value.length, 0), "the ACL")) {
+    if (succeeded(Libc.lsetxattr(file, cString(name), value, value.length, 0), kind)) {
       return true;
     }
     Libc.lremovexattr(file, cString(name));

@@ -129,6 +129,9 @@ public final class LocalStore implements Store, Closeable {
       attributes.apply(special.type(), creation.attributes());
     } else if (creation.body() instanceof Creation.HardLink link) {
       Libc.check(Libc.link(cString(link.path()), cString(path)), path);
+      if (LocalEntry.of(path).id().inode() != link.inode()) {
+        throw new FileSystemException(path, null, link.path() + " was replaced");
+      }
     }
   }
 
@@ -168,9 +171,6 @@ public final class LocalStore implements Store, Closeable {
       PartialName name = abandoned.claim(target, PartialName.of(target, tag), resume);
       PartialFile file = new PartialFile(this, target, name, !tag.isEmpty());
       unfinished.add(file);
-      if (name.durableBytes() > 0) {
-        file.rewind();
-      }
       return file;
     } catch (IOException e) {
       throw withPath(location.path(), e);

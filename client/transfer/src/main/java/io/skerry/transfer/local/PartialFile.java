@@ -18,16 +18,14 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A local file that is written under a temporary name beside its target. A resumable file is
-/// fsynced in the background, and its name records how much of it is durable.
+/// A local file that is written under a temporary name beside its target. The name of a resumable
+/// file records a length and a checksum, which reveal damage such as that of a power failure.
 final class PartialFile implements PendingFile {
-  private static final long CHECKPOINT_BYTES = 32 << 20;
+  private static final long CHECKPOINT_BYTES = 8 << 20;
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rw-------");
 
@@ -36,29 +34,33 @@ final class PartialFile implements PendingFile {
 
   private final LocalStore store;
   private final Path target;
-  private final boolean resumable;
+
   private final FileChannel channel;
   private PartialName name;
   private long position;
   private boolean finished;
-
-  /// Completes with the number of durable bytes.
-  private CompletableFuture<Long> checkpoint;
+  private final Optional<PrefixChecksum> checksum;
 
   PartialFile(LocalStore store, Path target, PartialName name, boolean resumable)
       throws IOException {
     this.store = store;
     this.target = target;
     this.name = name;
-    this.resumable = resumable;
-    position = name.durableBytes();
-    checkpoint = CompletableFuture.completedFuture(position);
-    OpenOption creation = position == 0 ? StandardOpenOption.CREATE_NEW : LinkOption.NOFOLLOW_LINKS;
+    checksum = resumable ? Optional.of(verifiedPrefix()) : Optional.empty();
+    position = checksum.map(PrefixChecksum::length).orElse(0L);
+    OpenOption creation =
+        name.length() == 0 ? StandardOpenOption.CREATE_NEW : LinkOption.NOFOLLOW_LINKS;
     channel =
         FileChannel.open(
             path(),
             Set.of(creation, StandardOpenOption.WRITE),
             PosixFilePermissions.asFileAttribute(PRIVATE));
+    try {
+      channel.truncate(position);
+    } catch (IOException e) {
+      channel.close();
+      throw e;
+    }
     OPEN.add(name.attempt());
     try {
       channel.tryLock();
@@ -75,9 +77,14 @@ final class PartialFile implements PendingFile {
     return target.resolveSibling(name.text());
   }
 
-  /// Drops the bytes after the last checkpoint, which a power failure may have damaged.
-  synchronized void rewind() throws IOException {
-    channel.truncate(position);
+  private PrefixChecksum verifiedPrefix() throws IOException {
+    if (name.length() > 0) {
+      PrefixChecksum found = PrefixChecksum.of(LocalEntry.of(path().toString()), name.length());
+      if (found.value().equals(name.checksum())) {
+        return found;
+      }
+    }
+    return new PrefixChecksum();
   }
 
   @Override
@@ -92,51 +99,25 @@ final class PartialFile implements PendingFile {
       while (data.hasRemaining()) {
         position += channel.write(data, position);
       }
-      if (resumable && checkpoint.isDone()) {
-        recordDurable(awaitCheckpoint());
-        if (position - name.durableBytes() >= CHECKPOINT_BYTES) {
-          startCheckpoint(position);
-        }
+      checksum.ifPresent(sum -> sum.update(buffer, length));
+      if (checksum.isPresent() && Math.abs(position - name.length()) >= CHECKPOINT_BYTES) {
+        checkpoint(checksum.get());
       }
     } catch (IOException e) {
       throw LocalStore.withPath(target.toString(), e);
     }
   }
 
-  private void startCheckpoint(long length) {
-    CompletableFuture<Long> result = new CompletableFuture<>();
-    Runnable force =
-        () -> {
-          try {
-            channel.force(false);
-            result.complete(length);
-          } catch (IOException e) {
-            result.completeExceptionally(e);
-          }
-        };
-    new Thread(force, "transfer-checkpoint").start();
-    checkpoint = result;
-  }
-
-  private long awaitCheckpoint() throws IOException {
-    try {
-      return checkpoint.join();
-    } catch (CompletionException e) {
-      throw (IOException) Objects.requireNonNull(e.getCause());
-    }
-  }
-
-  private void recordDurable(long length) throws IOException {
-    if (length != name.durableBytes()) {
-      PartialName next = name.withDurableBytes(length);
-      Files.move(path(), target.resolveSibling(next.text()), StandardCopyOption.ATOMIC_MOVE);
-      name = next;
-    }
+  private void checkpoint(PrefixChecksum written) throws IOException {
+    PartialName next = name.withCheckpoint(written.length(), written.value());
+    Files.move(path(), target.resolveSibling(next.text()), StandardCopyOption.ATOMIC_MOVE);
+    name = next;
   }
 
   @Override
   public synchronized void skip(long length) {
     position += length;
+    checksum.ifPresent(sum -> sum.skip(length));
   }
 
   @Override
@@ -148,7 +129,7 @@ final class PartialFile implements PendingFile {
   public synchronized Entry publish(EntryAttributes attributes, boolean replace, Losses losses)
       throws IOException {
     try {
-      awaitCheckpoint();
+
       if (channel.size() < position) {
         // A channel cannot extend a file, so write beyond the final hole and cut that off.
         channel.write(ByteBuffer.allocate(1), position + (1 << 16));
@@ -170,10 +151,8 @@ final class PartialFile implements PendingFile {
   @Override
   public synchronized void suspend(boolean flush) throws IOException {
     try {
-      if (!finished && resumable && position > 0) {
-        awaitCheckpoint();
-        channel.force(false);
-        recordDurable(channel.size());
+      if (!finished && checksum.isPresent() && position > 0) {
+        checkpoint(checksum.get());
         if (store.retain(path())) {
           finish();
         }

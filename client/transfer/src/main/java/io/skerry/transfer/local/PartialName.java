@@ -14,16 +14,21 @@ import java.util.regex.Pattern;
 /// @param target hash of the final name
 /// @param content hash of the tag
 /// @param attempt distinguishes concurrent transfers
-/// @param durableBytes length of the prefix that is known to be on disk
-record PartialName(String target, String content, String attempt, long durableBytes) {
+/// @param length number of bytes written up to the last checkpoint
+/// @param checksum their [PrefixChecksum]
+record PartialName(String target, String content, String attempt, long length, String checksum) {
   private static final String PREFIX = ".skerry-partial-";
   private static final Pattern FORMAT =
-      Pattern.compile(Pattern.quote(PREFIX) + "(\\w+)-(\\w+)-(\\w+)-(\\d{1,18})");
+      Pattern.compile(Pattern.quote(PREFIX) + "(\\w+)-(\\w+)-(\\w+)-(\\d{1,18})-(\\w+)");
 
   static PartialName of(Path target, String tag) {
     String attempt = Long.toHexString(ThreadLocalRandom.current().nextLong());
     return new PartialName(
-        hash(String.valueOf(target.getFileName())), tag.isEmpty() ? "0" : hash(tag), attempt, 0);
+        hash(String.valueOf(target.getFileName())),
+        tag.isEmpty() ? "0" : hash(tag),
+        attempt,
+        0,
+        "0");
   }
 
   private static String hash(String text) {
@@ -35,15 +40,19 @@ record PartialName(String target, String content, String attempt, long durableBy
     return parts.matches()
         ? Optional.of(
             new PartialName(
-                parts.group(1), parts.group(2), parts.group(3), Long.parseLong(parts.group(4))))
+                parts.group(1),
+                parts.group(2),
+                parts.group(3),
+                Long.parseLong(parts.group(4)),
+                parts.group(5)))
         : Optional.empty();
   }
 
-  PartialName withDurableBytes(long bytes) {
-    return new PartialName(target, content, attempt, bytes);
+  PartialName withCheckpoint(long newLength, String newChecksum) {
+    return new PartialName(target, content, attempt, newLength, newChecksum);
   }
 
   String text() {
-    return PREFIX + target + '-' + content + '-' + attempt + '-' + durableBytes;
+    return PREFIX + target + '-' + content + '-' + attempt + '-' + length + '-' + checksum;
   }
 }
