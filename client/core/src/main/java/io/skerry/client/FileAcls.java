@@ -8,8 +8,8 @@ import java.util.Optional;
 /// The POSIX ACLs of a file or directory.
 ///
 /// @param status the file's attributes
-/// @param access the access ACL, including the owner, group and other entries; empty if the mode
-///   bits alone apply
+/// @param access the access ACL, including the owner, group and other entries; only those three if
+///   the mode bits alone apply
 /// @param defaults the default ACL that new entries of a directory inherit; empty if there is none
 public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> defaults) {
   private static final String SUPERUSER = "admin";

@@ -27,7 +27,8 @@ public @interface Requires {
     ROOT,
     LOOP_DEVICES,
     FUSE,
-    FAKETIME
+    FAKETIME,
+    ATTRIBUTE_TOOLS
   }
 
   /// Evaluates the annotation.
@@ -51,6 +52,7 @@ public @interface Requires {
         case LOOP_DEVICES -> Prerequisites.loopDevices();
         case FUSE -> Prerequisites.fuse();
         case FAKETIME -> Prerequisites.programs("faketime");
+        case ATTRIBUTE_TOOLS -> Prerequisites.programs("getfacl", "setfacl", "setfattr", "setpriv");
       }
     }
   }

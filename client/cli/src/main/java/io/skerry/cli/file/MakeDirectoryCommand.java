@@ -40,27 +40,25 @@ public final class MakeDirectoryCommand extends PathCommand {
 
   @Override
   public Integer call() {
-    // Without --mode, the conventional umask applies unless a default ACL overrides it.
-    int umask = mode.isPresent() ? 0 : UMASK;
-    int requestedMode = mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE);
-    Action create = (files, path) -> create(files, path, requestedMode, umask);
+    Optional<ModeChange> change = mode.map(ModeChange::parse);
+    Action create = (files, path) -> create(files, path, change);
     return connect(paths, List.of(), (files, operands) -> runAll(files, operands, create));
   }
 
-  private void create(FileSystem files, RemotePath operand, int requestedMode, int umask)
+  private void create(FileSystem files, RemotePath operand, Optional<ModeChange> change)
       throws IOException {
     try {
-      createLast(files, Operands.resolveEntry(files, operand), requestedMode, umask);
+      createLast(files, Operands.resolveEntry(files, operand), change);
     } catch (SkerryException e) {
       if (!parents || e.errorCode() != ErrorCode.NOT_FOUND || operand.isRoot()) {
         throw e;
       }
-      create(files, operand.parent(), MODE, UMASK);
-      createLast(files, Operands.resolveEntry(files, operand), requestedMode, umask);
+      create(files, operand.parent(), Optional.empty());
+      createLast(files, Operands.resolveEntry(files, operand), change);
     }
   }
 
-  private void createLast(FileSystem files, RemotePath path, int requestedMode, int umask)
+  private void createLast(FileSystem files, RemotePath path, Optional<ModeChange> change)
       throws IOException {
     if (path.names().size() < 2) {
       if (parents && files.exists(path.path())) {
@@ -70,7 +68,11 @@ public final class MakeDirectoryCommand extends PathCommand {
           path + ": top-level directories are namespaces; use: skerry namespace create NAME");
     }
     try {
-      files.createDirectory(path.path(), requestedMode, umask);
+      if (change.isPresent()) {
+        createWithMode(files, path.path(), change.get());
+      } else {
+        files.createDirectory(path.path(), MODE, UMASK);
+      }
     } catch (SkerryException e) {
       if (!parents
           || e.errorCode() == ErrorCode.NOT_FOUND
@@ -80,6 +82,16 @@ public final class MakeDirectoryCommand extends PathCommand {
               .isEmpty()) {
         throw e;
       }
+    }
+  }
+
+  /// As in coreutils, the bits that the mode mentions override a default ACL and inherited setgid.
+  private static void createWithMode(FileSystem files, String path, ModeChange change)
+      throws IOException {
+    int created = files.createDirectory(path, change.apply(MODE, true)).mode();
+    int wanted = (created | change.apply(0, true)) & change.apply(07777, true);
+    if (wanted != created) {
+      files.setMode(path, wanted);
     }
   }
 }

@@ -8,23 +8,22 @@ import java.util.regex.Pattern;
 
 /// A mode argument of `chmod` or `mkdir -m`: octal, or symbolic such as `u+x,go-w,a=rX`.
 final class ModeChange {
-  private static final Pattern OCTAL = Pattern.compile("[0-7]{1,4}");
+  private static final Pattern OCTAL = Pattern.compile("0*[0-7]{1,4}");
   private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)");
   private static final Pattern ACTION = Pattern.compile("([-+=])([rwxXst]+|[ugo]|)");
   private static final int ALL = 07777;
   private static final int USER = 04700;
   private static final int GROUP = 02070;
   private static final int OTHER = 01007;
+  private static final int SET_ID = 06000;
   private static final int UMASK = 0022;
 
-  /// One symbolic operation and the mode bits that it may affect.
+  /// One operation and the mode bits that it may affect.
   private record Step(int classes, boolean appliesUmask, char operator, String permissions) {}
 
-  private final int absolute;
   private final List<Step> steps;
 
-  private ModeChange(int absolute, List<Step> steps) {
-    this.absolute = absolute;
+  private ModeChange(List<Step> steps) {
     this.steps = List.copyOf(steps);
   }
 
@@ -33,7 +32,7 @@ final class ModeChange {
   /// @throws CommandException if the text is invalid
   static ModeChange parse(String text) {
     if (OCTAL.matcher(text).matches()) {
-      return new ModeChange(Integer.parseInt(text, 8), List.of());
+      return new ModeChange(List.of(new Step(ALL, false, '=', text)));
     }
     List<Step> steps = new ArrayList<>();
     for (String clause : text.split(",", -1)) {
@@ -48,7 +47,7 @@ final class ModeChange {
         steps.add(new Step(classMask, implicitClass, action.group(1).charAt(0), action.group(2)));
       }
     }
-    return new ModeChange(-1, steps);
+    return new ModeChange(steps);
   }
 
   private static int parseClasses(String letters) {
@@ -67,9 +66,7 @@ final class ModeChange {
 
   /// Returns the result of applying this change to `mode`.
   int apply(int mode, boolean directory) {
-    if (absolute >= 0) {
-      return absolute;
-    }
+
     int changed = mode;
     for (Step step : steps) {
       int bits = bits(step, changed, directory) & step.classes();
@@ -86,14 +83,17 @@ final class ModeChange {
     return changed;
   }
 
-  /// Returns the bits that `=` clears. As in coreutils, a directory keeps its special bits unless
-  /// the clause mentions them.
+  /// Returns the bits that `=` clears. As in coreutils, a directory keeps setuid and setgid unless
+  /// the clause mentions them or an octal mode has at least five digits.
   private static int bitsToClear(Step step, boolean directory) {
-    boolean special = step.permissions().contains("s") || step.permissions().contains("t");
-    return directory && !special ? step.classes() & 0777 : step.classes();
+    boolean explicit = step.permissions().matches(".*s.*|[0-7]{5,}");
+    return directory && !explicit ? step.classes() & ~SET_ID : step.classes();
   }
 
   private static int bits(Step step, int mode, boolean directory) {
+    if (OCTAL.matcher(step.permissions()).matches()) {
+      return Integer.parseInt(step.permissions(), 8);
+    }
     int bits = 0;
     for (int i = 0; i < step.permissions().length(); i++) {
       bits |=

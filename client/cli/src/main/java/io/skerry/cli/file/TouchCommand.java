@@ -126,7 +126,9 @@ public final class TouchCommand extends PathCommand {
   private void create(FileSystem files, RemotePath path, Optional<Instant> time)
       throws IOException {
     // Not exclusive: the path may be a dangling link, or another client may create the file first.
-    files.create(path.path(), CreateOptions.defaults().updating()).close();
+    files
+        .create(path.path(), CreateOptions.defaults().withMode(0666).withUmask(022).updating())
+        .close();
     if (time.isPresent()) {
       setTimes(files, path, time);
     }

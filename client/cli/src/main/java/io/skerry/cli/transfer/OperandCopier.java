@@ -44,8 +44,10 @@ final class OperandCopier {
   /// The directory that receives the sources; empty if the target is the new name.
   private final Optional<Entry> directory;
 
-  /// The source that each name in `directory` has received.
-  private final Map<String, FileId> usedNames = new HashMap<>();
+  /// The first source of each name. Directories are separate: neither kind replaces the other.
+  private final Map<String, FileId> fileNames = new HashMap<>();
+
+  private final Map<String, FileId> directoryNames = new HashMap<>();
 
   private Optional<CreatedTarget> createdTarget = Optional.empty();
   private boolean severalSources;
@@ -147,8 +149,11 @@ final class OperandCopier {
   /// Returns whether to copy an operand, given the earlier ones that have the same name.
   private boolean claimName(Operand operand, FileId id, boolean isDirectory) throws IOException {
     FileId earlier =
-        usedNames.putIfAbsent(operand.name(), new FileId(id.volume().intern(), id.inode()));
-    if (earlier != null || usedNames.size() % MAX_STARTED == 0) {
+        (isDirectory ? directoryNames : fileNames)
+            .putIfAbsent(operand.name(), new FileId(id.volume().intern(), id.inode()));
+    if (earlier != null
+        || (isDirectory ? fileNames : directoryNames).containsKey(operand.name())
+        || (fileNames.size() + directoryNames.size()) % MAX_STARTED == 0) {
       transfer.await();
     }
     if (id.equals(earlier)) {
@@ -178,7 +183,7 @@ final class OperandCopier {
   }
 
   private Location fileLocation(Operand operand) throws IOException {
-    if (directory.isEmpty() && target.trailingSlash()) {
+    if (directory.isEmpty() && target.trailingSlash() && findDirectory().isEmpty()) {
       throw CommandException.of(target.path() + "/: Not a directory");
     }
     return location(operand);

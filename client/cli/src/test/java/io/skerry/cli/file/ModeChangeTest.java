@@ -13,6 +13,10 @@ class ModeChangeTest {
   @CsvSource({
     "640,0755,false,0640",
     "1777,0755,true,1777",
+    "755,3700,true,2755",
+    "00755,2700,true,0755",
+    "755,6700,false,0755",
+    "o=r,1777,true,0774",
     "u+x,0644,false,0744",
     "go-w,0666,false,0644",
     "a=r,0777,false,0444",
