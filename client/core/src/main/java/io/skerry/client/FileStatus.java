@@ -61,6 +61,12 @@ public record FileStatus(
     return size - holeBytes;
   }
 
+  /// Returns the ID of this file's data: the inode number, `-` and the data version. The ID is
+  /// unique in the namespace and is the same in a snapshot or file version that holds this data.
+  public String versionId() {
+    return (inode & ((1L << 42) - 1)) + "-" + version;
+  }
+
   public boolean isDirectory() {
     return type == FileType.DIRECTORY;
   }

@@ -39,6 +39,23 @@ public interface FileSystem {
   /// Returns the attributes of a path, following a final symbolic link if `links` says so.
   FileStatus stat(String path, LinkPolicy links) throws SkerryException;
 
+  /// Returns a conditional path to an entry. An operation on it atomically checks that the path
+  /// still refers to the same inode and data version, and otherwise fails with VERSION_CONFLICT and
+  /// changes nothing. For example, `files.delete(files.ifDataUnchanged(status))`.
+  ///
+  /// The path can be deleted, be either side of a rename, get new attributes, or be replaced with
+  /// [NewEntry#replacing] or [#stage]. [#create] and [#edit] reject it. The condition does not
+  /// cover the entries of a directory. The path cannot be extended and is valid only in this
+  /// process. This method sends no request.
+  ///
+  /// @param status read without following a final symbolic link
+  /// @throws SkerryException INVALID_ARGUMENT unless the entry is below a namespace root
+  String ifDataUnchanged(FileStatus status) throws SkerryException;
+
+  /// Like [#ifDataUnchanged], but also requires the same [FileStatus#ctime], which changes with the
+  /// mode, owner, timestamps, ACLs and extended attributes even if the clock has not advanced.
+  String ifUnchanged(FileStatus status) throws SkerryException;
+
   /// Checks the caller's permissions and returns the attributes. Does not follow a final symbolic
   /// link.
   ///
@@ -328,7 +345,8 @@ public interface FileSystem {
   /// @throws IllegalArgumentException if the type is not supported
   <T> T extension(Class<T> type);
 
-  /// Starts a file that appears at `path` only when it is published. The caller's other staged
+  /// Starts a file that appears at `path` only when it is published, or that replaces the data
+  /// of the file there. The caller needs permission for one of the two. The caller's other staged
   /// files for that path are deleted once their writers have ended, or earlier if quota is short.
   ///
   /// @param tag identifies the content, in at most 1,024 UTF-8 bytes. A tagged file outlives the

@@ -1,5 +1,7 @@
 package io.skerry.client;
 
+import java.time.Instant;
+import java.util.Optional;
 import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 
@@ -40,6 +42,30 @@ public interface StagedFile extends Closeable {
   /// @throws SkerryException ALREADY_EXISTS; IS_A_DIRECTORY; PERMISSION_DENIED; NOT_FOUND or STALE
   ///   if the path no longer leads to the same directory
   FileStatus publish(EntryAttributes attributes, boolean replace) throws SkerryException;
+
+  /// Like [#replace(FileStatus, Optional)], with the current time as the modification time.
+  default FileStatus replace(FileStatus expected) throws SkerryException {
+    return replace(expected, Optional.empty());
+  }
+
+  /// Atomically makes the staged data the content of the existing file, and closes this file. The
+  /// inode, owner, mode, ACL, extended attributes and hard links remain, except that setuid and
+  /// setgid are cleared as by any write. Requires write permission on the file, not its directory.
+  /// If the call is rejected, the file stays staged and the call may be repeated.
+  ///
+  /// Writers that have the file open fail with STALE when they next commit data, so that two
+  /// contents never mix. If the old and new data have more than 20,000 extents together, the file
+  /// gets a new inode ID.
+  ///
+  /// @param expected the inode and data version that the staged path must still refer to; a final
+  ///   symbolic link is not followed
+  /// @param mtime the modification time; empty for the current time
+  /// @return the status, whose version is the one that this call created
+  /// @throws SkerryException VERSION_CONFLICT if the file was written, replaced, moved or deleted;
+  ///   PERMISSION_DENIED; NOT_PERMITTED if `mtime` is set and the caller is neither the owner nor
+  ///   an administrator; FILE_TOO_LARGE if the inode ID would change while the file is locked or
+  ///   has more than 1,000 links
+  FileStatus replace(FileStatus expected, Optional<Instant> mtime) throws SkerryException;
 
   /// Closes and deletes the file, unless it has been published or resumed by another writer.
   void discard() throws SkerryException;

@@ -125,6 +125,16 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
+  public String ifDataUnchanged(FileStatus status) throws SkerryException {
+    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, status.path());
+  }
+
+  @Override
+  public String ifUnchanged(FileStatus status) throws SkerryException {
+    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, status.path());
+  }
+
+  @Override
   public FileStatus access(String path, int permissions) throws SkerryException {
     return calls.stat(parseInNamespace(path), LinkPolicy.NO_FOLLOW, permissions);
   }

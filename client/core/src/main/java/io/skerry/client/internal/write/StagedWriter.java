@@ -1,5 +1,7 @@
 package io.skerry.client.internal.write;
 
+import java.util.Optional;
+import java.time.Instant;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
@@ -174,5 +176,10 @@ public final class StagedWriter implements StagedFile {
     } else {
       discard();
     }
+  }
+
+  @Override
+  public FileStatus replace(FileStatus expected, Optional<Instant> mtime) throws SkerryException {
+    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, path.toString());
   }
 }
