@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
@@ -18,6 +19,8 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.HistoryIndex;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
@@ -34,6 +37,8 @@ import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.RestorePoint;
+import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.RevokedToken;
@@ -43,10 +48,12 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
 
@@ -82,6 +89,16 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
                   ClusterIdentity.OrphanPolicy.RETAIN));
       case Inode r ->
           Optional.of(r.type() == FileType.REGULAR ? r.withVersion(r.version() + GAP) : r);
+      // Data versions shift as in live inodes, so that unchanged files still compare equal.
+      case HistoryRow r ->
+          Optional.of(
+              new HistoryRow(r.original(), r.generation(), r.value().flatMap(this::transform)));
+      case RestorePoint _,
+          RestorePointIndex _,
+          DeletedRestorePoint _,
+          HistoryIndex _,
+          Tombstone _ ->
+          Optional.of(row);
       case Counter r ->
           r.kind() == Counter.Kind.RETAINED_BYTES
               ? Optional.empty()
@@ -127,12 +144,15 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   /// Returns how far a counter skips ahead.
   private static long gap(Counter.Kind kind) {
     return switch (kind) {
-      case INODE, FILE_KEY, SESSION, FENCE -> GAP;
+      case INODE, FILE_KEY, SESSION, FENCE, GENERATION -> GAP;
+      case SNAPSHOT_VIEW -> InodeId.MAX_SNAPSHOT_VIEW / 16; // views wrap around
       case PLACEMENT_GROUP, BACKUP -> SMALL_GAP;
       // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining
       // counters describe current state.
       case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
+      case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
+      case HISTORY_ROWS, HISTORY_BYTES -> 0;
       case TRASH, TRASH_TRIMMED, BYTES_SHORTFALL, INODES_SHORTFALL -> 0;
       case KEYS_REWRAPPED,
           OLDEST_KEY_VERSION,

@@ -30,6 +30,7 @@ final class ChunkRows {
         .setLength(r.length())
         .setChecksum(r.checksum())
         .setLiveBytes(r.liveBytes())
+        .setHistoryBytes(r.historyBytes())
         .setNamespace(r.namespace())
         .setEpoch(r.epoch())
         .setCreatedAtMillis(r.committedAtMillis())
@@ -67,7 +68,8 @@ final class ChunkRows {
         r.hasShards() ? Optional.of(shardSet(r.getShards())) : Optional.empty(),
         r.getParentLow() == 0
             ? Optional.empty()
-            : Optional.of(new ChunkId(r.getParentHigh(), r.getParentLow())));
+            : Optional.of(new ChunkId(r.getParentHigh(), r.getParentLow())),
+        r.getHistoryBytes());
   }
 
   static MessageLite message(InlineBytes r) {

@@ -30,6 +30,7 @@ import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.stored.AccessTokenRow;
@@ -43,6 +44,7 @@ import io.skerry.proto.stored.ChunkRow;
 import io.skerry.proto.stored.ClusterRow;
 import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.CounterRow;
+import io.skerry.proto.stored.DeletedRestorePointRow;
 import io.skerry.proto.stored.DentryRow;
 import io.skerry.proto.stored.DetachedInodeRow;
 import io.skerry.proto.stored.DirectoryQuotaRow;
@@ -50,7 +52,9 @@ import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FileKeyRow;
+import io.skerry.proto.stored.FileVersionRow;
 import io.skerry.proto.stored.GarbageRow;
+import io.skerry.proto.stored.HistoryEntryRow;
 import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.stored.InodeRow;
@@ -67,11 +71,13 @@ import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
 import io.skerry.proto.stored.PlacementGroupRow;
 import io.skerry.proto.stored.QuotaScanRow;
+import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.stored.RetiredKeyRow;
 import io.skerry.proto.stored.RevokedTokenRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
+import io.skerry.proto.stored.SnapshotRow;
 import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.TokenRow;
@@ -142,6 +148,13 @@ final class RowDecoder {
       case BACKUP -> BackupRows.backup(BackupRow.parseFrom(body));
       case BACKUP_PINS -> BackupRows.pins(BackupPinsRow.parseFrom(body));
       case RETAINED_CHUNK -> BackupRows.retainedChunk(RetainedChunkRow.parseFrom(body));
+      case SNAPSHOT -> HistoryRows.snapshot(SnapshotRow.parseFrom(body));
+      case FILE_VERSION -> HistoryRows.version(FileVersionRow.parseFrom(body));
+      case RESTORE_POINT_INDEX -> HistoryRows.index(RestorePointIndexRow.parseFrom(body));
+      case DELETED_RESTORE_POINT -> HistoryRows.deleted(DeletedRestorePointRow.parseFrom(body));
+      case HISTORY -> HistoryRows.history(HistoryEntryRow.parseFrom(body));
+      case HISTORY_INDEX -> HistoryRows.index(HistoryEntryRow.parseFrom(body));
+      case TOMBSTONE -> new Tombstone(inode(InodeRow.parseFrom(body)));
       case MAP_VERSION -> new MapVersion(MapVersionRow.parseFrom(body).getVersion());
     };
   }
@@ -160,7 +173,7 @@ final class RowDecoder {
     return new Acl(r.getNamespace(), r.getId(), r.getReferenceCount(), entries);
   }
 
-  private static Row inode(InodeRow r) {
+  private static Inode inode(InodeRow r) {
     return new Inode(
         r.getNamespace(),
         new InodeId(r.getId()),

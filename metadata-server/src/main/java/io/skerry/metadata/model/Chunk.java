@@ -19,6 +19,7 @@ import java.util.stream.IntStream;
 /// @param committedAtMillis commit time; 0 if unknown, which counts as old
 /// @param shardSet its shards, if it is erasure-coded
 /// @param partOf for a shard, its parent chunk
+/// @param historyBytes the part of `liveBytes` that extents in history rows account for
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -30,7 +31,8 @@ public record Chunk(
     long liveBytes,
     long committedAtMillis,
     Optional<ShardSet> shardSet,
-    Optional<ChunkId> partOf)
+    Optional<ChunkId> partOf,
+    long historyBytes)
     implements Row {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
   public static final int INLINE = 0;
@@ -53,6 +55,34 @@ public record Chunk(
     public List<ChunkId> shards() {
       return IntStream.range(0, scheme.shards()).mapToObj(this::shard).toList();
     }
+  }
+
+  /// Creates a chunk that no history row references.
+  public Chunk(
+      ChunkId id,
+      int namespace,
+      int pg,
+      int epoch,
+      long fileKey,
+      int length,
+      int checksum,
+      long liveBytes,
+      long committedAtMillis,
+      Optional<ShardSet> shardSet,
+      Optional<ChunkId> partOf) {
+    this(
+        id,
+        namespace,
+        pg,
+        epoch,
+        fileKey,
+        length,
+        checksum,
+        liveBytes,
+        committedAtMillis,
+        shardSet,
+        partOf,
+        0);
   }
 
   /// Creates a chunk that is not erasure-coded.
@@ -112,7 +142,16 @@ public record Chunk(
     return key(id);
   }
 
+  /// Returns whether snapshots or file versions reference the chunk, but no current file does.
+  public boolean isHistoryOnly() {
+    return historyBytes > 0 && historyBytes == liveBytes;
+  }
+
   public Chunk withLiveBytes(long changed) {
+    return withReferences(changed, historyBytes);
+  }
+
+  public Chunk withReferences(long changed, long changedHistory) {
     return new Chunk(
         id,
         namespace,
@@ -124,7 +163,8 @@ public record Chunk(
         changed,
         committedAtMillis,
         shardSet,
-        partOf);
+        partOf,
+        changedHistory);
   }
 
   /// Returns an erasure-coded copy of this row.
@@ -142,6 +182,7 @@ public record Chunk(
         liveBytes,
         committedAtMillis,
         Optional.of(shards),
-        partOf);
+        partOf,
+        historyBytes);
   }
 }

@@ -52,7 +52,23 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// Inode ID of the directory that a namespace's running quota scan covers.
     QUOTA_SCAN_DIRECTORY(30),
     /// Bytes left to transcode at the last count. Present only during a transcode.
-    TRANSCODE_REMAINING(31);
+    TRANSCODE_REMAINING(31),
+    /// The last generation given to a restore point of a namespace.
+    GENERATION(32),
+    /// The last view given to a snapshot of a namespace.
+    SNAPSHOT_VIEW(33),
+    /// Generation of a namespace's newest snapshot; 0 if it has none.
+    NEWEST_SNAPSHOT(34),
+    /// Number of snapshots of a namespace.
+    SNAPSHOTS(35),
+    /// Number of file versions in a namespace.
+    FILE_VERSIONS(36),
+    /// Number of a namespace's deleted restore points that are not reclaimed yet.
+    DELETED_RESTORE_POINTS(37),
+    /// Number of history rows of a namespace.
+    HISTORY_ROWS(38),
+    /// Total length of a namespace's chunks that only history rows reference.
+    HISTORY_BYTES(39);
 
     private final int number;
 

@@ -18,6 +18,12 @@ final class KeyBytes {
     bytes = new byte[capacity];
   }
 
+  KeyBytes int8(int value) {
+    ensureCapacity(1);
+    bytes[length++] = (byte) value;
+    return this;
+  }
+
   KeyBytes int32(int value) {
     ensureCapacity(4);
     for (int shift = 24; shift >= 0; shift -= 8) {
@@ -62,5 +68,14 @@ final class KeyBytes {
     if (length + extraBytes > bytes.length) {
       bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + extraBytes));
     }
+  }
+
+  /// Reads a big-endian number of `width` bytes.
+  static long read(byte[] key, int offset, int width) {
+    long value = 0;
+    for (int i = offset; i < offset + width; i++) {
+      value = (value << Byte.SIZE) | (key[i] & 0xff);
+    }
+    return value;
   }
 }

@@ -49,6 +49,13 @@ public enum Table {
   JOB_PAUSE(44),
   METADATA_GROUP(45),
   QUOTA_SCAN(46),
+  SNAPSHOT(47),
+  FILE_VERSION(48),
+  RESTORE_POINT_INDEX(49),
+  HISTORY(50),
+  HISTORY_INDEX(51),
+  TOMBSTONE(52),
+  DELETED_RESTORE_POINT(53),
   STAGED(60);
 
   private static final List<Table> ALL = List.of(values());
@@ -61,6 +68,16 @@ public enum Table {
 
   public int number() {
     return number;
+  }
+
+  /// Returns whether restore points preserve this table's rows. The keys of such tables start with
+  /// a namespace and an inode.
+  public boolean hasHistory() {
+    return this == INODE
+        || this == DENTRY
+        || this == EXTENT
+        || this == EXTENDED_ATTRIBUTE
+        || this == LINK_NAME;
   }
 
   /// Returns the table with this number.

@@ -2,6 +2,7 @@ package io.skerry.metadata.state;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.ExtendedAttribute;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
@@ -20,6 +21,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /// Buffers uncommitted changes on top of a base state and reads through to it. A batch is an
 /// overlay on the applied state, and a command is an overlay on its batch; either is discarded on
@@ -43,6 +45,7 @@ public final class Overlay implements StateReader {
 
   private final List<Change> ranges = new ArrayList<>();
   private final List<Runnable> whenMerged = new ArrayList<>();
+  private final Map<RowKey<?>, Consumer<Overlay>> deferred = new LinkedHashMap<>();
   private Optional<ClusterMap> map;
   private long inlineBytes;
   private long lookups;
@@ -87,8 +90,21 @@ public final class Overlay implements StateReader {
   /// Applies the changes of a child overlay and runs its {@link #whenMerged} callbacks.
   public void merge(Overlay child) {
     ranges.addAll(child.ranges);
+    deferred.putAll(child.deferred);
     child.changed.forEach(this::change);
     child.whenMerged.forEach(Runnable::run);
+  }
+
+  /// Defers the deletion of an unreferenced row to [#runDeferred], because a history row may still
+  /// take over the reference.
+  public void defer(RowKey<?> key, Consumer<Overlay> deletion) {
+    deferred.put(key, deletion);
+  }
+
+  /// Runs the deferred deletions of this overlay and of those merged into it.
+  public void runDeferred() {
+    deferred.forEach((_, deletion) -> deletion.accept(this));
+    deferred.clear();
   }
 
   /// Defers a side effect until this overlay is merged. A command may be executed and discarded,
@@ -143,18 +159,21 @@ public final class Overlay implements StateReader {
     changed.put(key, row);
     tables.add(key.table());
     cache.put(key, row);
-    if (row.isPresent() && row.get() instanceof InlineBytes content) {
-      inlineBytes += content.encrypted().length;
-    } else if (row.isPresent() && row.get() instanceof ExtendedAttribute attribute) {
-      inlineBytes += attribute.value().length;
-    }
+    inlineBytes += payloadBytes(row);
     if (isClusterMapTable(key.table())) {
       map = Optional.empty();
     }
   }
 
-  private static boolean isLarge(RowKey<?> key) {
-    return key.table() == Table.INLINE_BYTES || key.table() == Table.EXTENDED_ATTRIBUTE;
+  private static int payloadBytes(Optional<? extends Row> found) {
+    Row row = found.orElse(null);
+    if (row instanceof InlineBytes content) {
+      return content.encrypted().length;
+    }
+    if (row instanceof ExtendedAttribute attribute) {
+      return attribute.value().length;
+    }
+    return row instanceof HistoryRow history ? payloadBytes(history.value()) : 0;
   }
 
   private static boolean isClusterMapTable(Table table) {
@@ -178,9 +197,9 @@ public final class Overlay implements StateReader {
     return Collections.unmodifiableSet(changed.keySet());
   }
 
-  /// Returns the number of changed rows.
+  /// Returns the number of changed rows, plus one for each deferred deletion.
   public int size() {
-    return changed.size();
+    return changed.size() + deferred.size();
   }
 
   /// Returns one table's changes in key order. An empty value is a deletion.
@@ -266,7 +285,7 @@ public final class Overlay implements StateReader {
       return (Optional<R>) cached;
     }
     Optional<R> found = base.get(key);
-    if (!(base instanceof Overlay) && !isLarge(key) && cache.size() < MAX_CACHED_ROWS) {
+    if (!(base instanceof Overlay) && payloadBytes(found) == 0 && cache.size() < MAX_CACHED_ROWS) {
       cache.put(key, (Optional<Row>) found);
     }
     return found;

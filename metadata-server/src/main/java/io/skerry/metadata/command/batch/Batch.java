@@ -62,7 +62,7 @@ public final class Batch {
     Overlay overlay = new Overlay(pending);
     Outcome outcome = NamespaceUsage.apply(submission.command(), overlay, pending);
     if (outcome instanceof Outcome.Done) {
-      DentryChanges entries = DentryChanges.apply(overlay, pending);
+      DentryChanges entries = CommandCompletion.apply(overlay, pending);
       if (!admission.admits(overlay)) {
         return Optional.empty();
       }

@@ -90,7 +90,7 @@ record RequestDeduplicator(
         && code == ErrorCode.RETRY) {
       return Optional.of(outcome); // not stored, so the retry executes the command again
     }
-    DentryChanges entries = DentryChanges.apply(overlay, batch);
+    DentryChanges entries = CommandCompletion.apply(overlay, batch);
     overlay.put(toRecord(outcome, command));
     if (acknowledgedBelow > session.acknowledgedBelow()) {
       deleteAcknowledged(overlay, session, acknowledgedBelow);

@@ -72,7 +72,8 @@ final class SequenceExecution {
       outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
       work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
     }
-    DentryChanges entries = DentryChanges.apply(overlay, changes);
+    DentryChanges entries = CommandCompletion.apply(overlay, changes);
+    work += 2 * WORK_PER_WRITE * overlay.changed(Table.HISTORY).size();
     if (entries.added().isEmpty()) {
       for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
         if (row.orElse(null) instanceof Inode inode && !inode.isDirectory()) {

@@ -4,8 +4,8 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.FileKeys;
-import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -41,7 +41,7 @@ public record OpenForWrite(
     long key = file.fileKey();
     boolean leased = state.leases().isLeased(file.namespace(), file.id());
     if (key != 0 && FileKeys.needsNewKey(state, file, leased)) {
-      FileContent.releaseFileKey(state, file.namespace(), key);
+      ChunkReferences.releaseFileKey(state, file.namespace(), key);
       key = 0;
     }
     if (key == 0) {

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.GarbageRows;
-import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -48,7 +48,7 @@ public record ReleaseAllocations(
   public static void release(Overlay state, Allocation allocation, long nowMillis) {
     state.delete(allocation.key());
     if (allocation.isFileKey()) {
-      FileContent.releaseFileKey(state, allocation.namespace(), allocation.chunk().low());
+      ChunkReferences.releaseFileKey(state, allocation.namespace(), allocation.chunk().low());
     } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
       GarbageRows.discard(state, allocation, nowMillis);
     }

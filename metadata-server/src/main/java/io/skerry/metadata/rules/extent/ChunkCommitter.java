@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.InlineCheck;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.chunk.WriteQuorumCheck;
@@ -38,7 +39,7 @@ public record ChunkCommitter(
             : commitReplicated(policy, chunk, allocation);
     state.delete(allocation.key());
     state.put(row);
-    FileContent.adjustKeyReferences(state, namespace, fileKey, 1);
+    ChunkReferences.adjustKeyReferences(state, namespace, fileKey, 1);
   }
 
   /// Verifies the write quorum and records a missing replica for each member without a receipt.

@@ -1,21 +1,12 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RetainedChunk;
-import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /// Edits a file's extents and maintains the dependent state: live bytes of chunks, garbage rows and
@@ -39,7 +30,7 @@ public final class FileContent {
 
   private final Overlay state;
   private final Inode file;
-  private final long notBeforeMillis;
+  private final long nowNanos;
 
   /// The end of the last removed range, which no extent crosses.
   private long boundary;
@@ -49,7 +40,7 @@ public final class FileContent {
   public FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
     this.file = file;
-    this.notBeforeMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos) + state.leases().ttlMillis();
+    this.nowNanos = nowNanos;
   }
 
   /// Unmaps the bytes in `[start, end)`, trimming or splitting extents at the edges. Calls in
@@ -115,7 +106,7 @@ public final class FileContent {
     List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
     for (Extent extent : extents.subList(0, Math.min(maxExtents, extents.size()))) {
       state.delete(extent.key());
-      release(extent.chunk(), extent.length());
+      ChunkReferences.release(state, extent.chunk(), extent.length(), nowNanos);
     }
     return extents.size() <= maxExtents;
   }
@@ -128,7 +119,7 @@ public final class FileContent {
     List<Extent> extents = extentsWithinLimit(0);
     for (Extent extent : extents) {
       state.put(extent.movedTo(target, extent.offset()));
-      addLiveBytes(extent.chunk(), extent.length());
+      ChunkReferences.retain(state, extent.chunk(), extent.length());
     }
     return extents.size();
   }
@@ -144,7 +135,7 @@ public final class FileContent {
         extent -> {
           Extent part = extent.slice(Math.max(start, extent.offset()), Math.min(end, extent.end()));
           state.put(part.movedTo(target, part.offset() + shift));
-          addLiveBytes(part.chunk(), part.length());
+          ChunkReferences.retain(state, part.chunk(), part.length());
         });
   }
 
@@ -152,11 +143,6 @@ public final class FileContent {
   public long cloneableEnd(long start, long end) {
     List<Extent> page = state.scan(Extent.from(file.namespace(), file.id(), start), MAX_PAGE);
     return page.size() < MAX_PAGE ? end : Math.min(end, page.getLast().end());
-  }
-
-  private void addLiveBytes(ChunkId id, long bytes) {
-    Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
-    state.put(chunk.withLiveBytes(chunk.liveBytes() + bytes));
   }
 
   /// Moves all extents to another file, starting at offset `end`.
@@ -199,75 +185,10 @@ public final class FileContent {
     if (extent.end() > end) {
       state.put(extent.slice(end, extent.end()));
     }
-    release(extent.chunk(), Math.min(extent.end(), end) - Math.max(extent.offset(), start));
-  }
-
-  /// Decreases a chunk's live bytes. At zero, the chunk becomes garbage.
-  private void release(ChunkId id, long bytes) {
-    Chunk chunk =
-        state
-            .get(Chunk.key(id))
-            .orElseThrow(() -> new IllegalStateException("extent references missing chunk " + id));
-    long live = chunk.liveBytes() - bytes;
-    if (live < 0) {
-      throw new IllegalStateException("chunk " + id + " would have " + live + " live bytes");
-    }
-    if (live > 0) {
-      state.put(chunk.withLiveBytes(live));
-      return;
-    }
-    if (chunk.shardSet().isPresent()) {
-      state.add(Counter.Kind.ERASURE_CODED_BYTES, chunk.namespace(), -chunk.length());
-    }
-    if (chunk.isInline()) {
-      // Safe to delete now: readers received the data when they opened the file, and backups
-      // contain it.
-      state.delete(chunk.key());
-      state.delete(InlineBytes.key(id));
-      state.add(Counter.Kind.INLINE_BYTES, 0, -chunk.length());
-    } else if (!retainForBackup(state, chunk)) {
-      state.delete(chunk.key());
-      ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
-    }
-    adjustKeyReferences(state, chunk.namespace(), chunk.fileKey(), -1);
-  }
-
-  /// Adjusts a key's chunk count and deletes the key if no chunk or file references it.
-  static void adjustKeyReferences(Overlay state, int namespace, long id, int delta) {
-    FileKey key = state.get(FileKey.key(namespace, id)).orElseThrow();
-    storeOrDelete(state, key.withReferences(key.chunks() + delta, key.usedByFile()));
-  }
-
-  /// Drops a file's reference to its key.
-  public static void releaseFileKey(Overlay state, int namespace, long id) {
-    state
-        .get(FileKey.key(namespace, id))
-        .ifPresent(key -> storeOrDelete(state, key.withReferences(key.chunks(), false)));
-  }
-
-  private static void storeOrDelete(Overlay state, FileKey key) {
-    if (key.chunks() < 0) {
-      throw new IllegalStateException("file key " + key + " has a negative reference count");
-    }
-    if (key.chunks() == 0 && !key.usedByFile()) {
-      state.delete(key.key());
-    } else {
-      state.put(key);
-    }
-  }
-
-  /// Retains an unreferenced chunk, with zero live bytes, if a backup may need it.
-  ///
-  /// @return whether the chunk was retained
-  static boolean retainForBackup(Overlay state, Chunk dead) {
-    Optional<BackupPins> pins = state.get(BackupPins.singletonKey());
-    if (pins.filter(row -> row.covers(dead.id())).isEmpty()) {
-      return false;
-    }
-    state.put(dead.withLiveBytes(0));
-    ErasureCodedChunks.shards(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
-    state.put(new RetainedChunk(pins.get().newest(), dead.id()));
-    state.add(Counter.Kind.RETAINED_BYTES, 0, dead.length());
-    return true;
+    ChunkReferences.release(
+        state,
+        extent.chunk(),
+        Math.min(extent.end(), end) - Math.max(extent.offset(), start),
+        nowNanos);
   }
 }

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.AclRules;
@@ -143,7 +144,7 @@ public final class Inodes {
     if (file.fileKey() == 0) {
       return file;
     }
-    FileContent.releaseFileKey(state, file.namespace(), file.fileKey());
+    ChunkReferences.releaseFileKey(state, file.namespace(), file.fileKey());
     Inode keyless = file.withFileKey(0);
     state.put(keyless);
     return keyless;

@@ -47,16 +47,28 @@ public final class Acls {
     }
   }
 
-  /// Drops a reference and deletes the ACL with the last one.
+  /// Adds a reference to an existing ACL. Does nothing for ID 0.
+  public void retain(long id) {
+    if (id != 0) {
+      Acl acl = state.get(Acl.key(namespace, id)).orElseThrow();
+      state.put(acl.withRefCount(acl.refCount() + 1));
+    }
+  }
+
+  /// Drops a reference. The ACL is deleted if it has none at the end of the command.
   public void release(long id) {
     if (id == 0) {
       return;
     }
     Acl acl = state.get(Acl.key(namespace, id)).orElseThrow();
-    if (acl.refCount() > 1) {
-      state.put(acl.withRefCount(acl.refCount() - 1));
-    } else {
-      state.delete(acl.key());
+    state.put(acl.withRefCount(acl.refCount() - 1));
+    if (acl.refCount() == 1) {
+      state.defer(
+          acl.key(),
+          end ->
+              end.get(acl.key())
+                  .filter(it -> it.refCount() == 0)
+                  .ifPresent(it -> end.delete(it.key())));
     }
   }
 

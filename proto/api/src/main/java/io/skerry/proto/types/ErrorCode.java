@@ -80,6 +80,8 @@ public enum ErrorCode {
   /// Every version of the key that wraps the file key was destroyed. The file is permanently
   /// unreadable.
   KEY_DESTROYED(56, "EIO", Status.Code.FAILED_PRECONDITION, false, "Key destroyed"),
+  /// The target is part of a snapshot or is a file version.
+  READ_ONLY(57, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Read-only file system"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

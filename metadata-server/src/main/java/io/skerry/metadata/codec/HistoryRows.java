@@ -1,0 +1,150 @@
+package io.skerry.metadata.codec;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.UnsafeByteOperations;
+import io.skerry.metadata.model.DeletedRestorePoint;
+import io.skerry.metadata.model.FileVersion;
+import io.skerry.metadata.model.HistoryIndex;
+import io.skerry.metadata.model.HistoryRow;
+import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.Table;
+import io.skerry.proto.stored.DeletedRestorePointRow;
+import io.skerry.proto.stored.FileVersionRow;
+import io.skerry.proto.stored.HistoryEntryRow;
+import io.skerry.proto.stored.RestorePointIndexRow;
+import io.skerry.proto.stored.SnapshotRow;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+/// Converts restore points and history rows to and from protobuf.
+final class HistoryRows {
+  private HistoryRows() {}
+
+  static MessageLite message(Snapshot r) {
+    return SnapshotRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setGeneration(r.generation())
+        .setView(r.view())
+        .setName(r.name().value())
+        .setCreatedNanos(r.createdNanos())
+        .setCreator(r.creator())
+        .setLockedUntilMillis(r.lockedUntilMillis())
+        .setSchedule(r.schedule())
+        .setLastInode(r.lastInode())
+        .build();
+  }
+
+  static MessageLite message(FileVersion r) {
+    return FileVersionRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setInode(r.inode().value())
+        .setGeneration(r.generation())
+        .setDirectory(r.directory().value())
+        .setName(r.name().value())
+        .setCreatedNanos(r.createdNanos())
+        .build();
+  }
+
+  static MessageLite message(RestorePointIndex r) {
+    return RestorePointIndexRow.newBuilder()
+        .setKey(bytes(r.key()))
+        .setTargetTable(r.target().table().number())
+        .setTargetKey(bytes(r.target()))
+        .build();
+  }
+
+  static MessageLite message(DeletedRestorePoint r) {
+    return DeletedRestorePointRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setGeneration(r.generation())
+        .build();
+  }
+
+  static MessageLite message(HistoryRow r) {
+    HistoryEntryRow.Builder row = entry(r.original(), r.generation());
+    r.value().ifPresent(value -> row.setBody(RowEncoder.message(value).toByteString()));
+    return row.build();
+  }
+
+  static MessageLite message(HistoryIndex r) {
+    return entry(r.original(), r.generation()).build();
+  }
+
+  private static HistoryEntryRow.Builder entry(RowKey<?> original, long generation) {
+    return HistoryEntryRow.newBuilder()
+        .setTable(original.table().number())
+        .setGeneration(generation)
+        .setKey(bytes(original));
+  }
+
+  private static ByteString bytes(RowKey<?> key) {
+    return UnsafeByteOperations.unsafeWrap(key.bytes());
+  }
+
+  static Row snapshot(SnapshotRow r) {
+    return new Snapshot(
+        r.getNamespace(),
+        r.getGeneration(),
+        r.getView(),
+        new Name(r.getName()),
+        r.getCreatedNanos(),
+        r.getCreator(),
+        r.getLockedUntilMillis(),
+        r.getSchedule(),
+        r.getLastInode());
+  }
+
+  static Row version(FileVersionRow r) {
+    return new FileVersion(
+        r.getNamespace(),
+        new InodeId(r.getInode()),
+        r.getGeneration(),
+        new InodeId(r.getDirectory()),
+        new Name(r.getName()),
+        r.getCreatedNanos());
+  }
+
+  static Row index(RestorePointIndexRow r) {
+    return new RestorePointIndex(
+        new RowKey<>(Table.RESTORE_POINT_INDEX, r.getKey().toByteArray()),
+        new RowKey<>(Table.ofNumber(r.getTargetTable()), r.getTargetKey().toByteArray()));
+  }
+
+  static Row index(HistoryEntryRow r) {
+    return new HistoryIndex(original(r), r.getGeneration());
+  }
+
+  static Row deleted(DeletedRestorePointRow r) {
+    return new DeletedRestorePoint(r.getNamespace(), r.getGeneration());
+  }
+
+  static Row history(HistoryEntryRow r) throws InvalidProtocolBufferException {
+    if (!r.hasBody()) {
+      return new HistoryRow(original(r), r.getGeneration(), Optional.empty());
+    }
+    Row value = RowDecoder.row(table(r), ByteBuffer.wrap(r.getBody().toByteArray()));
+    return new HistoryRow(value.key(), r.getGeneration(), Optional.of(value));
+  }
+
+  private static RowKey<?> original(HistoryEntryRow r) {
+    if (r.getKey().size() < Integer.BYTES + Long.BYTES) {
+      throw new IllegalArgumentException("the original key is truncated");
+    }
+    return new RowKey<>(table(r), r.getKey().toByteArray());
+  }
+
+  private static Table table(HistoryEntryRow r) {
+    Table table = Table.ofNumber(r.getTable());
+    if (!table.hasHistory()) {
+      throw new IllegalArgumentException(table + " has no history");
+    }
+    return table;
+  }
+}

@@ -1,0 +1,22 @@
+package io.skerry.metadata.command.batch;
+
+import io.skerry.metadata.rules.feed.DentryChanges;
+import io.skerry.metadata.rules.history.HistoryCapture;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+
+/// Adds the changes that follow from those of any command. Every execution path calls it once.
+final class CommandCompletion {
+  private CommandCompletion() {}
+
+  /// Updates back references, captures history, then deletes unreferenced chunks and ACLs.
+  ///
+  /// @param overlay the command's changes
+  /// @param before the state before the command
+  static DentryChanges apply(Overlay overlay, StateReader before) {
+    DentryChanges entries = DentryChanges.apply(overlay, before);
+    HistoryCapture.apply(overlay, before);
+    overlay.runDeferred();
+    return entries;
+  }
+}

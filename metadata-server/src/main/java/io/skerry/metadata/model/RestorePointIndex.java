@@ -1,0 +1,52 @@
+package io.skerry.metadata.model;
+
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+
+/// An entry of a secondary index of snapshots or file versions.
+///
+/// @param target the key of the restore point
+public record RestorePointIndex(
+    RowKey<RestorePointIndex> key, RowKey<? extends RestorePoint> target) implements Row {
+  private static final int SNAPSHOT_NAME = 1;
+  private static final int SNAPSHOT_VIEW = 2;
+  private static final int VERSION_GENERATION = 3;
+  private static final int VERSION_NAME = 4;
+
+  public static RowKey<RestorePointIndex> snapshotName(int namespace, Name name) {
+    return prefix(namespace, SNAPSHOT_NAME).raw(name.utf8()).key(Table.RESTORE_POINT_INDEX);
+  }
+
+  public static RowKey<RestorePointIndex> snapshotView(int namespace, int view) {
+    return prefix(namespace, SNAPSHOT_VIEW).int32(view).key(Table.RESTORE_POINT_INDEX);
+  }
+
+  public static RowKey<RestorePointIndex> version(int namespace, long generation) {
+    return prefix(namespace, VERSION_GENERATION).int64(generation).key(Table.RESTORE_POINT_INDEX);
+  }
+
+  public static RowKey<RestorePointIndex> versionName(FileVersion version) {
+    return new KeyBytes()
+        .raw(versions(version.namespace(), version.directory(), version.name()).prefix())
+        .int64(~version.generation())
+        .key(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of a namespace's file versions, oldest first.
+  public static RowRange<RestorePointIndex> versions(int namespace) {
+    return prefix(namespace, VERSION_GENERATION).range(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of the file versions created under a name, newest first.
+  public static RowRange<RestorePointIndex> versions(int namespace, InodeId directory, Name name) {
+    return prefix(namespace, VERSION_NAME)
+        .int64(directory.value())
+        .raw(name.utf8())
+        .int8(0)
+        .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  private static KeyBytes prefix(int namespace, int index) {
+    return new KeyBytes().int32(namespace).int8(index);
+  }
+}

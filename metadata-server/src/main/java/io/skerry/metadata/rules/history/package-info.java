@@ -1,0 +1,5 @@
+/// Snapshots and file versions: capturing, reading and reclaiming earlier values of rows.
+@NullMarked
+package io.skerry.metadata.rules.history;
+
+import org.jspecify.annotations.NullMarked;
