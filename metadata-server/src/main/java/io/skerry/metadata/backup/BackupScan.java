@@ -90,7 +90,7 @@ public final class BackupScan implements AutoCloseable {
     RowRange<Row> all = RowRange.all(currentTable, EMPTY_PREFIX);
     int limit =
         switch (currentTable) {
-          case INLINE_BYTES, EXTENDED_ATTRIBUTE, FEED, OUTCOME -> MAX_LARGE_ROWS;
+          case INLINE_BYTES, EXTENDED_ATTRIBUTE, HISTORY, FEED, OUTCOME -> MAX_LARGE_ROWS;
           default -> MAX_ROWS;
         };
     List<Row> page = new ArrayList<>();

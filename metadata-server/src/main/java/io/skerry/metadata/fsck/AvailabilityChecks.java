@@ -2,6 +2,7 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RowRange;
@@ -21,6 +22,9 @@ final class AvailabilityChecks {
   private final ChunkAvailability availability;
   private Optional<Extent> last = Optional.empty();
 
+  /// The first history row of the current file that has a problem.
+  private Optional<HistoryRow> affected = Optional.empty();
+
   // Totals for the current file, or for all chunks retained for backups.
   private final Map<ChunkAvailability.Kind, Long> bytes =
       new EnumMap<>(ChunkAvailability.Kind.class);
@@ -35,6 +39,8 @@ final class AvailabilityChecks {
   List<TableScan<?>> passes() {
     return List.of(
         new TableScan<Extent>(RowRange.all(Table.EXTENT), this::checkExtent, this::endFile),
+        new TableScan<HistoryRow>(
+            HistoryRow.of(RowRange.all(Table.EXTENT)), this::checkHistory, this::endHistory),
         new TableScan<RetainedChunk>(RetainedChunk.all(), this::checkRetained, this::endRetained));
   }
 
@@ -45,12 +51,42 @@ final class AvailabilityChecks {
     }
     last = Optional.of(row);
     // A missing chunk row is reported by ContentChecks.
-    Optional<Chunk> chunk = context.get(Chunk.key(row.chunk()));
-    if (chunk.isPresent()) {
-      count(chunk.get(), row.length());
-      if (FileKeys.isDestroyed(context.state(), row.namespace(), chunk.get().fileKey())) {
-        bytes.merge(ChunkAvailability.Kind.ERASED, (long) row.length(), Long::sum);
-      }
+    context.get(Chunk.key(row.chunk())).ifPresent(chunk -> countExtent(chunk, row));
+  }
+
+  /// Chunks that current files also reference have been reported under those files.
+  private void checkHistory(HistoryRow row) {
+    if (!(row.value().orElse(null) instanceof Extent extent)) {
+      return;
+    }
+    if (affected
+        .filter(
+            it ->
+                it.namespace() == row.namespace()
+                    && HistoryRow.inodeOf(it.original()) == extent.inode().value())
+        .isEmpty()) {
+      endHistory();
+    }
+    context
+        .get(Chunk.key(extent.chunk()))
+        .filter(Chunk::isHistoryOnly)
+        .ifPresent(chunk -> countExtent(chunk, extent));
+    if (affected.isEmpty() && !bytes.isEmpty()) {
+      affected = Optional.of(row);
+    }
+  }
+
+  private void endHistory() {
+    affected.ifPresent(
+        row ->
+            context.add(new FsckFinding(context.describe(row), drainDescription().orElseThrow())));
+    affected = Optional.empty();
+  }
+
+  private void countExtent(Chunk chunk, Extent extent) {
+    count(chunk, extent.length());
+    if (FileKeys.isDestroyed(context.state(), extent.namespace(), chunk.fileKey())) {
+      bytes.merge(ChunkAvailability.Kind.ERASED, (long) extent.length(), Long::sum);
     }
   }
 

@@ -18,6 +18,13 @@ enum CheckedCount {
   QUOTA_BYTES(Subject.INODE, "records a quota usage of %d bytes, but its files have %d"),
   BYTES(Subject.NAMESPACE, "records %d bytes, but its files have %d"),
   ERASURE_CODED_BYTES(Subject.NAMESPACE, "records %d erasure-coded bytes, but has %d"),
+  HISTORY_REFERENCES(Subject.CHUNK, "records %d bytes in history, but history rows reference %d"),
+  HISTORY_BYTES(Subject.NAMESPACE, "records %d history-only bytes, but has %d"),
+  HISTORY_ROWS(Subject.NAMESPACE, "records %d history rows, but has %d"),
+  SNAPSHOTS(Subject.NAMESPACE, "records %d snapshots, but has %d"),
+  NEWEST_SNAPSHOT(Subject.NAMESPACE, "records generation %d as its newest snapshot, but it is %d"),
+  FILE_VERSIONS(Subject.NAMESPACE, "records %d file versions, but has %d"),
+  DELETED_RESTORE_POINTS(Subject.NAMESPACE, "records %d restore points to reclaim, but has %d"),
   INLINE_BYTES(Subject.GROUP, "records %d inline bytes, but stores %d"),
   RETAINED_BYTES(Subject.GROUP, "records %d bytes retained for backups, but retains %d");
 

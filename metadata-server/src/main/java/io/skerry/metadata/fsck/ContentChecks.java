@@ -72,14 +72,8 @@ final class ContentChecks {
               "has an extent at offset "
                   + row.offset()
                   + " that is empty, overlaps another or extends past the end of the file");
-          boolean inside =
-              context
-                  .get(Chunk.key(row.chunk()))
-                  .filter(chunk -> row.chunkOffset() >= 0)
-                  .filter(chunk -> row.chunkOffset() + row.length() <= chunk.length())
-                  .isPresent();
           context.require(
-              inside,
+              context.isInsideChunk(row),
               inode,
               "is missing "
                   + row.length()
@@ -126,6 +120,10 @@ final class ContentChecks {
       return;
     }
     reconciler.addRecorded(CheckedCount.LIVE_BYTES.of(row.id()), row.liveBytes());
+    reconciler.addRecorded(CheckedCount.HISTORY_REFERENCES.of(row.id()), row.historyBytes());
+    if (row.isHistoryOnly()) {
+      reconciler.addActual(CheckedCount.HISTORY_BYTES.of(row.namespace(), 0), row.length());
+    }
     if (row.liveBytes() > 0) {
       long coded = row.shardSet().isPresent() ? row.length() : 0;
       reconciler.addActual(CheckedCount.ERASURE_CODED_BYTES.of(row.namespace(), 0), coded);

@@ -1,10 +1,17 @@
 package io.skerry.metadata.fsck;
 
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.FileVersion;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.Coverage;
+import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
@@ -64,6 +71,35 @@ final class FsckContext {
 
   Optional<Inode> inode(int namespace, InodeId id) {
     return state.get(Inode.key(namespace, id));
+  }
+
+  /// Returns whether an extent's chunk exists and contains the extent.
+  boolean isInsideChunk(Extent extent) {
+    return extent.chunkOffset() >= 0
+        && get(Chunk.key(extent.chunk()))
+            .filter(chunk -> extent.chunkOffset() + extent.length() <= chunk.length())
+            .isPresent();
+  }
+
+  /// Describes the file that a history row belongs to, and the newest restore point that reads it.
+  String describe(HistoryRow row) {
+    int namespace = row.namespace();
+    InodeId id = new InodeId(HistoryRow.inodeOf(row.original()));
+    String inode = describeInode(namespace, id);
+    return switch (Coverage.before(state, namespace, row.generation() + 1)
+        .newest(row.original())
+        .orElse(null)) {
+      case Snapshot snapshot -> {
+        FsckContext past = new FsckContext(new GenerationReader(state, snapshot));
+        yield past.inode(namespace, id).map(past::path).orElse(inode)
+            + " in snapshot "
+            + snapshot.name().value();
+      }
+      case FileVersion version ->
+          "an earlier version of "
+              + path(namespace, version.directory().value(), version.name().value()).orElse(inode);
+      case null -> "deleted history of " + inode;
+    };
   }
 
   /// Returns all paths of a file, or a description if it has none.

@@ -25,6 +25,7 @@ public final class FsckScan {
     this.context = new FsckContext(state);
     passes.addAll(new NameChecks(context, reconciler).passes());
     passes.addAll(new ContentChecks(context, reconciler).passes());
+    passes.addAll(new HistoryChecks(context, reconciler).passes());
   }
 
   /// Creates a scan that reports files with unreadable data instead of checking consistency.

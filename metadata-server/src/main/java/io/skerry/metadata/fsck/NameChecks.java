@@ -255,18 +255,23 @@ final class NameChecks {
   }
 
   private void recordCounter(Counter row) {
-    switch (row.kind()) {
-      case INODES_LIVE ->
-          reconciler.addRecorded(CheckedCount.INODES.of(row.scope(), 0), row.value());
-      case BYTES_LIVE -> reconciler.addRecorded(CheckedCount.BYTES.of(row.scope(), 0), row.value());
-      case ERASURE_CODED_BYTES ->
-          reconciler.addRecorded(CheckedCount.ERASURE_CODED_BYTES.of(row.scope(), 0), row.value());
-      case INLINE_BYTES -> reconciler.addRecorded(CheckedCount.INLINE_BYTES.of(0, 0), row.value());
-      case RETAINED_BYTES ->
-          reconciler.addRecorded(CheckedCount.RETAINED_BYTES.of(0, 0), row.value());
-      default -> {
-        // The other counters cannot be recomputed here.
-      }
+    CheckedCount count =
+        switch (row.kind()) {
+          case INODES_LIVE -> CheckedCount.INODES;
+          case BYTES_LIVE -> CheckedCount.BYTES;
+          case ERASURE_CODED_BYTES -> CheckedCount.ERASURE_CODED_BYTES;
+          case INLINE_BYTES -> CheckedCount.INLINE_BYTES;
+          case RETAINED_BYTES -> CheckedCount.RETAINED_BYTES;
+          case HISTORY_BYTES -> CheckedCount.HISTORY_BYTES;
+          case HISTORY_ROWS -> CheckedCount.HISTORY_ROWS;
+          case SNAPSHOTS -> CheckedCount.SNAPSHOTS;
+          case NEWEST_SNAPSHOT -> CheckedCount.NEWEST_SNAPSHOT;
+          case FILE_VERSIONS -> CheckedCount.FILE_VERSIONS;
+          case DELETED_RESTORE_POINTS -> CheckedCount.DELETED_RESTORE_POINTS;
+          default -> null; // cannot be recomputed
+        };
+    if (count != null) {
+      reconciler.addRecorded(count.of(row.scope(), 0), row.value());
     }
   }
 }

@@ -97,7 +97,8 @@ public final class ErasureCodingReport {
     if (!closed.isEmpty()) {
       lines.add(
           ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are"
-                  + " deleted or transcoded (skerry namespace transcode): %s")
+                  + " no longer in snapshots or file versions, and are deleted or transcoded"
+                  + " (skerry namespace transcode): %s")
               .formatted(closed.size(), formatStripes(closed)));
     }
     List<Integer> vulnerable = ids(stripes.stream().filter(this::isVulnerableToSiteLoss));

@@ -11,6 +11,7 @@ import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.maintenance.erasure.StripeMonitor;
 import io.skerry.metadata.maintenance.gc.FeedTrimmer;
+import io.skerry.metadata.maintenance.gc.HistoryReclaimer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
@@ -172,6 +173,8 @@ public final class BackgroundTasks {
       runner.every(TEN_SECONDS, "unauthorized locks" + name, tasks::revokeUnauthorizedSessions);
       InodePurger purge = new InodePurger(replica, clock);
       runner.every(HALF_SECOND, "purge" + name, unlessPaused(Job.GC, purge::run));
+      HistoryReclaimer history = new HistoryReclaimer(replica, clock);
+      runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
       runner.every(
           SECOND,

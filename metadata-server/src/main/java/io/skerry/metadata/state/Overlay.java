@@ -49,6 +49,7 @@ public final class Overlay implements StateReader {
   private Optional<ClusterMap> map;
   private long inlineBytes;
   private long lookups;
+  private int reserved;
 
   /// The tables with changes, to make queries about untouched tables cheap.
   private final Set<Table> tables = EnumSet.noneOf(Table.class);
@@ -197,9 +198,15 @@ public final class Overlay implements StateReader {
     return Collections.unmodifiableSet(changed.keySet());
   }
 
-  /// Returns the number of changed rows, plus one for each deferred deletion.
+  /// Returns the number of changed rows, plus an estimate of those that completing the command
+  /// adds.
   public int size() {
-    return changed.size() + deferred.size();
+    return changed.size() + deferred.size() + reserved;
+  }
+
+  /// Adds to this overlay's [#size], so that a command with a row budget stops earlier.
+  public void reserve(int rows) {
+    reserved += rows;
   }
 
   /// Returns one table's changes in key order. An empty value is a deletion.

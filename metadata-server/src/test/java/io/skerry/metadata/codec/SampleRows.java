@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
@@ -17,7 +18,10 @@ import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FileKey;
+import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.HistoryIndex;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
@@ -37,6 +41,7 @@ import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.RevokedToken;
@@ -45,9 +50,11 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
@@ -351,6 +358,15 @@ public final class SampleRows {
               List.of(
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
+          new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44),
+          new FileVersion(3, new InodeId(17), 6, new InodeId(44), new Name("a"), 7),
+          new RestorePointIndex(RestorePointIndex.snapshotView(3, 2), Snapshot.key(3, 5)),
+          new DeletedRestorePoint(3, 4),
+          new HistoryRow(INODE.key(), 5, Optional.of(INODE)),
+          new HistoryRow(EXTENT.key(), 5, Optional.empty()),
+          new HistoryIndex(EXTENT.key(), 5),
+          new Tombstone(INODE),
+          CHUNK_ROW.withReferences(9, 4),
           new QuotaScan(3, new InodeId(44), Optional.of(new Name("a"))),
           new StagedInode(
               new StagedInode.Destination(3, new InodeId(44), 1000, new Name("a")),

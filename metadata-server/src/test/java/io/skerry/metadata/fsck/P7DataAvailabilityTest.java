@@ -4,6 +4,7 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.metadata.command.HistoryFixture;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.backup.ImportBackups;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
@@ -13,6 +14,7 @@ import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MissingReplica;
@@ -196,6 +198,23 @@ class P7DataAvailabilityTest {
 
     assertEquals(
         List.of(new FsckFinding("data retained only for backups", UNAVAILABLE.description())),
+        fsckWithout(1, 2, 3));
+  }
+
+  @Test
+  void historyOnlyDataIsReportedWithItsRestorePoint() {
+    HistoryFixture history = new HistoryFixture(fixture);
+    history.snapshot("monday");
+    FileVersion version = history.version("d/f");
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("d/f"), 0));
+
+    assertEquals(List.of(), fsckWithout(1, 2));
+    assertEquals(
+        List.of(new FsckFinding("an earlier version of /demo/d/f", UNAVAILABLE.description())),
+        fsckWithout(1, 2, 3));
+    history.delete(version);
+    assertEquals(
+        List.of(new FsckFinding("/demo/d/f in snapshot monday", UNAVAILABLE.description())),
         fsckWithout(1, 2, 3));
   }
 }

@@ -61,6 +61,24 @@ final class ModelNode {
     this.type = type;
   }
 
+  /// Returns a deep copy of everything that [TreeCheck] compares in this subtree.
+  ModelNode copy() {
+    ModelNode copy = new ModelNode(id, type);
+    children.forEach((name, child) -> copy.children.put(name, child.copy()));
+    copy.parents.addAll(parents);
+    copy.linkTarget = linkTarget;
+    copy.uid = uid;
+    copy.gid = gid;
+    copy.mode = mode;
+    copy.version = version;
+    copy.bytes = bytes.clone();
+    copy.acl.putAll(acl);
+    copy.defaultAcl.putAll(defaultAcl);
+    copy.attributes.putAll(attributes);
+    copy.deletedTreeLinks = deletedTreeLinks;
+    return copy;
+  }
+
   /// Returns the parent of the first link, or empty for the root and for unlinked nodes.
   Optional<ModelNode> parent() {
     return parents.isEmpty() ? Optional.empty() : Optional.of(parents.getFirst());

@@ -70,6 +70,7 @@ final class Simulation {
   private final SimulatedErasureCoding erasureCoding;
   private final SimulatedBatches batches;
   private final SimulatedLimits limits;
+  private final SimulatedHistory history;
   private final OutcomeCoverage coverage = new OutcomeCoverage();
   private final RandomLeases leases = new RandomLeases(model.open);
   private FeedMirror mirror;
@@ -107,6 +108,7 @@ final class Simulation {
     keys = new SimulatedKeys(new Random(seed), model.sessions);
     compaction = new SimulatedCompaction(new Random(seed), fixture, this::runAsService);
     erasureCoding = new SimulatedErasureCoding(new Random(seed), fixture, this::runAsService);
+    history = new SimulatedHistory(new Random(~seed), fixture, model, compaction);
     batches = new SimulatedBatches(new Random(seed), fixture.store(), leases);
     limits = new SimulatedLimits(new Random(seed), fixture, model, new LeaderAdapter(), coverage);
     model.sessions.inlineBytes = random.nextInt(4) == 0 ? 0 : random.nextInt(1_500);
@@ -132,6 +134,7 @@ final class Simulation {
   void step() {
     steps++;
     List<Submission> submissions = submissions();
+    history.addCommands(submissions);
     keys.step(fixture.store(), this::runAsService);
     List<Outcome> outcomes = batches.execute(submissions, this::commit);
     if (outcomes.isEmpty()) {
@@ -141,7 +144,11 @@ final class Simulation {
       keys.check(fixture.store());
     }
     for (int i = 0; i < outcomes.size(); i++) {
-      compare(submissions.get(i), outcomes.get(i));
+      if (submissions.get(i).command() instanceof NamespaceCommand) {
+        compare(submissions.get(i), outcomes.get(i));
+      } else {
+        history.onCommitted(submissions.get(i).command(), outcomes.get(i));
+      }
     }
     retryRandomRequests();
     maybePreallocate();
@@ -150,7 +157,9 @@ final class Simulation {
     if (steps % (steps <= 400 ? CHECK_EVERY : CHECK_LONG_RUNS_EVERY) == 0) {
       StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
       backups.check(fixture.store());
-      new TreeCheck(fixture.store(), model, compaction).assertMatches();
+      model.locks.assertMatches(fixture.store());
+      new TreeCheck(fixture.store(), compaction).assertMatches(model);
+      history.check();
       mirror.assertMatches(fixture.store());
     }
   }
@@ -190,8 +199,12 @@ final class Simulation {
     backups.check(fixture.store());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
     assertEquals(List.of(), fixture.store().all(DetachedInode.class));
-    new TreeCheck(fixture.store(), model, compaction).assertMatches();
+    model.locks.assertMatches(fixture.store());
+    new TreeCheck(fixture.store(), compaction).assertMatches(model);
+    history.check();
     mirror.assertMatches(fixture.store());
+    history.deleteEverything(this::runAsService);
+    StateCheck.check(fixture.store(), MetadataFixture.NAMESPACE, deleted);
     for (Follower follower : followers) {
       follower.catchUp();
       assertEquals(fixture.store().rows(), follower.store.rows());
@@ -394,7 +407,11 @@ final class Simulation {
 
     @Override
     public void put(Row row) {
-      commit(List.of(new Change.Put(row)));
+      runAsService(
+          state -> {
+            state.put(row);
+            return Outcome.done();
+          });
     }
   }
 

@@ -16,17 +16,22 @@ import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -57,6 +62,7 @@ final class StateCheck {
     check.checkKeys();
     check.checkAclsAndAttributes();
     check.checkQuotas();
+    check.checkTombstones();
     check.checkFsck();
   }
 
@@ -157,6 +163,7 @@ final class StateCheck {
       last = extent.inode();
       end = extent.end();
     }
+    history(Extent.class).forEach(it -> live.merge(it.chunk(), (long) it.length(), Long::sum));
     for (Chunk chunk : store.all(Chunk.class)) {
       ChunkId referred = chunk.partOf().orElse(chunk.id());
       boolean alive = live.containsKey(referred);
@@ -264,6 +271,12 @@ final class StateCheck {
       long recorded = inode.extras().attributeBytes();
       assertEquals(bytes.getOrDefault(inode.id(), 0L), recorded, () -> "attributes of " + inode);
     }
+    List<Inode> earlier = new ArrayList<>(history(Inode.class));
+    store.all(Tombstone.class).forEach(row -> earlier.add(row.last()));
+    for (Inode inode : earlier) {
+      refCounts.merge(inode.extras().acl(), 1L, Long::sum);
+      refCounts.merge(inode.extras().defaultAcl(), 1L, Long::sum);
+    }
     refCounts.remove(0L);
     Map<Long, Long> recorded = new TreeMap<>();
     store.all(Acl.class).forEach(acl -> recorded.put(acl.id(), acl.refCount()));
@@ -309,5 +322,27 @@ final class StateCheck {
       throw new AssertionError("no inode " + id);
     }
     return inode;
+  }
+
+  /// Asserts that every inode that is linked at a restore point is still linked or has a tombstone.
+  private void checkTombstones() {
+    for (HistoryRow row : store.all(HistoryRow.class)) {
+      if (row.value().orElse(null) instanceof Inode past
+          && past.links() > 0
+          && RestorePoints.find(store, namespace, row.generation()).isPresent()) {
+        assertEquals(
+            store.get(past.key()).filter(it -> it.links() > 0).isEmpty(),
+            store.get(Tombstone.key(namespace, past.id())).isPresent(),
+            () -> "tombstone of " + past);
+      }
+    }
+  }
+
+  private <R extends Row> List<R> history(Class<R> type) {
+    return store.all(HistoryRow.class).stream()
+        .flatMap(row -> row.value().stream())
+        .filter(type::isInstance)
+        .map(type::cast)
+        .toList();
   }
 }

@@ -9,32 +9,35 @@ import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;
-import io.skerry.metadata.state.MemoryStore;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// Asserts that the stored rows match the reference model for every node.
-record TreeCheck(MemoryStore store, ModelTree model, SimulatedCompaction compaction) {
-  void assertMatches() {
-    model.locks.assertMatches(store);
+record TreeCheck(StateReader store, SimulatedCompaction compaction) {
+  void assertMatches(ModelTree model) {
     assertMatches(model.root);
     model.nodes.values().stream()
         .filter(node -> node.parents.isEmpty() && model.open.contains(node.id))
         .forEach(this::assertMatches);
   }
 
-  private void assertMatches(ModelNode node) {
+  void assertMatches(ModelNode node) {
     Inode inode =
         store.get(Inode.key(MetadataFixture.NAMESPACE, new InodeId(node.id))).orElseThrow();
     assertEquals(node.type, inode.type());
     assertEquals(
         new Inode.Ownership(node.uid, node.gid, node.mode), inode.ownership(), inode::toString);
     assertEquals(node.version, inode.version(), inode::toString);
-    assertEquals(node.quota, inode.extras().quota(), inode::toString);
+    if (!(store instanceof GenerationReader)) { // quotas have no history
+      assertEquals(node.quota, inode.extras().quota(), inode::toString);
+    }
     assertEquals(node.linkTarget, inode.linkTarget(), inode::toString);
     assertAclsAndAttributesMatch(node, inode);
     if (!node.isDirectory() && node.deletedTreeLinks == 0) {
@@ -53,6 +56,12 @@ record TreeCheck(MemoryStore store, ModelTree model, SimulatedCompaction compact
     }
     List<Dentry> entries = store.scan(Dentry.of(MetadataFixture.NAMESPACE, inode.id()), 1 << 20);
     assertEquals(List.copyOf(node.children.keySet()), entries.stream().map(Dentry::name).toList());
+    for (Dentry entry : entries) {
+      assertEquals(Optional.of(entry), store.get(entry.key()));
+    }
+    assertEquals(
+        node.children.values().stream().map(child -> child.id).toList(),
+        entries.stream().map(entry -> entry.child().value()).toList());
     node.children.values().forEach(this::assertMatches);
   }
 

@@ -33,13 +33,13 @@ public record Transcode(int namespace, Optional<ErasureScheme> targetScheme) {
     return state.counter(Counter.Kind.TRANSCODE_REMAINING, namespace);
   }
 
-  /// Returns whether a chunk must be rewritten. Workers cannot rewrite chunks that only a backup
-  /// references or whose key is destroyed.
+  /// Returns whether a chunk must be rewritten. Workers cannot rewrite chunks that only history or
+  /// a backup references, or whose key is destroyed.
   public boolean replaces(StateReader state, Chunk chunk) {
     return chunk.namespace() == namespace
         && chunk.shardSet().isPresent()
         && !chunk.shardSet().map(Chunk.ShardSet::scheme).equals(targetScheme)
-        && chunk.liveBytes() > 0
+        && chunk.liveBytes() > chunk.historyBytes()
         && !FileKeys.isDestroyed(state, namespace, chunk.fileKey());
   }
 

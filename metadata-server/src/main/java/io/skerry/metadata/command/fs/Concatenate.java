@@ -28,6 +28,9 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   /// loop.
   private static final int MAX_STEPS = 100 * MAX_SOURCES;
 
+  /// Bounds the log entry if the sources have many extended attributes.
+  private static final int MAX_ROWS = 32_000;
+
   public Concatenate {
     sources = List.copyOf(sources);
   }
@@ -46,6 +49,10 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
       if (walk.steps() > MAX_STEPS) {
         throw invalid(
             "The source paths have too many components in total; concatenate fewer files at once");
+      }
+      if (state.size() > MAX_ROWS) {
+        throw invalid(
+            "The sources have too many extended attributes; concatenate fewer files at once");
       }
       Inode moved = removeSource(state, walk, source, file);
       if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {

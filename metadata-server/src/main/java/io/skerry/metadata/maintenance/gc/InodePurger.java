@@ -3,12 +3,10 @@ package io.skerry.metadata.maintenance.gc;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.group.EpochNanos;
-import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.raft.GroupReplica;
-import io.skerry.metadata.raft.ReadCounts;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
 import java.time.InstantSource;
@@ -16,7 +14,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -28,55 +25,24 @@ import java.util.function.Predicate;
 /// a scan from the start would have to skip the tombstones of everything already purged. Not
 /// thread-safe.
 public final class InodePurger {
-  /// A step of this size occupies the commit loop for a few milliseconds.
-  private static final int ROWS_PER_STEP = 500;
-
-  /// Step size while clients are active.
-  private static final int ROWS_PER_STEP_UNDER_LOAD = 100;
-
-  /// Delay between steps while clients are active, as a multiple of the step duration.
-  private static final int DELAY_FACTOR = 9;
-
-  /// Shorter delay used once a backlog has lasted a minute, so that continuous deletes cannot
-  /// outpace the purge.
-  private static final int BACKLOG_DELAY_FACTOR = 2;
-
-  private static final long BACKLOG_NANOS = TimeUnit.MINUTES.toNanos(1);
-
-  /// Time limit per run, so that slow steps do not starve other tasks.
-  private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
-
   private static final int PAGE_SIZE = 256;
 
   private final GroupReplica replica;
   private final InstantSource clock;
   private final Cursor cursor = new Cursor();
-  private final Throttle throttle = new Throttle();
+  private final ThrottledSteps steps;
   private long term;
 
   public InodePurger(GroupReplica replica, InstantSource clock) {
     this.replica = replica;
     this.clock = clock;
+    this.steps = new ThrottledSteps(replica);
   }
 
   /// Purges until nothing is left or the time limit is reached.
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
-    throttle.begin(calls());
-    long started = System.nanoTime();
-    cursor.begin(started);
-    while (System.nanoTime() - started < RUN_NANOS) {
-      Optional<PurgeStep.Start> start = next();
-      if (start.isEmpty()) {
-        throttle.onIdle();
-        return;
-      }
-      int rows = throttle.isUnderLoad() ? ROWS_PER_STEP_UNDER_LOAD : ROWS_PER_STEP;
-      long stepStartNanos = System.nanoTime();
-      ServiceCommands.submit(replica, new PurgeStep(EpochNanos.now(clock), rows, start.get()));
-      long stepNanos = System.nanoTime() - stepStartNanos;
-      throttle.step(calls());
-      TimeUnit.NANOSECONDS.sleep(throttle.delayNanos(stepNanos, stepStartNanos + stepNanos));
-    }
+    cursor.begin(System.nanoTime());
+    steps.run(rows -> next().map(start -> new PurgeStep(EpochNanos.now(clock), rows, start)));
   }
 
   private Optional<PurgeStep.Start> next() {
@@ -90,48 +56,6 @@ public final class InodePurger {
     }
     return replica.readApplied(
         view -> cursor.next(view, row -> openFiles.isLeased(row.namespace(), row.inode())));
-  }
-
-  private long calls() {
-    ReadCounts reads = replica.readCounts();
-    return replica.commitMetrics().commands() + reads.lease() + reads.leaseWait() + reads.stale();
-  }
-
-  /// Slows the purge down under client load, defined as at least one request per two steps.
-  static final class Throttle {
-    private long initialCalls;
-    private int steps;
-    private boolean underLoad;
-    private OptionalLong busySinceNanos = OptionalLong.empty();
-
-    /// @param calls total number of commands and reads that the group has served
-    void begin(long calls) {
-      initialCalls = calls;
-      steps = 0;
-    }
-
-    /// Records a completed step, which may not be included in `calls` yet.
-    void step(long calls) {
-      steps++;
-      underLoad = 2 * (calls - initialCalls - steps) >= steps;
-    }
-
-    boolean isUnderLoad() {
-      return underLoad;
-    }
-
-    /// Returns the delay to apply after a step of the given duration.
-    long delayNanos(long stepNanos, long nowNanos) {
-      long since = busySinceNanos.orElse(nowNanos);
-      busySinceNanos = OptionalLong.of(since);
-      long factor = nowNanos - since < BACKLOG_NANOS ? DELAY_FACTOR : BACKLOG_DELAY_FACTOR;
-      return underLoad ? Math.min(RUN_NANOS, factor * stepNanos) : 0;
-    }
-
-    /// Called when nothing is left to purge.
-    void onIdle() {
-      busySinceNanos = OptionalLong.empty();
-    }
   }
 
   /// Position of the purge. Detached inodes get increasing sequence numbers, so none appear behind

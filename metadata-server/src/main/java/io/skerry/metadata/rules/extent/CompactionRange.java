@@ -5,15 +5,20 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.history.Coverage;
+import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
 /// Contiguous extents that are worth rewriting as one chunk.
@@ -140,9 +145,11 @@ public record CompactionRange(List<Extent> extents) {
     private final Map<Long, Boolean> keyDestroyed = new TreeMap<>();
 
     private final BackupPins backups;
+    private final Set<ChunkId> preserved;
 
     Scorer(StateReader state, List<Extent> extents) {
       backups = state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE);
+      preserved = preservedChunks(state, extents);
       for (Extent extent : extents) {
         referencedBytes.merge(extent.chunk(), (long) extent.length(), Long::sum);
         chunks.computeIfAbsent(extent.chunk(), id -> state.get(Chunk.key(id)).orElseThrow());
@@ -153,8 +160,22 @@ public record CompactionRange(List<Extent> extents) {
       }
     }
 
+    /// Returns the chunks of those extents that would become history rows if they were replaced.
+    private static Set<ChunkId> preservedChunks(StateReader state, List<Extent> extents) {
+      Set<ChunkId> found = new TreeSet<>();
+      Optional<RestorePoint> point =
+          extents.stream()
+              .findFirst()
+              .flatMap(first -> Coverage.of(state, first.namespace()).newest(first.key()));
+      if (point.isPresent()) {
+        GenerationReader past = new GenerationReader(state, point.get());
+        extents.forEach(extent -> past.get(extent.key()).ifPresent(it -> found.add(it.chunk())));
+      }
+      return found;
+    }
+
     /// Apportions a chunk's dead bytes among its live bytes. If the chunk is also referenced
-    /// elsewhere, as by a clone or backup, it is not freed and rewriting duplicates the data.
+    /// elsewhere, as by a clone, snapshot or backup, rewriting only duplicates the data.
     @Override
     public long applyAsLong(Extent extent) {
       Chunk chunk = Optional.ofNullable(chunks.get(extent.chunk())).orElseThrow();
@@ -164,7 +185,8 @@ public record CompactionRange(List<Extent> extents) {
       long live = chunk.liveBytes();
       boolean freesChunk =
           referencedBytes.getOrDefault(extent.chunk(), 0L) >= live
-              && !backups.covers(extent.chunk());
+              && !backups.covers(extent.chunk())
+              && !preserved.contains(extent.chunk());
       long dead = Math.max(0, chunk.length() - live);
       long freed = freesChunk ? dead * extent.length() / live : -extent.length();
       return EXTENT_COST_BYTES + freed - extent.length();

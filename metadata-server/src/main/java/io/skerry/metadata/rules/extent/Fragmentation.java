@@ -3,6 +3,7 @@ package io.skerry.metadata.rules.extent;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -149,6 +150,12 @@ public final class Fragmentation {
 
   /// Marks the regions in which this command made a chunk mostly dead.
   private void markDead(Overlay overlay, StateReader base) {
+    for (RowKey<?> key : overlay.changed(Table.HISTORY).keySet()) {
+      if (base.get(key).orElse(null) instanceof HistoryRow reclaimed
+          && reclaimed.value().orElse(null) instanceof Extent extent) {
+        before.put(extent.chunk(), extent);
+      }
+    }
     for (Optional<Row> row : List.copyOf(overlay.changed(Table.CHUNK).values())) {
       if (!(row.orElse(null) instanceof Chunk chunk && isMostlyDead(chunk))) {
         continue;

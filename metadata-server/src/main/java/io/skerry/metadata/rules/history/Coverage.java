@@ -41,7 +41,7 @@ public final class Coverage {
   }
 
   /// Considers the restore points older than a generation.
-  static Coverage before(StateReader state, int namespace, long generation) {
+  public static Coverage before(StateReader state, int namespace, long generation) {
     return new Coverage(
         state, namespace, generation, RestorePoints.snapshotBefore(state, namespace, generation));
   }

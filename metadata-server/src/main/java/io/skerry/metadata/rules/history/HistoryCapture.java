@@ -82,12 +82,29 @@ public final class HistoryCapture {
     } else {
       point = coverage.newest(key);
     }
-    if (point.isPresent()) {
-      long generation = point.get().generation();
-      Optional<Row> value = previous.filter(point.get()::canContain);
-      if (differs(value, current.filter(point.get()::canContain)) && !isCaptured(key, generation)) {
-        HistoryTables.insert(overlay, new HistoryRow(key, generation, value));
+    point.ifPresent(
+        it ->
+            capture(
+                key,
+                it.generation(),
+                previous.filter(it::canContain),
+                current.filter(it::canContain)));
+  }
+
+  private void capture(
+      RowKey<?> key, long generation, Optional<Row> previous, Optional<Row> current) {
+    if (!differs(previous, current)) {
+      return;
+    }
+    Optional<HistoryRow> captured = overlay.get(HistoryRow.key(key, generation));
+    if (captured.isEmpty()) {
+      if (!hasRowAfter(key, generation)) {
+        HistoryTables.insert(overlay, new HistoryRow(key, generation, previous));
       }
+    } else if (current.isEmpty()
+        && captured.get().value().isEmpty()
+        && !hasRowAfter(key, generation)) {
+      HistoryTables.remove(overlay, captured.get()); // a short-lived row leaves no history
     }
   }
 
@@ -101,11 +118,9 @@ public final class HistoryCapture {
     return !previous.equals(current);
   }
 
-  /// A row at a later generation also counts. It can only belong to a deleted restore point, so the
-  /// scan is usually unnecessary.
-  private boolean isCaptured(RowKey<?> key, long generation) {
-    return overlay.get(HistoryRow.key(key, generation)).isPresent()
-        || (overlay.counter(Counter.Kind.DELETED_RESTORE_POINTS, namespace) > 0
-            && HistoryTables.first(overlay, key, generation).isPresent());
+  /// A later row belongs to a deleted restore point and serves the earlier ones until reclaimed.
+  private boolean hasRowAfter(RowKey<?> key, long generation) {
+    return overlay.counter(Counter.Kind.DELETED_RESTORE_POINTS, namespace) > 0
+        && HistoryTables.first(overlay, key, generation + 1).isPresent();
   }
 }

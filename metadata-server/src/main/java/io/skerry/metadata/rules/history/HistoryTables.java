@@ -38,10 +38,16 @@ final class HistoryTables {
     state.put(moved.indexRow());
   }
 
-  static void delete(Overlay state, HistoryRow row, long nowNanos) {
+  /// Deletes a row without dropping the references of its value.
+  static void remove(Overlay state, HistoryRow row) {
     state.delete(row.key());
     state.delete(row.indexRow().key());
     state.add(Counter.Kind.HISTORY_ROWS, row.namespace(), -1);
+  }
+
+  /// Deletes a row and drops the references of its value.
+  static void release(Overlay state, HistoryRow row, long nowNanos) {
+    remove(state, row);
     Row value = row.value().orElse(null);
     if (value instanceof Extent extent) {
       ChunkReferences.releaseHistory(state, extent, nowNanos);
@@ -56,9 +62,7 @@ final class HistoryTables {
 
   /// Returns a key's first history row at or after a generation.
   static Optional<HistoryRow> first(StateReader state, RowKey<?> key, long generation) {
-    return state.scan(HistoryRow.from(key, generation), 1).stream()
-        .filter(row -> row.original().equals(key))
-        .findFirst();
+    return state.scan(HistoryRow.from(key, generation), 1).stream().findFirst();
   }
 
   static void insertTombstone(Overlay state, Inode last) {

@@ -10,7 +10,10 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
@@ -21,6 +24,21 @@ import java.util.Optional;
 /// lookups at once; its history rows are reclaimed in the background.
 public final class RestorePoints {
   private RestorePoints() {}
+
+  /// Returns whether the cluster's format level permits restore points. An older leader would
+  /// change rows without capturing them.
+  public static boolean isSupported(StateReader state) {
+    return state.clusterIdentity().formatLevel() >= FormatLevel.HISTORY;
+  }
+
+  /// Fails with NOT_SUPPORTED unless [#isSupported].
+  public static void requireSupported(StateReader state) throws RejectedException {
+    if (!isSupported(state)) {
+      throw new RejectedException(
+          ErrorCode.NOT_SUPPORTED,
+          "Snapshots and file versions need a newer format level: run skerry upgrade --finalize");
+    }
+  }
 
   /// Returns the snapshot or file version with this generation.
   public static Optional<RestorePoint> find(StateReader state, int namespace, long generation) {
@@ -62,7 +80,7 @@ public final class RestorePoints {
 
   private static <P> Optional<P> resolve(
       StateReader state, RowKey<RestorePointIndex> key, Class<P> type) {
-    return state.get(key).map(entry -> type.cast(state.get(entry.target()).orElseThrow()));
+    return state.get(key).flatMap(entry -> state.get(entry.target())).map(type::cast);
   }
 
   /// Creates an unlocked snapshot. The command must not also change files.

@@ -27,6 +27,8 @@ public final class ExtendedAttributes {
   /// Charged per attribute in addition to its name and value, which bounds their number.
   static final int OVERHEAD_BYTES = 64;
 
+  private static final int TYPICAL_ROW_BYTES = 256;
+
   private ExtendedAttributes() {}
 
   public static void requireName(String name) throws RejectedException {
@@ -100,6 +102,8 @@ public final class ExtendedAttributes {
   /// Deletes all attributes of an inode.
   static void deleteAll(Overlay state, Inode inode) {
     if (inode.extras().attributeBytes() > 0) {
+      // History capture may copy the values into the log entry.
+      state.reserve((int) (inode.extras().attributeBytes() / TYPICAL_ROW_BYTES));
       int maxCount = MAX_TOTAL_BYTES / OVERHEAD_BYTES;
       for (ExtendedAttribute row :
           state.scan(ExtendedAttribute.of(inode.namespace(), inode.id()), maxCount)) {

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.HistoryFixture;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.backup.ImportBackups;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
@@ -188,6 +189,18 @@ class TranscodeTest {
     assertEquals(
         original.committedAtMillis(),
         chunk(store.all(Extent.class).getFirst().chunk()).committedAtMillis());
+    assertTrue(ErasureCodedChunks.allShardsAvailable(store, chunk(original.id())));
+    assertEquals(0, remainingBytes());
+  }
+
+  @Test
+  void completesAndLeavesTheShardsOfSnapshots() {
+    Chunk original = writeErasureCoded("f", 0, 2);
+    new HistoryFixture(fixture).snapshot("s");
+    start();
+
+    assertEquals(List.of("0-2"), runTasks());
+
     assertTrue(ErasureCodedChunks.allShardsAvailable(store, chunk(original.id())));
     assertEquals(0, remainingBytes());
   }

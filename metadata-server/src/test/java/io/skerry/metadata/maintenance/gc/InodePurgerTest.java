@@ -135,7 +135,7 @@ class InodePurgerTest {
 
   @Test
   void throttlesOnlyUnderForegroundLoad() {
-    InodePurger.Throttle throttle = new InodePurger.Throttle();
+    ThrottledSteps.Throttle throttle = new ThrottledSteps.Throttle();
     throttle.begin(1_000);
     throttle.step(1_000); // the purge step itself is not counted yet
     assertFalse(throttle.isUnderLoad());
@@ -153,7 +153,7 @@ class InodePurgerTest {
   @Test
   void throttleDelayShrinksWhileBacklogPersists() {
     long minute = TimeUnit.MINUTES.toNanos(1);
-    InodePurger.Throttle throttle = new InodePurger.Throttle();
+    ThrottledSteps.Throttle throttle = new ThrottledSteps.Throttle();
     assertEquals(0, throttle.delayNanos(100, 0));
     throttle.step(40);
     assertEquals(900, throttle.delayNanos(100, minute - 1));

@@ -6,6 +6,7 @@ import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.HistoryFixture;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.compaction.AdvanceCompactionCandidate;
@@ -20,6 +21,7 @@ import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -297,5 +299,29 @@ final class CompactionTest {
     fixture.runOk(
         new ImportClusterMap(
             5, 1, MetadataFixture.clusterMapImport(1).cluster(), 0, List.of(), List.of(), changed));
+  }
+
+  @Test
+  void chunkInSnapshotIsRewrittenOnlyAfterTheSnapshotIsReclaimed() {
+    HistoryFixture history = new HistoryFixture(fixture);
+    write(0, CHUNK);
+    Snapshot snapshot = history.snapshot("s");
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
+    assertEquals(0, compact());
+
+    history.delete(snapshot);
+    history.reclaim();
+
+    assertEquals(1 << 20, compact());
+    assertEquals(0, deadBytes());
+  }
+
+  @Test
+  void mostlyDeadChunkIsNotRewrittenIfALaterSnapshotWouldKeepIt() {
+    write(0, CHUNK);
+    fixture.runOk(new Truncate(fixture.tick(), ALICE, at("f"), 1 << 20));
+    new HistoryFixture(fixture).snapshot("s");
+
+    assertEquals(0, compact());
   }
 }

@@ -11,8 +11,11 @@ public final class FormatLevel {
   /// The formats of the first release.
   public static final int INITIAL = 1;
 
+  /// Snapshots and file versions.
+  public static final int HISTORY = 2;
+
   /// The highest level of this version.
-  public static final int NEWEST = INITIAL;
+  public static final int NEWEST = HISTORY;
 
   /// A level without features, for testing upgrades. No release will use this number.
   public static final int SYNTHETIC = 1_000;
