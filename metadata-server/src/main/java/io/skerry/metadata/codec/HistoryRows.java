@@ -4,15 +4,18 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
+import io.skerry.metadata.model.AccessControl;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.HistoryIndex;
 import io.skerry.metadata.model.HistoryRow;
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.stored.AccessControlRow;
 import io.skerry.proto.stored.DeletedRestorePointRow;
 import io.skerry.proto.stored.FileVersionRow;
 import io.skerry.proto.stored.HistoryEntryRow;
@@ -47,6 +50,7 @@ final class HistoryRows {
         .setInode(r.inode().value())
         .setGeneration(r.generation())
         .setDirectory(r.directory().value())
+        .addAllAncestors(r.ancestors().stream().map(HistoryRows::encodeAccess).toList())
         .setName(r.name().value())
         .setCreatedNanos(r.createdNanos())
         .build();
@@ -108,7 +112,8 @@ final class HistoryRows {
         r.getGeneration(),
         new InodeId(r.getDirectory()),
         new Name(r.getName()),
-        r.getCreatedNanos());
+        r.getCreatedNanos(),
+        r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList());
   }
 
   static Row index(RestorePointIndexRow r) {
@@ -146,5 +151,20 @@ final class HistoryRows {
       throw new IllegalArgumentException(table + " has no history");
     }
     return table;
+  }
+
+  private static AccessControlRow encodeAccess(AccessControl r) {
+    return AccessControlRow.newBuilder()
+        .setUid(r.ownership().uid())
+        .setGid(r.ownership().gid())
+        .setMode(r.ownership().mode())
+        .addAllAcl(r.acl().stream().map(RowEncoder::aclEntry).toList())
+        .build();
+  }
+
+  private static AccessControl decodeAccess(AccessControlRow r) {
+    return new AccessControl(
+        new Inode.Ownership(r.getUid(), r.getGid(), r.getMode()),
+        r.getAclList().stream().map(RowDecoder::aclEntry).toList());
   }
 }

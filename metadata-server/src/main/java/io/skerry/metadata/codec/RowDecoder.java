@@ -165,12 +165,12 @@ final class RowDecoder {
   }
 
   private static Row acl(AclRow r) {
-    List<Acl.Entry> entries = new ArrayList<>(r.getEntriesCount());
-    for (AclEntryRow entry : r.getEntriesList()) {
-      entries.add(
-          new Acl.Entry(Acl.Tag.ofNumber(entry.getTag()), entry.getId(), entry.getPermissions()));
-    }
+    List<Acl.Entry> entries = r.getEntriesList().stream().map(RowDecoder::aclEntry).toList();
     return new Acl(r.getNamespace(), r.getId(), r.getReferenceCount(), entries);
+  }
+
+  static Acl.Entry aclEntry(AclEntryRow entry) {
+    return new Acl.Entry(Acl.Tag.ofNumber(entry.getTag()), entry.getId(), entry.getPermissions());
   }
 
   private static Inode inode(InodeRow r) {

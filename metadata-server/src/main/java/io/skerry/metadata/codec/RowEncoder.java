@@ -147,19 +147,20 @@ final class RowEncoder {
   }
 
   private static MessageLite acl(Acl r) {
-    AclRow.Builder row =
-        AclRow.newBuilder()
-            .setNamespace(r.namespace())
-            .setId(r.id())
-            .setReferenceCount(r.refCount());
-    for (Acl.Entry entry : r.entries()) {
-      row.addEntries(
-          AclEntryRow.newBuilder()
-              .setTag(entry.tag().number())
-              .setId(entry.id())
-              .setPermissions(entry.permissions()));
-    }
-    return row.build();
+    return AclRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setId(r.id())
+        .setReferenceCount(r.refCount())
+        .addAllEntries(r.entries().stream().map(RowEncoder::aclEntry).toList())
+        .build();
+  }
+
+  static AclEntryRow aclEntry(Acl.Entry entry) {
+    return AclEntryRow.newBuilder()
+        .setTag(entry.tag().number())
+        .setId(entry.id())
+        .setPermissions(entry.permissions())
+        .build();
   }
 
   private static MessageLite extendedAttribute(ExtendedAttribute r) {

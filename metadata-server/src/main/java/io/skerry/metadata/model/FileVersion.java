@@ -8,9 +8,20 @@ import java.util.List;
 ///
 /// @param directory the directory that contained the file as `name` at that time
 /// @param createdNanos when the content became history
+/// @param ancestors the distinct permissions of the directories that restricted access to that name
 public record FileVersion(
-    int namespace, InodeId inode, long generation, InodeId directory, Name name, long createdNanos)
+    int namespace,
+    InodeId inode,
+    long generation,
+    InodeId directory,
+    Name name,
+    long createdNanos,
+    List<AccessControl> ancestors)
     implements RestorePoint {
+  public FileVersion {
+    ancestors = List.copyOf(ancestors);
+  }
+
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {
     return new KeyBytes().inode(namespace, inode).int64(~generation).key(Table.FILE_VERSION);
   }

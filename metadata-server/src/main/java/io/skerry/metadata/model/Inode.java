@@ -110,6 +110,12 @@ public record Inode(
         InodeExtras.of(0, extras.acl(), 0));
   }
 
+  public Inode withId(InodeId changed) {
+    Copy copy = new Copy();
+    copy.id = changed;
+    return copy.build();
+  }
+
   public Inode withOwnership(Ownership changed) {
     Copy copy = new Copy();
     copy.ownership = changed;
@@ -206,6 +212,7 @@ public record Inode(
 
   /// A mutable copy of the components that the `with` methods change.
   private final class Copy {
+    InodeId id = id();
     Ownership ownership = ownership();
     Times times = times();
     long size = size();

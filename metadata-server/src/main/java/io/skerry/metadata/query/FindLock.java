@@ -36,7 +36,7 @@ public record FindLock(Caller caller, FileTarget target, LockRequest request) {
   ///
   /// @throws RejectedException if it does not exist or the caller may not take the lock
   public Inode file(StateReader state) throws RejectedException {
-    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).lookUp(target));
     FileLocks.requirePermission(state, caller, target, file, request);
     return file;
   }

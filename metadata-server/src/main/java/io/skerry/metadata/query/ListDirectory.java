@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -44,7 +45,7 @@ public record ListDirectory(
 
   /// Resolves the directory and checks that the caller may list it.
   public Inode directory(StateReader state) throws RejectedException {
-    Inode directory = new PathWalk(state, caller).resolve(target);
+    Inode directory = new PathWalk(state, caller).lookUp(target);
     FileTypeChecks.requireDirectory(directory);
     // POSIX requires read permission for names, and search permission as well for attributes.
     int search = namesOnly ? 0 : Permissions.EXECUTE;
@@ -53,7 +54,8 @@ public record ListDirectory(
   }
 
   /// Reads the page without checking permissions. The result does not depend on the caller.
-  public Page page(StateReader state, Inode directory) {
+  public Page page(StateReader live, Inode directory) {
+    StateReader state = directory.id().isLive() ? live : HistoryView.of(live);
     int pageSize = Math.clamp(limit, 1, MAX_LIMIT);
     RowRange<Dentry> range = Dentry.after(directory.namespace(), directory.id(), after);
     List<Dentry> rows = state.scan(range, pageSize + 1);

@@ -5,6 +5,8 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
+import io.skerry.metadata.rules.history.HistoryView;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -28,18 +30,20 @@ public record LocateEntries(ListDirectory listing, int maxExtents) {
   ///   read it
   public record Located(ListDirectory.Page page, List<Optional<List<Run>>> layouts) {}
 
-  public Located execute(StateReader state) throws RejectedException {
+  public Located execute(StateReader live) throws RejectedException {
+    StateReader state = HistoryView.of(live);
     Inode directory = listing.directory(state);
     ListDirectory.Page page = listing.page(state, directory);
     int blockBytes =
         state.get(Namespace.key(directory.namespace())).orElseThrow().policy().blockBytes();
     List<Optional<List<Run>>> layouts = new ArrayList<>();
+    HistoryPermissions permissions = new HistoryPermissions(state, listing.caller());
     int extentsRead = 0;
     while (layouts.size() < page.entries().size() && extentsRead < maxExtents) {
       Inode file = page.entries().get(layouts.size()).inode();
       if (file.type() != FileType.REGULAR
           || file.size() == 0
-          || !Permissions.isAllowed(state, listing.caller(), file, Permissions.READ)) {
+          || !permissions.isAllowed(file, Permissions.READ)) {
         layouts.add(Optional.of(List.of()));
         continue;
       }

@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -10,6 +11,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -26,7 +28,7 @@ public record Lookup(Caller caller, FileTarget target, int requiredPermissions) 
 
   /// Returns the inode. A trailing symbolic link is not followed.
   public Inode execute(StateReader state) throws RejectedException {
-    Inode found = new PathWalk(state, caller).resolve(target);
+    Inode found = new PathWalk(state, caller).lookUp(target);
     Permissions.requireAccess(state, caller, found, requiredPermissions);
     return found;
   }
@@ -46,9 +48,13 @@ public record Lookup(Caller caller, FileTarget target, int requiredPermissions) 
       Permissions.requireAccess(state, caller, directory, Permissions.READ);
       List<Dentry> all =
           state.scan(Dentry.of(directory.namespace(), directory.id()), MAX_SIBLINGS + 1);
+      List<Name> names = new ArrayList<>(all.stream().map(Dentry::name).toList());
+      if (directory.id().equals(InodeId.ROOT)) {
+        names.add(HistoryView.DIRECTORY_NAME);
+      }
       return all.size() > MAX_SIBLINGS
           ? Optional.empty()
-          : Optional.of(new Siblings(directory.id(), all.stream().map(Dentry::name).toList()));
+          : Optional.of(new Siblings(directory.id(), names));
     } catch (RejectedException e) {
       return Optional.empty(); // the lookup itself reports the error
     }

@@ -11,6 +11,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.extent.ExtentSearch;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -89,7 +90,8 @@ public record OpenForRead(
     return file.extras().layout() + (coded << 16);
   }
 
-  public Content execute(StateReader state) throws RejectedException {
+  public Content execute(StateReader live) throws RejectedException {
+    StateReader state = HistoryView.of(live);
     Inode file = FileTypeChecks.requireRegular(file(state));
     Permissions.require(state, caller, file, Permissions.READ);
     if (expectedVersion != 0 && !file.extendsVersion(expectedVersion)) {

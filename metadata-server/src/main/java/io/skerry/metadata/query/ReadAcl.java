@@ -20,7 +20,7 @@ public record ReadAcl(Caller caller, FileTarget target) {
   public record Result(Inode inode, List<Acl.Entry> access, List<Acl.Entry> defaults) {}
 
   public Result execute(StateReader state) throws RejectedException {
-    Inode inode = new PathWalk(state, caller).resolve(target);
+    Inode inode = new PathWalk(state, caller).lookUp(target);
     int namespace = inode.namespace();
     List<Acl.Entry> stored = Acls.entries(state, namespace, inode.extras().acl());
     return new Result(

@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -18,8 +19,9 @@ import java.util.Optional;
 /// @param name the attribute to read; empty to list all names
 public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<String> name) {
   /// Read permission is checked only if `name` is present, so values must not be exposed otherwise.
-  public List<ExtendedAttribute> execute(StateReader state) throws RejectedException {
-    Inode inode = new PathWalk(state, caller).resolve(target);
+  public List<ExtendedAttribute> execute(StateReader live) throws RejectedException {
+    StateReader state = HistoryView.of(live);
+    Inode inode = new PathWalk(state, caller).lookUp(target);
     if (name.isEmpty()) {
       return state.scan(
           ExtendedAttribute.of(inode.namespace(), inode.id()), ExtendedAttributes.MAX_TOTAL_BYTES);

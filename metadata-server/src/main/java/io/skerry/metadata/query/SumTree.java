@@ -2,9 +2,11 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -54,8 +56,9 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
     cursor = List.copyOf(cursor);
   }
 
-  public Sum execute(StateReader state) throws RejectedException {
-    Inode top = new PathWalk(state, caller).resolve(tree);
+  public Sum execute(StateReader live) throws RejectedException {
+    StateReader state = HistoryView.of(live);
+    Inode top = new PathWalk(state, caller).lookUp(tree);
     if (top.isDirectory()) {
       Permissions.require(state, caller, top, LIST);
     }
@@ -85,6 +88,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
 
   private final class Walk {
     private final StateReader state;
+    private final HistoryPermissions permissions;
     private final Deque<Level> levels = new ArrayDeque<>();
     private final List<HardLink> hardLinks = new ArrayList<>();
     private long blocks;
@@ -95,6 +99,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
 
     private Walk(StateReader state) {
       this.state = state;
+      this.permissions = new HistoryPermissions(state, caller);
     }
 
     private Sum from(Inode top) {
@@ -149,7 +154,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int max
     }
 
     private boolean canList(Inode directory) {
-      return Permissions.isAllowed(state, caller, directory, LIST);
+      return permissions.isAllowed(directory, LIST);
     }
 
     private void count(Inode inode) {

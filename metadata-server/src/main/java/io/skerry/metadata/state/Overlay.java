@@ -47,6 +47,7 @@ public final class Overlay implements StateReader {
   private final List<Runnable> whenMerged = new ArrayList<>();
   private final Map<RowKey<?>, Consumer<Overlay>> deferred = new LinkedHashMap<>();
   private Optional<ClusterMap> map;
+  private StateReader beforeCommand;
   private long inlineBytes;
   private long lookups;
   private int reserved;
@@ -66,8 +67,21 @@ public final class Overlay implements StateReader {
   /// @param map the cluster map of the base, if the caller already has it
   public Overlay(StateReader base, OpenFileLeases leases, Optional<ClusterMap> map) {
     this.base = base;
+    this.beforeCommand = base;
     this.leases = leases;
     this.map = map;
+  }
+
+  /// Returns a child overlay for further changes of the same command.
+  public Overlay nested() {
+    Overlay child = new Overlay(this);
+    child.beforeCommand = beforeCommand;
+    return child;
+  }
+
+  @Override
+  public StateReader forHistory() {
+    return beforeCommand;
   }
 
   public OpenFileLeases leases() {

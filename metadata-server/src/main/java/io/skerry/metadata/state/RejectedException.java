@@ -1,6 +1,7 @@
 package io.skerry.metadata.state;
 
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
 
 /// Signals that a request violates a rule. This is an expected result, so the exception is checked
 /// and has no stack trace. `Command.apply` converts it to {@link Outcome.Rejected}; callers of
@@ -34,6 +35,13 @@ public final class RejectedException extends Exception {
 
   public static RejectedException alreadyExists(String message) {
     return new RejectedException(ErrorCode.ALREADY_EXISTS, message);
+  }
+
+  /// Returns the error for an inode ID that no longer resolves.
+  public static RejectedException stale(InodeId id) {
+    return id.isLive()
+        ? new RejectedException(ErrorCode.STALE)
+        : new RejectedException(ErrorCode.STALE, "The snapshot or file version was deleted");
   }
 
   public ErrorCode code() {

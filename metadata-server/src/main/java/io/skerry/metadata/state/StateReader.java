@@ -37,6 +37,12 @@ public interface StateReader {
     return false;
   }
 
+  /// Returns the state from which snapshots and file versions are read. It excludes the changes of
+  /// a running command, whose history rows do not exist yet.
+  default StateReader forHistory() {
+    return this;
+  }
+
   /// Returns up to `limit` rows from the start of the range, in key order.
   <R extends Row> List<R> scan(RowRange<R> range, int limit);
 
@@ -54,7 +60,7 @@ public interface StateReader {
   default Inode requireAccessible(int namespace, InodeId id) throws RejectedException {
     return get(Inode.key(namespace, id))
         .filter(Inode::isAccessibleById)
-        .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+        .orElseThrow(() -> RejectedException.stale(id));
   }
 
   /// Returns a counter's value, or 0 if it has no row.

@@ -131,11 +131,11 @@ final class NamespaceUsage {
         recordShortfall(attempt, overlay);
         break;
       }
-      Overlay freed = new Overlay(overlay);
+      Overlay freed = overlay.nested();
       if (apply(eviction.get(), freed, overlay) instanceof Outcome.Done) {
         overlay.merge(freed);
       }
-      attempt = new Overlay(overlay);
+      attempt = overlay.nested();
       outcome = apply(command, attempt, overlay);
     }
     if (outcome instanceof Outcome.Done) {

@@ -22,7 +22,7 @@ public record AcquireLock(Caller caller, FileTarget target, LockRequest request)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, request.owner().session());
-    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).lookUp(target));
     FileLocks.requirePermission(state, caller, target, file, request);
     FileLocks locks = new FileLocks(state, file.namespace(), file.id());
     if (!locks.conflicts(request).isEmpty()) {

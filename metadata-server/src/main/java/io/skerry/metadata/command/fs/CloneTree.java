@@ -35,7 +35,7 @@ public record CloneTree(
   public Outcome execute(Overlay state) throws RejectedException {
     source.requireSameNamespace(target);
     PathWalk walk = new PathWalk(state, caller);
-    Inode original = walk.resolve(source);
+    Inode original = walk.lookUp(source);
     FileTypeChecks.requireDirectory(original);
     PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     if (walk.isSameOrAncestor(original, slot.directory())) {

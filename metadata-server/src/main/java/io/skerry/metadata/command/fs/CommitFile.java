@@ -74,6 +74,7 @@ public record CommitFile(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
+    Permissions.requireLive(inode);
     Inode file = state.requireAccessible(namespace, inode);
     FileTypeChecks.requireRegular(file);
     requireWriter(state, file);

@@ -54,6 +54,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
   /// renewed.
   private Inode resolveSource(PathWalk walk) throws RejectedException {
     Inode file = walk.resolveToContinueReading(existing);
+    Permissions.requireLive(file.id());
     boolean removed =
         existing.names().isEmpty() && file.links() > 0 && !walk.hasReachableLink(file);
     if (removed && !Permissions.isOwnerOrSuperuser(caller, file)) {

@@ -5,14 +5,17 @@ import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.ArrayDeque;
@@ -26,6 +29,8 @@ final class TreeCopy {
   static final int MAX_COPIED = 2_000;
 
   private final Overlay state;
+  private final StateReader source;
+  private final HistoryPermissions access;
   private final CloneTree command;
   private final Inodes inodes;
   private final Deque<Pair> pending = new ArrayDeque<>();
@@ -38,6 +43,8 @@ final class TreeCopy {
 
   TreeCopy(Overlay state, CloneTree command) {
     this.state = state;
+    this.source = HistoryView.of(state);
+    this.access = new HistoryPermissions(state, command.caller());
     this.command = command;
     this.inodes = new Inodes(state, command.nowNanos());
   }
@@ -50,7 +57,7 @@ final class TreeCopy {
     while (!pending.isEmpty()) {
       Pair next = pending.remove();
       for (Dentry entry : entries(next.original())) {
-        Inode child = state.get(entry.childKey()).orElseThrow();
+        Inode child = source.get(entry.childKey()).orElseThrow();
         var _ = copyOne(child, new PathWalk.Slot(next.copy(), entry.name(), Optional.empty()));
       }
       copyTimes(next.copy(), next.original());
@@ -61,7 +68,7 @@ final class TreeCopy {
   private List<Dentry> entries(Inode directory) throws RejectedException {
     int left = MAX_COPIED - copied;
     List<Dentry> entries =
-        state.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
+        source.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
     if (entries.size() > left) {
       throw limitExceeded();
     }
@@ -145,7 +152,9 @@ final class TreeCopy {
   }
 
   private void require(Inode original, int permissions) throws RejectedException {
-    Permissions.require(state, command.caller(), original, permissions);
+    if (!access.isAllowed(original, permissions)) {
+      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+    }
   }
 
   /// Returns the clone's mode. ACLs are not cloned, so group bits that represent an ACL mask are

@@ -19,9 +19,22 @@ import java.util.Set;
 public final class ReadSet implements StateReader {
   private final StateReader rows;
   private final Set<DelegationKey> dependencies = new LinkedHashSet<>();
+  private boolean readHistory;
 
   public ReadSet(StateReader rows) {
     this.rows = rows;
+  }
+
+  /// Returns whether the response may be delegated. Reads of history never are: they depend on the
+  /// permissions of live files, whose writers would have to wait for recalls.
+  public boolean isDelegable() {
+    return !readHistory;
+  }
+
+  @Override
+  public StateReader forHistory() {
+    readHistory = true;
+    return rows.forHistory();
   }
 
   /// Returns the keys of everything read so far.

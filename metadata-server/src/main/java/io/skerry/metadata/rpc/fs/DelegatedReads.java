@@ -83,6 +83,9 @@ final class DelegatedReads {
         view -> {
           ReadSet readSet = new ReadSet(view);
           R reply = query.execute(readSet, view.index());
+          if (!readSet.isDelegable()) {
+            return reply;
+          }
           Optional<DelegationInfo> fullDelegation =
               tryGrant(table, context, readSet.dependencies(), startNanos);
           if (fullDelegation.isPresent()) {
@@ -107,6 +110,9 @@ final class DelegatedReads {
         view -> {
           ReadSet readSet = new ReadSet(view);
           ListReply.Builder page = query.execute(readSet, view.index()).toBuilder();
+          if (!readSet.isDelegable()) {
+            return page.build();
+          }
           Inode directory = listing.directory(view);
           var _ = readSet.getForTraversal(directory.key());
           Optional<DelegationInfo> fullDelegation =
@@ -140,6 +146,7 @@ final class DelegatedReads {
           ReadSet readSet = new ReadSet(view);
           return query
               .siblings(readSet)
+              .filter(_ -> readSet.isDelegable())
               .flatMap(
                   found ->
                       tryGrant(

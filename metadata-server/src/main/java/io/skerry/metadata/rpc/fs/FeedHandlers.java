@@ -137,7 +137,11 @@ public final class FeedHandlers implements BindableService {
   /// may still be visible.
   private static InodeId resolveWatchRoot(View view, Caller caller, FileTarget target)
       throws RejectedException {
-    Inode found = new PathWalk(view, caller).resolve(target);
+    Inode found = new PathWalk(view, caller).lookUp(target);
+    if (!found.id().isLive()) {
+      throw new RejectedException(
+          ErrorCode.NOT_SUPPORTED, "Snapshots and file versions cannot be watched");
+    }
     if (found.isDirectory() && !found.id().equals(InodeId.ROOT)) {
       Permissions.require(view, caller, found, Permissions.READ | Permissions.EXECUTE);
     }

@@ -67,7 +67,7 @@ final class ListingCache {
     }
     ListDirectory.Page page = query.page(rows, directory);
     ListReply reply = Replies.page(page, root, index, query.namesOnly());
-    if (page.entries().size() < MIN_ENTRIES) {
+    if (page.entries().size() < MIN_ENTRIES || !directory.id().isLive()) {
       pages.invalidate(key);
     } else if (slot.isEmpty()) {
       pages.put(key, Optional.empty());

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
@@ -11,6 +12,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -106,7 +108,9 @@ final class OpenFileLeaseCalls {
   private FileLeaseInfo renew(
       View view, ReadHandles.VerifiedHandle opened, OpenFileTable openFiles, LeaseHolder holder) {
     Optional<Inode> file =
-        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::isAccessibleById);
+        HistoryView.of(view)
+            .get(Inode.key(opened.namespace(), opened.inode()))
+            .filter(Inode::isAccessibleById);
     boolean linked = file.filter(new PathWalk(view, holder.caller())::hasReachableLink).isPresent();
     boolean expired =
         file.isPresent() && !linked && !openFiles.isLeased(opened.namespace(), opened.inode());
@@ -162,8 +166,18 @@ final class OpenFileLeaseCalls {
   private static void requireSuperseded(View view, ReadHandles.VerifiedHandle opened, Caller caller)
       throws RejectedException {
     Optional<Inode> file =
-        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::isAccessibleById);
+        HistoryView.of(view)
+            .get(Inode.key(opened.namespace(), opened.inode()))
+            .filter(Inode::isAccessibleById);
     if (file.isEmpty()) {
+      if (!opened.inode().isLive()) {
+        throw RejectedException.stale(opened.inode());
+      }
+      // History retains the chunks of a deleted file, so its last permissions still apply.
+      Optional<Tombstone> deleted = view.get(Tombstone.key(opened.namespace(), opened.inode()));
+      if (deleted.isPresent()) {
+        Permissions.require(view, caller, deleted.get().last(), Permissions.READ);
+      }
       return;
     }
     Permissions.require(view, caller, file.get(), Permissions.READ);

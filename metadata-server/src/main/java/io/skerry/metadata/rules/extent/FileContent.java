@@ -3,8 +3,10 @@ package io.skerry.metadata.rules.extent;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.function.Consumer;
@@ -29,6 +31,10 @@ public final class FileContent {
   private static final int MAX_PAGE = 1_024;
 
   private final Overlay state;
+
+  /// Reads the extents, which may be in history if the file is the source of a clone.
+  private final StateReader source;
+
   private final Inode file;
   private final long nowNanos;
 
@@ -39,6 +45,7 @@ public final class FileContent {
 
   public FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
+    this.source = file.id().isLive() ? state : HistoryView.of(state);
     this.file = file;
     this.nowNanos = nowNanos;
   }
@@ -77,7 +84,7 @@ public final class FileContent {
     if (start >= file.size()) {
       return 0; // fast path for appends: there are no extents past end of file
     }
-    ExtentSearch search = new ExtentSearch(state, file, start, boundary);
+    ExtentSearch search = new ExtentSearch(source, file, start, boundary);
     int visited = 0;
     for (int size = MIN_PAGE; ; size = Math.min(2 * size, MAX_PAGE)) {
       for (Extent extent : search.next(size)) {
@@ -103,7 +110,7 @@ public final class FileContent {
     if (file.size() == 0) {
       return true; // an empty file has no extents
     }
-    List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
+    List<Extent> extents = source.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
     for (Extent extent : extents.subList(0, Math.min(maxExtents, extents.size()))) {
       state.delete(extent.key());
       ChunkReferences.release(state, extent.chunk(), extent.length(), nowNanos);
@@ -141,7 +148,7 @@ public final class FileContent {
 
   /// Returns the end of a prefix of `[start, end)` that is small enough to clone in one command.
   public long cloneableEnd(long start, long end) {
-    List<Extent> page = state.scan(Extent.from(file.namespace(), file.id(), start), MAX_PAGE);
+    List<Extent> page = source.scan(Extent.from(file.namespace(), file.id(), start), MAX_PAGE);
     return page.size() < MAX_PAGE ? end : Math.min(end, page.getLast().end());
   }
 
@@ -161,7 +168,7 @@ public final class FileContent {
   /// Returns all extents, or fails if there are more than one command may copy or move.
   private List<Extent> extentsWithinLimit(int alreadyMoved) throws RejectedException {
     int max = MAX_COPIED - alreadyMoved;
-    List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), max + 1);
+    List<Extent> extents = source.scan(Extent.of(file.namespace(), file.id()), max + 1);
     if (extents.size() > max) {
       throw new RejectedException(
           ErrorCode.FILE_TOO_LARGE,
@@ -174,7 +181,7 @@ public final class FileContent {
 
   public boolean hasAtMostExtents(int maxExtents) {
     return file.size() == 0
-        || state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
+        || source.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
   }
 
   private void removeRange(Extent extent, long start, long end) {

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -105,7 +106,14 @@ public final class RestorePoints {
       Overlay state, Inode file, InodeId directory, Name name, long nowNanos) {
     long generation = state.next(Counter.Kind.GENERATION, file.namespace());
     FileVersion version =
-        new FileVersion(file.namespace(), file.id(), generation, directory, name, nowNanos);
+        new FileVersion(
+            file.namespace(),
+            file.id(),
+            generation,
+            directory,
+            name,
+            nowNanos,
+            HistoryPermissions.ancestors(state.forHistory(), file, directory));
     insert(state, version);
     return version;
   }

@@ -47,6 +47,9 @@ public final class FileLocks {
       StateReader state, Caller caller, FileTarget target, Inode file, LockRequest request)
       throws RejectedException {
     boolean writes = request.exclusive() && request.owner().kind() == Lock.Kind.RANGE;
+    if (writes) {
+      Permissions.requireLive(file.id());
+    }
     boolean open =
         writes ? target.openProof().isForWrite() : target.openProof() != FileTarget.OpenProof.NONE;
     boolean allowed =

@@ -5,7 +5,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -15,8 +17,12 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /// Resolves paths, following symbolic links and checking search permission on each directory.
+///
+/// Paths may lead into `.snapshots`. There, [#resolve] and the methods that return a [Slot] fail
+/// with READ_ONLY, so a mutation needs no check of its own.
 public final class PathWalk {
   /// Maximum directory depth. Only renames could produce deeper trees, and they enforce this limit.
   public static final int MAX_DEPTH = 8_192;
@@ -27,9 +33,10 @@ public final class PathWalk {
   private final StateReader state;
   private final Caller caller;
   private int steps;
+  private @Nullable HistoryPermissions history;
 
   public PathWalk(StateReader state, Caller caller) {
-    this.state = state;
+    this.state = HistoryView.of(state);
     this.caller = caller;
   }
 
@@ -50,8 +57,15 @@ public final class PathWalk {
   /// "." or "..".
   record WalkResult(Inode directory, Optional<Name> name, Optional<Dentry> entry) {}
 
-  /// Returns the inode that the target refers to.
+  /// Returns the live inode that the target refers to.
   public Inode resolve(FileTarget target) throws RejectedException {
+    Inode found = lookUp(target);
+    Permissions.requireLive(found.id());
+    return found;
+  }
+
+  /// Like [#resolve], but the inode may be in history. Read its rows through a [HistoryView].
+  public Inode lookUp(FileTarget target) throws RejectedException {
     if (target.names().isEmpty()) {
       return start(target, state.get(Inode.key(target.namespace(), target.base())));
     }
@@ -64,7 +78,7 @@ public final class PathWalk {
   /// Resolves a file for reading. If the open proof is stale and the file is still linked, a
   /// non-owner must reopen it by path, because directory permissions may have changed.
   public Inode resolveToRead(FileTarget target) throws RejectedException {
-    Inode file = resolve(target);
+    Inode file = lookUp(target);
     if (target.openProof().isStale()
         && file.links() > 0
         && !Permissions.isOwnerOrSuperuser(caller, file)) {
@@ -77,7 +91,7 @@ public final class PathWalk {
   /// Like {@link #resolveToRead}, but accepts a stale open proof if the caller can still reach the
   /// file.
   public Inode resolveToContinueReading(FileTarget target) throws RejectedException {
-    Inode file = resolve(target);
+    Inode file = lookUp(target);
     return !target.openProof().isStale() || canStillReach(file) ? file : resolveToRead(target);
   }
 
@@ -125,7 +139,7 @@ public final class PathWalk {
 
   /// Looks up a name in an already resolved directory.
   public Slot resolveSlot(Inode directory, Name name) throws RejectedException {
-    return new Slot(directory, name, entry(directory, name));
+    return liveSlot(directory, name, entry(directory, name));
   }
 
   /// Like `resolveSlot`, but follows a trailing symbolic link if the target says so. Used to create
@@ -142,7 +156,13 @@ public final class PathWalk {
     }
     WalkResult result = walk(target, followLast);
     Name name = result.name().orElseThrow(() -> new RejectedException(emptyPathError));
-    return new Slot(result.directory(), name, result.entry());
+    return liveSlot(result.directory(), name, result.entry());
+  }
+
+  private static Slot liveSlot(Inode directory, Name name, Optional<Dentry> entry)
+      throws RejectedException {
+    Permissions.requireLive(entry.isPresent() ? entry.get().child() : directory.id());
+    return new Slot(directory, name, entry);
   }
 
   private WalkResult walk(FileTarget target, boolean followLast) throws RejectedException {
@@ -241,18 +261,35 @@ public final class PathWalk {
   Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
     steps++;
     requireSearch(directory);
-    return state.get(Dentry.key(directory.namespace(), directory.id(), name));
+    Optional<Dentry> entry = state.get(Dentry.key(directory.namespace(), directory.id(), name));
+    if (entry.isPresent() && entry.get().child().view() == InodeId.FILE_VERSION_VIEW) {
+      require(inode(entry.get()), 0); // the name bypasses the file's own path
+    }
+    return entry;
+  }
+
+  private void require(Inode inode, int bits) throws RejectedException {
+    if (inode.id().isLive()) {
+      Permissions.require(state, caller, inode, bits);
+      return;
+    }
+    if (history == null) {
+      history = new HistoryPermissions(state, caller);
+    }
+    if (!history.isAllowed(inode, bits)) {
+      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+    }
   }
 
   void requireSearch(Inode directory) throws RejectedException {
     FileTypeChecks.requireDirectory(directory);
-    Permissions.require(state, caller, directory, Permissions.EXECUTE);
+    require(directory, Permissions.EXECUTE);
   }
 
   private Inode start(FileTarget target, Optional<Inode> base) throws RejectedException {
     Inode start =
         base.filter(Inode::isAccessibleById)
-            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+            .orElseThrow(() -> RejectedException.stale(target.base()));
     boolean open = target.openProof() != FileTarget.OpenProof.NONE && !start.isDirectory();
     if (!open && !start.id().equals(InodeId.ROOT)) {
       requireReachable(start);
@@ -276,7 +313,7 @@ public final class PathWalk {
         throw invalid("Directories are nested too deeply");
       }
       current = parent(current);
-      Permissions.require(state, caller, current, Permissions.EXECUTE);
+      require(current, Permissions.EXECUTE);
     }
   }
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
@@ -30,19 +31,29 @@ public final class Permissions {
 
   private Permissions() {}
 
-  /// Returns whether the caller has all the permissions in `bits`.
+  /// Returns whether the caller has all the permissions in `bits`. For an inode in a snapshot or a
+  /// file version, [HistoryPermissions] decides.
   public static boolean isAllowed(StateReader state, Caller caller, Inode inode, int bits) {
+    return inode.id().isLive()
+        ? grants(state, caller, inode, bits)
+        : new HistoryPermissions(state, caller).isAllowed(inode, bits);
+  }
+
+  /// Checks only the inode's own mode and ACL.
+  static boolean grants(StateReader state, Caller caller, Inode inode, int bits) {
+    long acl = isOwnerOrSuperuser(caller, inode) ? 0 : inode.extras().acl();
+    return grants(caller, inode.ownership(), Acls.entries(state, inode.namespace(), acl), bits);
+  }
+
+  static boolean grants(Caller caller, Inode.Ownership ownership, List<Acl.Entry> acl, int bits) {
     if (caller.superuser()) {
       return true;
     }
-    Inode.Ownership ownership = inode.ownership();
     if (caller.uid() == ownership.uid()) {
       return (ownership.mode() >> 6 & bits) == bits;
     }
-    long acl = inode.extras().acl();
-    if (acl != 0) {
-      List<Acl.Entry> entries = Acls.entries(state, inode.namespace(), acl);
-      return AclRules.allows(caller, entries, ownership, bits);
+    if (!acl.isEmpty()) {
+      return AclRules.allows(caller, acl, ownership, bits);
     }
     int granted = caller.isInGroup(ownership.gid()) ? ownership.mode() >> 3 : ownership.mode();
     return (granted & bits) == bits;
@@ -60,11 +71,21 @@ public final class Permissions {
   /// an execute bit is set.
   public static void requireAccess(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
+    if ((bits & WRITE) != 0) {
+      requireLive(inode.id());
+    }
     boolean executable = inode.isDirectory() || (inode.ownership().mode() & ANY_EXECUTE) != 0;
     if ((bits & EXECUTE) != 0 && !executable) {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
     require(state, caller, inode, bits);
+  }
+
+  /// Fails with READ_ONLY for `.snapshots` and everything in it.
+  public static void requireLive(InodeId id) throws RejectedException {
+    if (!id.isLive()) {
+      throw new RejectedException(ErrorCode.READ_ONLY);
+    }
   }
 
   /// Returns whether the caller has at least this role. The namespace's original owner always has

@@ -19,6 +19,7 @@ import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -401,6 +402,10 @@ public final class ContentReader {
   }
 
   private SkerryException versionConflict() {
+    if (status.inode() > InodeId.MAX_NUMBER) {
+      return path.failure(
+          ErrorCode.STALE, "the snapshot or file version was deleted during the read");
+    }
     return path.failure(
         ErrorCode.VERSION_CONFLICT,
         "the file was modified by another writer during the read; open it again");

@@ -1,0 +1,201 @@
+package io.skerry.metadata.rules.permission;
+
+import io.skerry.metadata.model.AccessControl;
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.FileVersion;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.model.Tombstone;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.InodeId;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// Decides who may read snapshots and file versions. The caller needs permission both at the time
+/// of the restore point and now, so revoking access to a file also revokes access to its history.
+///
+/// Permission now means permission on the present inode and search permission along one of its
+/// present paths. A deleted inode has the permissions and location in its [Tombstone]. If a deleted
+/// ancestor has no tombstone, only the inode's owner and administrators have access.
+///
+/// An instance caches ancestors and serves one request in one namespace. Not thread-safe.
+public final class HistoryPermissions {
+  /// Bounds the ancestors that one check reads, across all hard links.
+  private static final int MAX_STEPS = 8_192;
+
+  private static final int MAX_LINKS_TRIED = 64;
+
+  /// Bounds the size of a [FileVersion], counting directories and ACL entries.
+  private static final int MAX_RECORDED_ENTRIES = 512;
+
+  private final StateReader state;
+  private final Caller caller;
+  private final Map<Long, PathAccess> paths = new TreeMap<>();
+  private int steps;
+
+  /// The present path to a directory, including the directory itself.
+  ///
+  /// @param searchable whether the caller may search every known directory
+  /// @param complete whether every directory is known
+  /// @param linked whether no directory has been deleted
+  private record PathAccess(boolean searchable, boolean complete, boolean linked) {
+    static final PathAccess EMPTY = new PathAccess(true, true, true);
+    static final PathAccess UNKNOWN = new PathAccess(true, false, false);
+  }
+
+  /// @param state the live state
+  public HistoryPermissions(StateReader state, Caller caller) {
+    this.state = state;
+    this.caller = caller;
+  }
+
+  /// Like [Permissions#isAllowed], but faster for many inodes in history. Search permission along
+  /// the path inside a snapshot is checked by path resolution.
+  ///
+  /// @param inode a live inode, or one whose ID has a view
+  public boolean isAllowed(Inode inode, int bits) {
+    InodeId id = inode.id();
+    if (id.isLive()) {
+      return Permissions.grants(state, caller, inode, bits);
+    }
+    if ((bits & Permissions.WRITE) != 0 || !grants(inode, bits)) {
+      return false;
+    }
+    return switch (id.view()) {
+      case InodeId.SNAPSHOT_DIRECTORY_VIEW -> true;
+      case InodeId.FILE_VERSION_VIEW -> {
+        StateReader live = state.forHistory();
+        yield live.get(RestorePointIndex.version(inode.namespace(), id.number()))
+            .map(entry -> (FileVersion) live.get(entry.target()).orElseThrow())
+            .filter(version -> isAllowed(version, inode, bits))
+            .isPresent();
+      }
+      default -> bits == 0 || isAllowedNow(inode.namespace(), new InodeId(id.number()), bits);
+    };
+  }
+
+  /// Returns whether the caller could reach the file with these permissions when the version was
+  /// created, and still can.
+  ///
+  /// @param then the inode at the version's generation
+  /// @param bits 0 checks only the paths
+  public boolean isAllowed(FileVersion version, Inode then, int bits) {
+    return grants(then, bits)
+        && version.ancestors().stream()
+            .allMatch(
+                it -> Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
+        && isAllowedNow(version.namespace(), version.inode(), bits);
+  }
+
+  /// Checks only the present permissions and path of an inode, which may have been deleted.
+  ///
+  /// @param id a live ID
+  /// @param bits 0 checks only the path
+  public boolean isAllowedNow(int namespace, InodeId id, int bits) {
+    return caller.superuser()
+        || present(namespace, id)
+            .filter(inode -> grants(inode, bits) && canReach(inode))
+            .isPresent();
+  }
+
+  private boolean grants(Inode inode, int bits) {
+    return Permissions.grants(state.forHistory(), caller, inode, bits);
+  }
+
+  /// Returns the inode's latest permissions and location, with no links if it was deleted.
+  private Optional<Inode> present(int namespace, InodeId id) {
+    Optional<Inode> live = state.forHistory().get(Inode.key(namespace, id));
+    if (live.isPresent() && live.get().links() > 0) {
+      return live;
+    }
+    return state
+        .forHistory()
+        .get(Tombstone.key(namespace, id))
+        .map(Tombstone::last)
+        .map(last -> live.orElse(last).withName(last.parent(), "").withLinks(0))
+        .or(() -> live);
+  }
+
+  private boolean canReach(Inode inode) {
+    if (inode.id().equals(InodeId.ROOT)) {
+      return true;
+    }
+    steps = 0;
+    int namespace = inode.namespace();
+    List<PathAccess> links = new ArrayList<>(List.of(path(namespace, inode.parent())));
+    if (!inode.isDirectory() && inode.links() > 1) {
+      for (LinkName link :
+          state.forHistory().scan(LinkName.of(namespace, inode.id()), MAX_LINKS_TRIED)) {
+        links.add(path(namespace, link.parent().value()));
+      }
+    }
+    // A link in a deleted tree counts only if the file has no other.
+    boolean linked = links.size() > MAX_LINKS_TRIED || links.stream().anyMatch(PathAccess::linked);
+    boolean owner = Permissions.isOwnerOrSuperuser(caller, inode);
+    return links.stream()
+        .anyMatch(
+            path -> path.searchable() && (path.complete() || owner) && (path.linked() || !linked));
+  }
+
+  private PathAccess path(int namespace, long directory) {
+    List<Inode> chain = new ArrayList<>();
+    long current = directory;
+    PathAccess access = paths.get(current);
+    while (access == null) {
+      Optional<Inode> found =
+          current == 0 || ++steps > MAX_STEPS
+              ? Optional.empty()
+              : present(namespace, new InodeId(current));
+      if (found.isEmpty()) {
+        access = PathAccess.UNKNOWN;
+      } else {
+        chain.add(found.get());
+        current = found.get().parent();
+        access = found.get().id().equals(InodeId.ROOT) ? PathAccess.EMPTY : paths.get(current);
+      }
+    }
+    for (Inode next : chain.reversed()) {
+      access =
+          new PathAccess(
+              access.searchable() && grants(next, Permissions.EXECUTE),
+              access.complete(),
+              access.linked() && next.links() > 0);
+      paths.put(next.id().value(), access);
+    }
+    return access;
+  }
+
+  /// Returns [FileVersion#ancestors] for a file in `directory`. If the path is unknown or too large
+  /// to record, the result admits only the file's owner.
+  public static List<AccessControl> ancestors(StateReader state, Inode file, InodeId directory) {
+    Set<AccessControl> restrictions = new LinkedHashSet<>();
+    int entries = 0;
+    long current = directory.value();
+    for (int depth = 0; depth < MAX_STEPS && current != 0; depth++) {
+      Inode ancestor = state.get(Inode.key(file.namespace(), new InodeId(current))).orElse(null);
+      if (ancestor == null) {
+        break;
+      }
+      List<Acl.Entry> acl = Acls.entries(state, file.namespace(), ancestor.extras().acl());
+      boolean open = acl.isEmpty() && (ancestor.ownership().mode() & 0111) == 0111;
+      if (!open && restrictions.add(new AccessControl(ancestor.ownership(), acl))) {
+        entries += 1 + acl.size();
+      }
+      if (entries > MAX_RECORDED_ENTRIES) {
+        break;
+      }
+      if (ancestor.id().equals(InodeId.ROOT)) {
+        return List.copyOf(restrictions);
+      }
+      current = ancestor.parent();
+    }
+    return List.of(
+        new AccessControl(new Inode.Ownership(file.ownership().uid(), 0, 0100), List.of()));
+  }
+}
