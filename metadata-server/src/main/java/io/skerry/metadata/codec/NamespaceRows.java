@@ -8,6 +8,7 @@ import io.skerry.proto.stored.RoleRow;
 import io.skerry.proto.stored.RolesRow;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
@@ -52,6 +53,11 @@ final class NamespaceRows {
         .setKeyVersion(r.keyVersion())
         .setQuotaBytes(r.quota().bytes())
         .setQuotaInodes(r.quota().inodes())
+        .setSnapshotsHourly(r.history().hourly())
+        .setSnapshotsDaily(r.history().daily())
+        .setSnapshotsWeekly(r.history().weekly())
+        .setHistoryMaxBytes(r.history().maxBytes())
+        .setHistoryMaxRows(r.history().maxRows())
         .setTrashSeconds(r.trashSeconds())
         .setCompression(r.policy().compression().number())
         .build();
@@ -87,7 +93,13 @@ final class NamespaceRows {
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),
         r.getTrashSeconds(),
         r.getLeaderSite(),
-        r.hasRoles() ? roles(r.getRoles()) : Roles.OPEN);
+        r.hasRoles() ? roles(r.getRoles()) : Roles.OPEN,
+        new HistoryPolicy(
+            r.getSnapshotsHourly(),
+            r.getSnapshotsDaily(),
+            r.getSnapshotsWeekly(),
+            r.getHistoryMaxBytes(),
+            r.getHistoryMaxRows()));
   }
 
   private static List<RoleRow> rows(SortedMap<Integer, NamespaceRole> roles) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.Arrays;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import java.util.Optional;
 /// @param trashSeconds how long deleted files can be restored; 0 disables the trash
 /// @param leaderSite preferred site for the metadata group's leader; empty for no preference
 /// @param roles access roles of users and user groups
+/// @param history the snapshot schedule and history limits
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -31,7 +33,8 @@ public record Namespace(
     Quota quota,
     long trashSeconds,
     String leaderSite,
-    Roles roles)
+    Roles roles,
+    HistoryPolicy history)
     implements Row {
 
   /// Creates a namespace without a quota or trash.
@@ -58,7 +61,8 @@ public record Namespace(
         Quota.NONE,
         0,
         "",
-        Roles.OPEN);
+        Roles.OPEN,
+        HistoryPolicy.NONE);
   }
 
   /// The storage policy for file data.
@@ -174,6 +178,12 @@ public record Namespace(
     return copy.build();
   }
 
+  public Namespace withHistory(HistoryPolicy changed) {
+    Copy copy = new Copy();
+    copy.history = changed;
+    return copy.build();
+  }
+
   public Namespace withRoles(Roles changed) {
     Copy copy = new Copy();
     copy.roles = changed;
@@ -230,6 +240,7 @@ public record Namespace(
         && trashSeconds == n.trashSeconds
         && leaderSite.equals(n.leaderSite)
         && roles.equals(n.roles)
+        && history.equals(n.history)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -252,6 +263,7 @@ public record Namespace(
     long trashSeconds = trashSeconds();
     String leaderSite = leaderSite();
     Roles roles = roles();
+    HistoryPolicy history = history();
 
     Namespace build() {
       return new Namespace(
@@ -267,7 +279,8 @@ public record Namespace(
           quota,
           trashSeconds,
           leaderSite,
-          roles);
+          roles,
+          history);
     }
   }
 }

@@ -63,6 +63,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
@@ -269,7 +270,8 @@ public final class SampleRows {
               new Namespace.Quota(1L << 41, 5_000_000),
               86_400,
               "",
-              Roles.OPEN),
+              Roles.OPEN,
+              new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000)),
           new Node(
               4,
               "s4",
@@ -359,7 +361,7 @@ public final class SampleRows {
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
           new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44),
-          new FileVersion(3, new InodeId(17), 6, new InodeId(44), new Name("a"), 7),
+          new FileVersion(3, new InodeId(17), 6, new InodeId(44), new Name("a"), 7, List.of()),
           new RestorePointIndex(RestorePointIndex.snapshotView(3, 2), Snapshot.key(3, 5)),
           new DeletedRestorePoint(3, 4),
           new HistoryRow(INODE.key(), 5, Optional.of(INODE)),

@@ -2,6 +2,7 @@ package io.skerry.client.admin;
 
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
@@ -26,6 +27,9 @@ import java.util.Optional;
 ///   set only in listings
 /// @param sites site constraint for replicas
 /// @param roles roles by grantee: `everybody`, `user:NAME` or `group:NAME`
+/// @param history the snapshot schedule and history limits
+/// @param historyBytes data that only snapshots and file versions use; set only in listings
+/// @param historyRows metadata rows kept for snapshots and file versions; set only in listings
 public record NamespaceStatus(
     int id,
     String name,
@@ -49,4 +53,7 @@ public record NamespaceStatus(
     long erasureCodedBytes,
     long transcodeBytes,
     SiteReplicas sites,
-    Map<String, NamespaceRole> roles) {}
+    Map<String, NamespaceRole> roles,
+    HistoryPolicy history,
+    long historyBytes,
+    long historyRows) {}

@@ -19,6 +19,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,9 @@ public record UpdateNamespace(
 
   /// Larger inline files would delay other entries in the Raft log.
   private static final int MAX_INLINE_BYTES = 64 << 10;
+
+  /// Leaves room for manual snapshots below the limit of a namespace.
+  private static final int MAX_SCHEDULED_SNAPSHOTS = 1_000;
 
   /// A smaller group cannot survive the loss of a voter.
   private static final int MIN_VOTERS = 3;
@@ -89,7 +93,28 @@ public record UpdateNamespace(
             validInlineThreshold(update.inlineThreshold().orElse(policy.inlineBytes())))
         .withCompression(update.compression().orElse(policy.compression()))
         .withErasureRule(erasureCoding(policy))
+        .withHistory(history(namespace.history()))
         .withLeaderSite(update.leaderSite().orElse(namespace.leaderSite()));
+  }
+
+  private HistoryPolicy history(HistoryPolicy current) throws RejectedException {
+    HistoryPolicy next =
+        new HistoryPolicy(
+            update.snapshotsHourly().orElse(current.hourly()),
+            update.snapshotsDaily().orElse(current.daily()),
+            update.snapshotsWeekly().orElse(current.weekly()),
+            update.historyMaxBytes().orElse(current.maxBytes()),
+            update.historyMaxRows().orElse(current.maxRows()));
+    if (next.hourly() < 0
+        || next.daily() < 0
+        || next.weekly() < 0
+        || (long) next.hourly() + next.daily() + next.weekly() > MAX_SCHEDULED_SNAPSHOTS) {
+      throw invalid("A schedule can keep 0 to " + MAX_SCHEDULED_SNAPSHOTS + " snapshots in total");
+    }
+    if (next.maxBytes() < 0 || next.maxRows() < 0) {
+      throw invalid("A history limit must not be negative");
+    }
+    return next;
   }
 
   static int validInlineThreshold(int bytes) throws RejectedException {

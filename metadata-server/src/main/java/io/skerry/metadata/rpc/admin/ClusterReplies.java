@@ -178,6 +178,11 @@ final class ClusterReplies {
         .addAllSites(namespace.policy().sites().replicaSites())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
+        .setSnapshotsHourly(namespace.history().hourly())
+        .setSnapshotsDaily(namespace.history().daily())
+        .setSnapshotsWeekly(namespace.history().weekly())
+        .setHistoryMaxBytes(namespace.history().maxBytes())
+        .setHistoryMaxRows(namespace.history().maxRows())
         .setTrashSeconds(namespace.trashSeconds())
         .setCompression(namespace.policy().compression().number())
         .build();

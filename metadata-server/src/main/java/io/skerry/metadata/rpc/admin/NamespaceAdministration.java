@@ -149,6 +149,11 @@ final class NamespaceAdministration {
         field(patch.hasTrashSeconds(), Duration.ofSeconds(patch.getTrashSeconds())),
         field(patch.hasQuotaBytes(), patch.getQuotaBytes()),
         field(patch.hasQuotaInodes(), patch.getQuotaInodes()),
+        field(patch.hasSnapshotsHourly(), patch.getSnapshotsHourly()),
+        field(patch.hasSnapshotsDaily(), patch.getSnapshotsDaily()),
+        field(patch.hasSnapshotsWeekly(), patch.getSnapshotsWeekly()),
+        field(patch.hasHistoryMaxBytes(), patch.getHistoryMaxBytes()),
+        field(patch.hasHistoryMaxRows(), patch.getHistoryMaxRows()),
         field(patch.hasLeaderSite(), patch.getLeaderSite()),
         field(patch.hasVoters(), patch.getVoters().getNamesList()),
         patch.hasErasureCoding() && patch.getErasureCoding().isEmpty());

@@ -17,6 +17,11 @@ public record NamespaceUpdate(
     Optional<Duration> trash,
     Optional<Long> quotaBytes,
     Optional<Long> quotaInodes,
+    Optional<Integer> snapshotsHourly,
+    Optional<Integer> snapshotsDaily,
+    Optional<Integer> snapshotsWeekly,
+    Optional<Long> historyMaxBytes,
+    Optional<Long> historyMaxRows,
     Optional<String> leaderSite,
     Optional<List<String>> voters,
     boolean disableErasureCoding) {
@@ -48,6 +53,11 @@ public record NamespaceUpdate(
     private Optional<Duration> trash = Optional.empty();
     private Optional<Long> quotaBytes = Optional.empty();
     private Optional<Long> quotaInodes = Optional.empty();
+    private Optional<Integer> snapshotsHourly = Optional.empty();
+    private Optional<Integer> snapshotsDaily = Optional.empty();
+    private Optional<Integer> snapshotsWeekly = Optional.empty();
+    private Optional<Long> historyMaxBytes = Optional.empty();
+    private Optional<Long> historyMaxRows = Optional.empty();
     private Optional<String> leaderSite = Optional.empty();
     private Optional<List<String>> voters = Optional.empty();
     private boolean disableErasureCoding;
@@ -125,6 +135,36 @@ public record NamespaceUpdate(
       return this;
     }
 
+    /// Sets how many hourly snapshots the servers keep; older ones are deleted. 0 keeps none.
+    public Builder snapshotsHourly(int value) {
+      snapshotsHourly = Optional.of(value);
+      return this;
+    }
+
+    /// Sets how many daily snapshots the servers keep; older ones are deleted. 0 keeps none.
+    public Builder snapshotsDaily(int value) {
+      snapshotsDaily = Optional.of(value);
+      return this;
+    }
+
+    /// Sets how many weekly snapshots the servers keep; older ones are deleted. 0 keeps none.
+    public Builder snapshotsWeekly(int value) {
+      snapshotsWeekly = Optional.of(value);
+      return this;
+    }
+
+    /// Limits the bytes that only snapshots and file versions use; 0 removes the limit.
+    public Builder historyMaxBytes(long value) {
+      historyMaxBytes = Optional.of(value);
+      return this;
+    }
+
+    /// Limits the number of history rows; 0 removes the limit.
+    public Builder historyMaxRows(long value) {
+      historyMaxRows = Optional.of(value);
+      return this;
+    }
+
     /// Sets the preferred site of the metadata leader, which must have a voter; an empty string
     /// removes the preference.
     public Builder leaderSite(String value) {
@@ -151,6 +191,11 @@ public record NamespaceUpdate(
           trash,
           quotaBytes,
           quotaInodes,
+          snapshotsHourly,
+          snapshotsDaily,
+          snapshotsWeekly,
+          historyMaxBytes,
+          historyMaxRows,
           leaderSite,
           voters,
           disableErasureCoding);

@@ -98,6 +98,37 @@ public enum NamespaceSetting {
       "Limit on the number of files, directories and links.",
       (update, text) -> update.quotaInodes(Quantity.parseLimit(text)),
       it -> it.quotaInodes() == 0 ? "none" : Long.toString(it.quotaInodes())),
+  SNAPSHOTS_HOURLY(
+      "snapshots-hourly",
+      "N",
+      "Take a snapshot every hour and keep the newest N; 0 keeps none.",
+      (update, text) -> update.snapshotsHourly(snapshotCount(text)),
+      it -> Integer.toString(it.history().hourly())),
+  SNAPSHOTS_DAILY(
+      "snapshots-daily",
+      "N",
+      "Take a snapshot every day at 00:00 UTC and keep the newest N; 0 keeps none.",
+      (update, text) -> update.snapshotsDaily(snapshotCount(text)),
+      it -> Integer.toString(it.history().daily())),
+  SNAPSHOTS_WEEKLY(
+      "snapshots-weekly",
+      "N",
+      "Take a snapshot every Monday at 00:00 UTC and keep the newest N; 0 keeps none.",
+      (update, text) -> update.snapshotsWeekly(snapshotCount(text)),
+      it -> Integer.toString(it.history().weekly())),
+  HISTORY_BYTES(
+      "history-bytes",
+      "SIZE|none",
+      "Limit on data that only snapshots and file versions use. Above it, the oldest versions"
+          + " are deleted and new snapshots are refused.",
+      (update, text) -> update.historyMaxBytes(Quantity.parseLimit(text)),
+      it -> it.history().maxBytes() == 0 ? "none" : exactSize(it.history().maxBytes())),
+  HISTORY_ROWS(
+      "history-rows",
+      "N|none",
+      "Like history-bytes, for the metadata rows kept for snapshots and file versions.",
+      (update, text) -> update.historyMaxRows(Quantity.parseLimit(text)),
+      it -> it.history().maxRows() == 0 ? "none" : Long.toString(it.history().maxRows())),
   LEADER_SITE(
       "leader-site",
       "SITE|none",
@@ -183,6 +214,13 @@ public enum NamespaceSetting {
   private static int count(String text) {
     if (!text.matches("[1-9][0-9]{0,8}")) {
       throw invalid("replica count", text);
+    }
+    return Integer.parseInt(text);
+  }
+
+  private static int snapshotCount(String text) {
+    if (!text.matches("[0-9]{1,9}")) {
+      throw invalid("snapshot count", text);
     }
     return Integer.parseInt(text);
   }

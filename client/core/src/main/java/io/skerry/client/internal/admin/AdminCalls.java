@@ -168,6 +168,11 @@ public final class AdminCalls implements ClusterAdmin {
     update.trash().ifPresent(it -> patch.setTrashSeconds(it.toSeconds()));
     update.quotaBytes().ifPresent(patch::setQuotaBytes);
     update.quotaInodes().ifPresent(patch::setQuotaInodes);
+    update.snapshotsHourly().ifPresent(patch::setSnapshotsHourly);
+    update.snapshotsDaily().ifPresent(patch::setSnapshotsDaily);
+    update.snapshotsWeekly().ifPresent(patch::setSnapshotsWeekly);
+    update.historyMaxBytes().ifPresent(patch::setHistoryMaxBytes);
+    update.historyMaxRows().ifPresent(patch::setHistoryMaxRows);
     update.leaderSite().ifPresent(patch::setLeaderSite);
     update.voters().ifPresent(it -> patch.setVoters(NameList.newBuilder().addAllNames(it)));
     return patch.build();

@@ -23,6 +23,7 @@ import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
@@ -125,7 +126,15 @@ final class ClusterMapper {
         namespace.getErasureCodedBytes(),
         namespace.getPendingTranscodeBytes(),
         new SiteReplicas(namespace.getSitesList()),
-        roles(namespace));
+        roles(namespace),
+        new HistoryPolicy(
+            namespace.getSnapshotsHourly(),
+            namespace.getSnapshotsDaily(),
+            namespace.getSnapshotsWeekly(),
+            namespace.getHistoryMaxBytes(),
+            namespace.getHistoryMaxRows()),
+        namespace.getHistoryBytes(),
+        namespace.getHistoryRows());
   }
 
   private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {
