@@ -1,6 +1,7 @@
 package io.skerry.client;
 
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -64,7 +65,7 @@ public record FileStatus(
   /// Returns the ID of this file's data: the inode number, `-` and the data version. The ID is
   /// unique in the namespace and is the same in a snapshot or file version that holds this data.
   public String versionId() {
-    return (inode & ((1L << 42) - 1)) + "-" + version;
+    return (inode == 0 ? 0 : new InodeId(inode).number()) + "-" + version;
   }
 
   public boolean isDirectory() {

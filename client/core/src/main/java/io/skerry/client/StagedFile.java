@@ -1,9 +1,9 @@
 package io.skerry.client;
 
-import java.time.Instant;
-import java.util.Optional;
 import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
+import java.time.Instant;
+import java.util.Optional;
 
 /// A file that is written sequentially and receives its name only when it is complete. Until then
 /// it is private to its creator and absent from listings and change feeds, but counts in quotas.
@@ -23,8 +23,11 @@ public interface StagedFile extends Closeable {
   /// Appends a hole of `bytes` bytes, which reads as zeros and takes no space.
   void skip(long bytes) throws SkerryException;
 
-  /// Appends a range of another file, including its holes, without copying data.
+  /// Appends a range of another file, including its holes, without copying data. Ranges are sent in
+  /// batches, so the source must stay unchanged until the next checkpoint, and a later call may
+  /// report the error. Readers of the result can decrypt all of each chunk that the range touches.
   ///
+  /// @param source a path; use [FileSystem#ifDataUnchanged] to also detect a replaced inode
   /// @param version the [FileStatus#version] that the source must have
   /// @param offset byte offset in the source
   /// @param length length in bytes; the range must lie within the source
@@ -39,8 +42,10 @@ public interface StagedFile extends Closeable {
   /// or the attributes are rejected, the file stays staged and the call may be repeated.
   ///
   /// @param replace whether to replace a non-directory, as a rename does; a link is not followed
+  /// @return the status, whose version is that of the published data
   /// @throws SkerryException ALREADY_EXISTS; IS_A_DIRECTORY; PERMISSION_DENIED; NOT_FOUND or STALE
-  ///   if the path no longer leads to the same directory
+  ///   if the path no longer leads to the same directory; VERSION_CONFLICT if the path is
+  ///   conditional and its entry has changed
   FileStatus publish(EntryAttributes attributes, boolean replace) throws SkerryException;
 
   /// Like [#replace(FileStatus, Optional)], with the current time as the modification time.
@@ -53,9 +58,9 @@ public interface StagedFile extends Closeable {
   /// setgid are cleared as by any write. Requires write permission on the file, not its directory.
   /// If the call is rejected, the file stays staged and the call may be repeated.
   ///
-  /// Writers that have the file open fail with STALE when they next commit data, so that two
-  /// contents never mix. If the old and new data have more than 20,000 extents together, the file
-  /// gets a new inode ID.
+  /// Writers that have the file open fail when they next commit data, so that two contents never
+  /// mix. If the old and new data have more than 20,000 extents together, the file gets a new inode
+  /// ID and keeps everything else.
   ///
   /// @param expected the inode and data version that the staged path must still refer to; a final
   ///   symbolic link is not followed

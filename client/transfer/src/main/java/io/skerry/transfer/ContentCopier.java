@@ -13,7 +13,7 @@ import java.util.function.BooleanSupplier;
 /// Copies and compares the data of regular files. Thread-safe.
 ///
 /// @param stopped polled between reads; when it is true, methods throw [CancellationException]
-record ContentCopier(TransferListener listener, BooleanSupplier stopped) {
+public record ContentCopier(TransferListener listener, BooleanSupplier stopped) {
   private static final int BUFFER_BYTES = 1 << 20;
   private static final int MAX_SMALL_BYTES = 1 << 20;
 
@@ -31,7 +31,7 @@ record ContentCopier(TransferListener listener, BooleanSupplier stopped) {
   }
 
   /// Copies data and holes from the current position of `target` on.
-  void copy(Content source, PendingFile target) throws IOException {
+  public void copy(Content source, PendingFile target) throws IOException {
     long size = source.entry().size();
     long position = target.position();
     listener.advanced(position, false);

@@ -6,14 +6,16 @@ import io.skerry.metadata.model.StagedInode;
 import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.util.OptionalLong;
 
 /// Converts the rows of staged files to and from protobuf.
 final class StagedRows {
   private StagedRows() {}
 
   static MessageLite message(StagedInode r) {
-    return StagedInodeRow.newBuilder()
-        .setNamespace(r.namespace())
+    StagedInodeRow.Builder row = StagedInodeRow.newBuilder();
+    r.checkpoint().ifPresent(row::setCheckpoint);
+    return row.setNamespace(r.namespace())
         .setDirectory(r.destination().directory().value())
         .setUid(r.destination().uid())
         .setName(r.destination().name().value())
@@ -33,6 +35,7 @@ final class StagedRows {
         r.getTag(),
         r.getSession(),
         r.getFirstVersion(),
-        r.getSuperseded());
+        r.getSuperseded(),
+        r.hasCheckpoint() ? OptionalLong.of(r.getCheckpoint()) : OptionalLong.empty());
   }
 }

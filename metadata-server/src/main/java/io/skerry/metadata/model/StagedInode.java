@@ -2,6 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.util.OptionalLong;
 
 /// An unlinked file that is being written and will be published under a name (ADR 0033).
 ///
@@ -9,13 +10,16 @@ import io.skerry.proto.types.Name;
 /// @param session the session of the latest writer
 /// @param firstVersion the data version at which the latest writer started
 /// @param superseded whether a later attempt has the same destination
+/// @param checkpoint the length of the prefix that is known to be complete; empty for the whole
+///   file. Data and cloned ranges arrive in separate requests, so the rest may have gaps.
 public record StagedInode(
     Destination destination,
     InodeId inode,
     String tag,
     long session,
     long firstVersion,
-    boolean superseded)
+    boolean superseded,
+    OptionalLong checkpoint)
     implements Row {
   /// A name that one user intends to create. The directory may no longer exist.
   public record Destination(int namespace, InodeId directory, int uid, Name name) {
@@ -55,6 +59,10 @@ public record StagedInode(
   }
 
   public StagedInode asSuperseded() {
-    return new StagedInode(destination, inode, tag, session, firstVersion, true);
+    return new StagedInode(destination, inode, tag, session, firstVersion, true, checkpoint);
+  }
+
+  public StagedInode withCheckpoint(OptionalLong length) {
+    return new StagedInode(destination, inode, tag, session, firstVersion, superseded, length);
   }
 }

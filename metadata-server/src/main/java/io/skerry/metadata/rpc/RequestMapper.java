@@ -6,8 +6,10 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.PreconditionInfo;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -19,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Validates protobuf request fields and converts them to domain types. Invalid input throws
 /// [RpcException].
@@ -53,13 +56,24 @@ public final class RequestMapper {
       }
     }
     FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
-    if (file.getExpectedInode() == 0 && file.getExpectedParent() == 0) {
+    if (file.getExpectedInode() == 0 && file.getExpectedParent() == 0 && !file.hasPrecondition()) {
       return target;
     }
     if (names.isEmpty()) {
       throw RpcException.invalid("an expected inode requires a non-empty path");
     }
-    return target.expecting(expected(file.getExpectedInode()), expected(file.getExpectedParent()));
+    FileTarget pinned =
+        target.expecting(expected(file.getExpectedInode()), expected(file.getExpectedParent()));
+    return file.hasPrecondition() ? pinned.onlyIf(precondition(file.getPrecondition())) : pinned;
+  }
+
+  public static Precondition precondition(PreconditionInfo condition) {
+    return new Precondition(
+        inode(condition.getInode()),
+        condition.getVersion(),
+        condition.hasCtimeNanos()
+            ? OptionalLong.of(condition.getCtimeNanos())
+            : OptionalLong.empty());
   }
 
   private static Optional<InodeId> expected(long id) {

@@ -268,7 +268,7 @@ public final class Overlay implements StateReader {
   }
 
   /// Inode IDs are sequential, so comparing with the counter avoids looking up a nonexistent row.
-  private boolean isNew(Inode inode) {
+  public boolean isNew(Inode inode) {
     return base.get(Counter.key(Counter.Kind.INODE, inode.namespace()))
         .filter(counter -> counter.value() < inode.id().value())
         .isPresent();

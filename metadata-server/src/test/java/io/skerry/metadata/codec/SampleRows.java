@@ -72,6 +72,7 @@ import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Sample rows of every type, with boundary values.
 public final class SampleRows {
@@ -376,7 +377,8 @@ public final class SampleRows {
               "tag",
               77,
               2,
-              true),
+              true,
+              OptionalLong.of(5)),
           LOCK,
           new LockFence(77, 9, 3, new InodeId(17), 2));
 

@@ -237,7 +237,7 @@ final class ModelTree {
         ModelRules.owns(c.caller(), node) || sessions.hasWriteHandle(c.session(), node.id);
     ModelRules.check(writer, PERMISSION_DENIED);
     ModelRules.check(c.ifVersion() == 0 || c.ifVersion() == node.version, VERSION_CONFLICT);
-    ModelRules.check(c.chunks().isEmpty() || c.fileKey() == node.key, INVALID_ARGUMENT);
+    ModelRules.check(c.chunks().isEmpty() || c.fileKey() == node.key, ErrorCode.VERSION_CONFLICT);
     boolean replace = c.writeMode() == CommitFile.WriteMode.REPLACE;
     long base = c.writeMode() == CommitFile.WriteMode.APPEND ? node.bytes.length : 0;
     sessions.checkChunks(

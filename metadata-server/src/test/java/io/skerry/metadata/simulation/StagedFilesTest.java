@@ -17,21 +17,29 @@ import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
+import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
+import io.skerry.metadata.command.fs.SetExactAttributes;
 import io.skerry.metadata.command.gc.ExpireStagedFile;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.session.EndSession;
+import io.skerry.metadata.command.staging.CheckpointStagedFile;
 import io.skerry.metadata.command.staging.DiscardStagedFile;
 import io.skerry.metadata.command.staging.ExtendStagedFile;
 import io.skerry.metadata.command.staging.PublishStagedFile;
+import io.skerry.metadata.command.staging.ReplaceWithStagedFile;
 import io.skerry.metadata.command.staging.StageFile;
 import io.skerry.metadata.command.staging.StagedTarget;
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
@@ -41,7 +49,10 @@ import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -106,17 +117,15 @@ class StagedFilesTest {
     }
 
     Outcome skip(int bytes) {
-      return grow(
-          bytes,
-          new ExtendStagedFile(fixture.tick(), caller, target, size + bytes, Optional.empty()));
+      return grow(bytes, new CheckpointStagedFile(fixture.tick(), target, size + bytes));
     }
 
     Outcome append(String source) {
       Inode file = fixture.stat(source);
-      var range = new ExtendStagedFile.Source(at(source), 0, file.version(), 0, file.size());
+      var from = new ExtendStagedFile.Source(at(source), 0, file.version());
+      var range = new ExtendStagedFile.Range(size, 0, file.size());
       return grow(
-          file.size(),
-          new ExtendStagedFile(fixture.tick(), caller, target, size, Optional.of(range)));
+          file.size(), new ExtendStagedFile(fixture.tick(), caller, target, from, List.of(range)));
     }
 
     Outcome grow(long bytes, Command command) {
@@ -136,6 +145,21 @@ class StagedFilesTest {
       if (outcome instanceof Outcome.Done) {
         assertEquals(size, fixture.stat(path).size());
         assertEquals(target.inode(), fixture.stat(path).id());
+      }
+      return outcome;
+    }
+
+    Outcome replace(Inode expected, OptionalLong mtime) {
+      var condition = new Precondition(expected.id(), expected.version(), OptionalLong.empty());
+      return submit(
+          new ReplaceWithStagedFile(fixture.tick(), caller, target, at(path), condition, mtime));
+    }
+
+    Outcome replace() {
+      Outcome outcome =
+          replace(fixture.stat(fixture.exists(path) ? path : "d"), OptionalLong.empty());
+      if (outcome instanceof Outcome.Done) {
+        assertEquals(size, fixture.stat(path).size());
       }
       return outcome;
     }
@@ -269,6 +293,98 @@ class StagedFilesTest {
     assertFalse(abandoned.isStaged());
   }
 
+  @Test
+  void resumesBeforeRangesThatNoCheckpointCovers() {
+    createFragmented("d/source", 5);
+    Upload first = new Upload(ALICE, "d/f", "t", true);
+    done(first.write(10));
+    done(first.append("d/source"));
+    done(first.write(10));
+    Upload second = new Upload(ALICE, "d/f", "t", true);
+    assertEquals(10, second.size);
+    done(second.append("d/source"));
+    done(second.skip(0));
+    done(second.write(1));
+    assertEquals(16, new Upload(ALICE, "d/f", "t", true).size);
+    assertTrue(fixture.stat("d/source").extras().keyExposed());
+  }
+
+  /// Creates a file of one-byte extents that everybody may write.
+  private void createFragmented(String path, int extents) {
+    Inode file = fixture.createFile(ALICE, path, 0666);
+    long session = fixture.openSession(ALICE);
+    for (int start = 0; start < extents; start += 2_000) {
+      int count = Math.min(2_000, extents - start);
+      List<NewChunk.ExtentMapping> mappings = new ArrayList<>();
+      for (int i = 1; i < count; i++) {
+        mappings.add(new NewChunk.ExtentMapping(i, (long) start + i));
+      }
+      ChunkId id = fixture.allocateChunks(ALICE, session, 1).getFirst();
+      NewChunk chunk = fixture.writtenChunk(session, id, start, count, 3).withMappings(mappings);
+      fixture.runOk(fixture.commit(ALICE, session, file, chunk));
+    }
+  }
+
+  private static ExactAttributes setuidWithAclAndXattr() {
+    return new ExactAttributes(
+        04660,
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Map.of("user.a", new byte[1]),
+        List.of(
+            new Acl.Entry(Acl.Tag.OWNER, 0, 6),
+            new Acl.Entry(Acl.Tag.USER, BOB.uid(), 6),
+            new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 0),
+            new Acl.Entry(Acl.Tag.MASK, 0, 6),
+            new Acl.Entry(Acl.Tag.OTHER, 0, 0)),
+        List.of());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, ReplaceWithStagedFile.MAX_EXTENTS - 1, ReplaceWithStagedFile.MAX_EXTENTS})
+  void replacementKeepsAttributesAndLinksAndFencesWriters(int extents) {
+    fixture.mkdir(ALICE, "ro", 0755);
+    fixture.runOk(new SetDirectoryQuota(ADMIN, at("ro"), new Namespace.Quota(100_000, 0)));
+    createFragmented("ro/f", extents);
+    fixture.runOk(
+        new SetExactAttributes(fixture.tick(), ALICE, at("ro/f"), setuidWithAclAndXattr()));
+    fixture.runOk(new MakeLink(fixture.tick(), ALICE, at("ro/f"), at("ro/link")));
+    Inode before = fixture.stat("ro/f");
+    Upload upload = new Upload(BOB, "ro/link", "", false);
+    done(upload.write(7));
+    done(upload.replace());
+
+    Inode after = fixture.stat("ro/f");
+    boolean inPlace = extents < ReplaceWithStagedFile.MAX_EXTENTS;
+    assertEquals(after, fixture.stat("ro/link"));
+    assertEquals(inPlace ? before.id() : upload.target.inode(), after.id());
+    assertEquals(new Inode.Ownership(ALICE.uid(), ALICE.gid(), 0660), after.ownership());
+    assertEquals(before.extras().acl(), after.extras().acl());
+    assertTrue(
+        fixture.store().get(ExtendedAttribute.key(NAMESPACE, after.id(), "user.a")).isPresent());
+    long session = fixture.openSession(ALICE);
+    ChunkId id = fixture.allocateChunks(ALICE, session, 1).getFirst();
+    fixture.assertRejected(
+        inPlace ? ErrorCode.VERSION_CONFLICT : ErrorCode.STALE,
+        fixture.commit(ALICE, session, before, fixture.writtenChunk(session, id, 0, 1, 3)));
+  }
+
+  @Test
+  void replacementChecksPermissionsAtTheCommit() {
+    fixture.mkdir(ALICE, "ro", 0755);
+    Inode file = fixture.createFile(ALICE, "ro/f", 0666);
+    Upload upload = new Upload(BOB, "ro/f", "", false);
+    assertFails(ErrorCode.PERMISSION_DENIED, upload.publish());
+    assertFails(ErrorCode.NOT_PERMITTED, upload.replace(file, OptionalLong.of(5)));
+    fixture.runOk(
+        new SetExactAttributes(fixture.tick(), ALICE, at("ro/f"), ExactAttributes.ofMode(0644)));
+    assertFails(ErrorCode.PERMISSION_DENIED, upload.replace());
+    done(new Upload(ALICE, "ro/f", "", false).replace(file, OptionalLong.of(5)));
+    assertEquals(5, fixture.stat("ro/f").times().mtimeNanos());
+  }
+
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void randomUploadsPreserveInvariantsAndTheFeed(long seed) {
@@ -279,7 +395,7 @@ class StagedFilesTest {
     for (int step = 0; step < 300; step++) {
       Upload upload = uploads.reversed().get(random.nextInt(Math.min(4, uploads.size())));
       String path = (random.nextBoolean() ? "d/" : "q/") + random.nextInt(2);
-      switch (random.nextInt(12)) {
+      switch (random.nextInt(14)) {
         case 0, 1, 2 ->
             uploads.add(
                 new Upload(
@@ -293,6 +409,7 @@ class StagedFilesTest {
         case 6 -> upload.close();
         case 7 -> upload.submit(new DiscardStagedFile(fixture.tick(), upload.target));
         case 8 -> expire(0);
+        case 9, 10 -> upload.replace();
         default -> upload.write(1 + random.nextInt(400));
       }
       mirror.step(fixture.store());

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -124,6 +125,49 @@ class TransferCommandsTest {
     assertEquals(0, reader.waitFor());
     assertEquals("payload", shell("test -p pipe; test -L link; cat out"));
     assertEquals("payload", skerry("get @/f -"));
+  }
+
+  @Test
+  void ifVersionReplacesOnlyThatVersion() throws Exception {
+    shell("echo one >one; echo two >two; chmod 640 one");
+    skerry("put one @/f");
+    skerry("ln @/f @/link");
+    String first = skerry("stat -c %V @/f");
+    skerry("put --dry-run --if-version " + first + " two @/f");
+    String json = skerry("put --json --if-version " + first + " two @/f");
+    String second = skerry("stat -c %V @/link");
+    assertTrue(json.contains("\"versionId\":\"" + second + '"'), json);
+    assertFails("current version is " + second, "put -f --if-version " + first + " one @/f");
+    assertFails("No such file", "put --if-version " + second + " one @/absent");
+    assertFails("not a regular file", "put --if-version " + second + " . @/f");
+    assertEquals(2, cli.run(List.of("put", "--if-version", second, "one", "two", root)).exitCode());
+    assertEquals("two", skerry("cat @/link"));
+    assertEquals(
+        skerry("put -q --if-version " + second + " one @/f") + ":640", skerry("stat -c %V:%a @/f"));
+  }
+
+  @Test
+  void changeDuringAnUploadFailsIfVersionButNotForce() throws Exception {
+    shell("echo one >one; mkfifo pipe");
+    skerry("put one @/f");
+    String id = skerry("stat -c %V @/f");
+    uploadDuringChange(
+        () -> assertFails("version conflict", "put --if-version " + id + " pipe @/f"));
+    assertEquals("one", skerry("cat @/f"));
+    uploadDuringChange(() -> skerry("put -f pipe @/f"));
+    assertEquals("piped", skerry("cat @/link"));
+  }
+
+  private void uploadDuringChange(Runnable put) throws Exception {
+    CompletableFuture<Void> upload = CompletableFuture.runAsync(put);
+    // Opening the pipe blocks until the command has checked the target and starts to read.
+    try (var pipe = Files.newOutputStream(home.resolve("pipe"))) {
+      skerry("rm -f @/f @/link");
+      skerry("put one @/f");
+      skerry("ln @/f @/link");
+      pipe.write("piped".getBytes(UTF_8));
+    }
+    upload.get();
   }
 
   @Test

@@ -29,7 +29,8 @@ public final class StatCommand extends PathCommand {
       description =
           "Output format: %%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u"
               + " uid, %%g gid, %%F type, %%h links, %%i inode, %%X %%Y %%Z atime, mtime and ctime"
-              + " in seconds since the epoch, %%b allocated blocks, %%B bytes per block.")
+              + " in seconds since the epoch, %%b allocated blocks, %%B bytes per block,"
+              + " %%V version ID.")
   private Optional<String> format = Optional.empty();
 
   @Option(
@@ -72,10 +73,10 @@ public final class StatCommand extends PathCommand {
     printLine(
         String.format(
             Locale.ROOT,
-            " Inode: %-15d Links: %d  Version: %d",
+            " Inode: %-15d Links: %d  Version: %s",
             status.inode(),
             status.links(),
-            status.version()));
+            status.versionId()));
     printLine(
         String.format(
             Locale.ROOT,
@@ -120,6 +121,7 @@ public final class StatCommand extends PathCommand {
       case 'F' -> ModeText.typeName(status);
       case 'h' -> Integer.toString(status.links());
       case 'i' -> Long.toString(status.inode());
+      case 'V' -> status.versionId();
       case 'X' -> Long.toString(status.atime().getEpochSecond());
       case 'Y' -> Long.toString(status.mtime().getEpochSecond());
       case 'Z' -> Long.toString(status.ctime().getEpochSecond());

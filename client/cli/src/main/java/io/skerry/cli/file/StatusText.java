@@ -40,6 +40,7 @@ final class StatusText {
         "mtime", status.mtime(),
         "ctime", status.ctime(),
         "version", status.version(),
+        "versionId", status.versionId(),
         "inode", status.inode(),
         "linkTarget", status.linkTarget());
   }

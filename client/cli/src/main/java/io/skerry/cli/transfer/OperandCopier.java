@@ -6,8 +6,10 @@ import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.transfer.ContentCopier;
 import io.skerry.transfer.PathFilter;
 import io.skerry.transfer.Transfer;
+import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.FileId;
 import io.skerry.transfer.store.Location;
@@ -21,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 
 /// Decides where each source operand goes, by the rules of GNU cp, and starts its copy.
 final class OperandCopier {
@@ -109,6 +112,8 @@ final class OperandCopier {
       if (!transfer.isStopped()) {
         step.run();
       }
+    } catch (CancellationException e) {
+      return false;
     } catch (IOException | CommandException e) {
       report.failed(e);
       if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {
@@ -131,6 +136,8 @@ final class OperandCopier {
     }
     if (source.isSpecial() && !options.recursive) {
       uploadStream(operand, source.id());
+    } else if (options.ifVersion.isPresent()) {
+      replaceData(source, followTarget(fileLocation(operand)));
     } else if (source.isDirectory()) {
       copyDirectory(operand, source);
     } else if (claimName(operand, source.id(), false)) {
@@ -201,6 +208,18 @@ final class OperandCopier {
     }
     if (claimName(operand, id, false)) {
       streams.upload(operand, to.store(), followTarget(fileLocation(operand)));
+    }
+  }
+
+  private void replaceData(Entry source, Location location) throws IOException {
+    if (!source.isRegular()) {
+      throw CommandException.of(source.path() + ": not a regular file");
+    }
+    ContentCopier copier = new ContentCopier(report, transfer::isStopped);
+    try (Content content = source.open()) {
+      report.discovered(source.size());
+      new InPlaceUpload(streams.client(), options, report)
+          .run(source.path(), file -> copier.copy(content, file), location);
     }
   }
 

@@ -5,7 +5,6 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.Transfer;
@@ -25,6 +24,7 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.function.BooleanSupplier;
 
 /// Copies between a cluster file and a pipe, device or open file descriptor.
@@ -47,58 +47,48 @@ record StreamCopy(
     if (existing.filter(entry -> entry.isDirectory() || entry.isSpecial()).isPresent()) {
       throw CommandException.of(target + ": not a regular file");
     }
+    if (options.ifVersion.isPresent()
+        || (options.force && existing.filter(Entry::isRegular).isPresent())) {
+      // A stream has no attributes, so the file keeps its own, as with a shell redirection.
+      new InPlaceUpload(client, options, report)
+          .run(source.path(), file -> readAll(source, file), target);
+      return;
+    }
     if (existing.isPresent() && !options.force) {
       throw new FileAlreadyExistsException(target.path());
     }
-    EntryAttributes attributes =
-        existing.filter(Entry::isRegular).isPresent()
-            ? attributesKept(existing.get())
-            : attributesOfNewFile(source, target);
+    EntryAttributes attributes = attributesOfNewFile(source, target);
     if (!options.dryRun) {
-      try (PendingFile file = store.begin(target, "", false);
-          InputStream in =
-              source.descriptor().orElse(-1) == 0
-                  ? System.in
-                  : Files.newInputStream(Path.of(source.path()))) {
-        byte[] buffer = new byte[BUFFER_BYTES];
-        for (int count = in.read(buffer);
-            count >= 0 && !transfer.isStopped();
-            count = in.read(buffer)) {
-          file.write(buffer, count);
-          report.discovered(count);
-          report.advanced(count, true);
-        }
-        Thread.sleep(SIGNAL_DELAY);
-        if (transfer.isStopped()) {
-          return;
-        }
+      try (PendingFile file = store.begin(target, "", false)) {
+        readAll(source, file);
         file.publish(attributes, options.force && !options.noClobber, report::warned);
-      } catch (InterruptedException e) {
-        Thread.currentThread().interrupt();
-        return;
       }
     }
     report.copied(source.path(), target.path(), FileType.REGULAR);
   }
 
-  /// A stream has no attributes, so a replaced file keeps its own, as with a shell redirection.
-  private EntryAttributes attributesKept(Entry existing) throws IOException {
-    EntryAttributes kept =
-        existing
-            .attributes(report::warned)
-            .withMode(existing.mode() & 0777)
-            .withTimes(Optional.empty(), Optional.empty());
-    UserAccount caller = client.cluster().whoAmI();
-    if (caller.role().equals("admin")) {
-      return kept;
+  /// @throws CancellationException if the transfer is stopped
+  private void readAll(Operand source, PendingFile file) throws IOException {
+    try (InputStream in =
+        source.descriptor().orElse(-1) == 0
+            ? System.in
+            : Files.newInputStream(Path.of(source.path()))) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int count = in.read(buffer);
+          count >= 0 && !transfer.isStopped();
+          count = in.read(buffer)) {
+        file.write(buffer, count);
+        report.discovered(count);
+        report.advanced(count, true);
+      }
+      Thread.sleep(SIGNAL_DELAY);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      transfer.cancel();
     }
-    String group = client.files().stat(existing.path()).group();
-    if (caller.group().equals(group) || caller.groups().contains(group)) {
-      return kept.withOwners(Optional.empty(), kept.group());
+    if (transfer.isStopped()) {
+      throw new CancellationException();
     }
-    report.warned(existing.path() + ": cannot keep the group " + group + " and its permissions");
-    return kept.withOwners(Optional.empty(), Optional.empty())
-        .withMode(kept.mode() & (0707 | (kept.mode() & 7) << 3));
   }
 
   private EntryAttributes attributesOfNewFile(Operand source, Location target) throws IOException {

@@ -112,6 +112,18 @@ final class TransferOptions {
   @Option(names = "--json", description = "Print the summary as a JSON object.")
   boolean json;
 
+  /// The value of put's `--if-version`.
+  Optional<String> ifVersion = Optional.empty();
+
+  /// @throws CommandException if an option contradicts the replacement of one file's data
+  void setIfVersion(String id) {
+    if (recursive || noClobber || resume || owners || !excludes.isEmpty() || !includes.isEmpty()) {
+      throw CommandException.usage(
+          "cannot combine --if-version with -r, -n, --resume, --owners, --exclude or --include");
+    }
+    ifVersion = Optional.of(id);
+  }
+
   boolean followsSources() {
     return followLinks || !(recursive || keepLinks);
   }

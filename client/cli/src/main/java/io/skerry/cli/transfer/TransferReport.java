@@ -14,6 +14,8 @@ import java.nio.file.FileAlreadyExistsException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Consumer;
 
@@ -34,6 +36,7 @@ final class TransferReport implements TransferListener {
   private long skipped;
   private long bytes;
   private long problemCount;
+  private Optional<String> versionId = Optional.empty();
   private boolean jsonStarted;
   private volatile Consumer<String> onDirectory = _ -> {};
 
@@ -117,6 +120,11 @@ final class TransferReport implements TransferListener {
     progress.advance(count);
   }
 
+  /// Records the version that an in-place replacement created.
+  synchronized void replaced(String id) {
+    versionId = options.ifVersion.map(_ -> id);
+  }
+
   synchronized boolean hasProblems() {
     return problemCount > 0;
   }
@@ -132,6 +140,9 @@ final class TransferReport implements TransferListener {
       String opening = jsonStarted ? "]," : options.printsEntries() ? "{\"entries\":[]," : "{";
       terminal.line(opening + Json.text(json(statistics, seconds)).substring(1));
       return;
+    }
+    if (options.quiet) {
+      versionId.ifPresent(terminal::line);
     }
     if (options.quiet || (problemCount > 0 && files + directories + links + skipped == 0)) {
       return;
@@ -150,6 +161,7 @@ final class TransferReport implements TransferListener {
     if (problemCount > 0) {
       line.add(count(problemCount, "error", "errors"));
     }
+    versionId.ifPresent(id -> line.add("version " + id));
     terminal.line(line.toString());
     if (options.statistics) {
       for (TransferStatistics.NodeTransfer node : statistics.nodes()) {
@@ -187,17 +199,20 @@ final class TransferReport implements TransferListener {
               "bytesRead", node.bytesRead(),
               "bytesWritten", node.bytesWritten()));
     }
-    return Json.object(
-        "files", files,
-        "directories", directories,
-        "links", links,
-        "skipped", skipped,
-        "bytes", bytes,
-        "seconds", seconds,
-        "hedgedReads", statistics.hedgedReads(),
-        "problemCount", problemCount,
-        "problems", problems,
-        "warnings", warnings,
-        "nodes", nodes);
+    Map<String, Object> summary =
+        Json.object(
+            "files", files,
+            "directories", directories,
+            "links", links,
+            "skipped", skipped,
+            "bytes", bytes,
+            "seconds", seconds,
+            "hedgedReads", statistics.hedgedReads(),
+            "problemCount", problemCount,
+            "problems", problems,
+            "warnings", warnings,
+            "nodes", nodes);
+    versionId.ifPresent(id -> summary.put("versionId", id));
+    return summary;
   }
 }

@@ -83,6 +83,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongPredicate;
 
 /// Implements the file API: parses paths, sends namespace operations to the metadata servers and
@@ -126,12 +127,25 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public String ifDataUnchanged(FileStatus status) throws SkerryException {
-    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, status.path());
+    return parseBelowRoot(status.path())
+        .onlyIf(status.inode(), status.version(), OptionalLong.empty())
+        .text();
   }
 
   @Override
   public String ifUnchanged(FileStatus status) throws SkerryException {
-    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, status.path());
+    OptionalLong ctime = OptionalLong.of(Timestamps.toNanos(status.path(), status.ctime()));
+    return parseBelowRoot(status.path()).onlyIf(status.inode(), status.version(), ctime).text();
+  }
+
+  /// A writer commits by inode ID, so a condition on its path would hold only for the open.
+  private static RemotePath parseForWriter(String path) throws SkerryException {
+    RemotePath parsed = parseBelowRoot(path);
+    if (parsed.isConditional()) {
+      throw parsed.failure(
+          ErrorCode.INVALID_ARGUMENT, "cannot open a conditional path for writing; use stage");
+    }
+    return parsed;
   }
 
   @Override
@@ -295,7 +309,7 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileWriter create(String path, CreateOptions options) throws SkerryException {
-    return new WriterStream(ContentWriter.open(data, parseBelowRoot(path), options));
+    return new WriterStream(ContentWriter.open(data, parseForWriter(path), options));
   }
 
   @Override
@@ -310,7 +324,7 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileEditor edit(String path, CreateOptions options) throws SkerryException {
-    return new EditorHandle(ContentEditor.open(data, parseBelowRoot(path), options), locks);
+    return new EditorHandle(ContentEditor.open(data, parseForWriter(path), options), locks);
   }
 
   @Override
@@ -486,6 +500,9 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileStatus truncate(String path, long size) throws SkerryException {
     RemotePath parsed = parseBelowRoot(path);
+    if (parsed.isConditional()) {
+      return sendTruncate(parsed, size); // a second step would conflict with the first
+    }
     return IncrementalExtentRemoval.truncate(
         size,
         part -> sendTruncate(parsed, part),
@@ -515,11 +532,12 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileStatus punchHole(String path, long offset, long length) throws SkerryException {
     RemotePath parsed = parseBelowRoot(path);
-    return IncrementalExtentRemoval.punch(
-        offset,
-        length,
+    IncrementalExtentRemoval.Punch punch =
         (from, part) ->
-            sendPunchHole(parsed, PunchHoleRequest.newBuilder().setOffset(from).setLength(part)));
+            sendPunchHole(parsed, PunchHoleRequest.newBuilder().setOffset(from).setLength(part));
+    return parsed.isConditional()
+        ? punch.at(offset, length)
+        : IncrementalExtentRemoval.punch(offset, length, punch);
   }
 
   @Override

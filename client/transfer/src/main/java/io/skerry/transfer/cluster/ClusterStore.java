@@ -212,7 +212,7 @@ public final class ClusterStore implements Store {
   }
 
   @Override
-  public PendingFile begin(Location target, String tag, boolean resume) throws IOException {
+  public Upload begin(Location target, String tag, boolean resume) throws IOException {
     return new Upload(target, files.stage(pinned(target), tag, resume), !tag.isEmpty());
   }
 
@@ -239,7 +239,7 @@ public final class ClusterStore implements Store {
   }
 
   /// A file that is staged on the server.
-  private final class Upload implements PendingFile {
+  public final class Upload implements PendingFile {
     private final Location target;
     private final StagedFile file;
     private final boolean resumable;
@@ -277,6 +277,11 @@ public final class ClusterStore implements Store {
       FileStatus status = file.publish(storable(target.path(), attributes, losses), replace);
       keep = true;
       return new ClusterEntry(files, status, target.parentInode());
+    }
+
+    /// Replaces the data of the existing file, as [StagedFile#replace(FileStatus)] does.
+    public FileStatus replace(FileStatus expected) throws SkerryException {
+      return file.replace(expected);
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.extent.Fragmentation;
 import io.skerry.metadata.rules.extent.Holes;
+import io.skerry.metadata.rules.inode.ChangeTimes;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.rules.quota.TrashEviction;
@@ -40,6 +41,7 @@ final class NamespaceUsage {
     if (!(outcome instanceof Outcome.Done)) {
       return outcome;
     }
+    ChangeTimes.advance(overlay);
     Fragmentation fragmentation = new Fragmentation();
     accountExtents(overlay, before, fragmentation);
     Optional<Outcome> throttled = fragmentation.mark(overlay, before);

@@ -121,7 +121,8 @@ public record CommitFile(
       throw invalid(count + " chunks and extent mappings exceed the limit of " + MAX_CHUNKS);
     }
     if (!chunks.isEmpty() && fileKey != file.fileKey()) {
-      throw invalid("File key " + fileKey + " is not the file's current key");
+      throw new RejectedException(
+          ErrorCode.VERSION_CONFLICT, "its data or key was replaced while it was open; reopen it");
     }
     if (!chunks.isEmpty() && FileKeys.isDestroyed(state, namespace, fileKey)) {
       throw new RejectedException(ErrorCode.KEY_DESTROYED); // the data would be unreadable

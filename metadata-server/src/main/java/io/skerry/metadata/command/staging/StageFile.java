@@ -2,25 +2,30 @@ package io.skerry.metadata.command.staging;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FileType;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Creates or resumes a staged file and supersedes the caller's other attempts at the same name.
 /// Outcome: inode ID, file key ID, 0 (no close is required), directory ID, version; allocated
@@ -51,7 +56,15 @@ public record StageFile(
     long session = allocation.session();
     ChunkAllocation.requireSession(state, caller, session);
     PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.IS_A_DIRECTORY);
-    StagedFiles.requirePublishable(state, caller, slot);
+    boolean writable =
+        slot.entry()
+            .flatMap(entry -> state.get(entry.childKey()))
+            .filter(it -> it.type() == FileType.REGULAR)
+            .filter(it -> Permissions.isAllowed(state, caller, it, Permissions.WRITE))
+            .isPresent();
+    if (!writable) {
+      StagedFiles.requirePublishable(state, caller, slot);
+    }
     Inode directory = state.get(slot.directory().key()).orElseThrow();
     var destination =
         new StagedInode.Destination(namespace(), directory.id(), caller.uid(), slot.name());
@@ -61,7 +74,9 @@ public record StageFile(
             ? resumed.get()
             : new Inodes(state, nowNanos)
                 .createUnlinked(caller, directory, FileKeys.add(state, namespace(), wrappedKey));
-    state.put(new StagedInode(destination, file.id(), tag, session, file.version(), false));
+    state.put(
+        new StagedInode(
+            destination, file.id(), tag, session, file.version(), false, OptionalLong.empty()));
     List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace(), allocation);
     // This also drops the lease of a fenced writer.
     state.leases().recordCreate(namespace(), file.id(), session);
@@ -71,15 +86,20 @@ public record StageFile(
   }
 
   /// Returns the newest resumable attempt, with a new version that fences its earlier writer.
-  private Optional<Inode> takeOver(Overlay state, StagedInode.Destination destination) {
+  private Optional<Inode> takeOver(Overlay state, StagedInode.Destination destination)
+      throws RejectedException {
     Optional<Inode> resumed = Optional.empty();
     for (StagedInode row : state.scan(destination.attempts(), StagedFiles.MAX_SCANNED).reversed()) {
       Inode file = state.get(row.inodeKey()).orElseThrow();
+      long length = row.checkpoint().orElse(file.size());
       boolean matches = resume && !tag.isEmpty() && tag.equals(row.tag());
       if (matches
           && resumed.isEmpty()
-          && !FileKeys.isDestroyed(state, namespace(), file.fileKey())) {
-        resumed = Optional.of(file.withContent(file.size(), nowNanos, nowNanos));
+          && !FileKeys.isDestroyed(state, namespace(), file.fileKey())
+          && state.scan(Extent.from(namespace(), file.id(), length), FileContent.MAX_EXTENTS).size()
+              < FileContent.MAX_EXTENTS) {
+        new FileContent(state, file, nowNanos).removeRange(length, Long.MAX_VALUE);
+        resumed = Optional.of(file.withContent(length, nowNanos, nowNanos));
         state.put(resumed.get());
       } else if (StagedFiles.isAbandoned(state, row)
           && state.size() < StagedFiles.MAX_CHANGED_ROWS) {

@@ -105,6 +105,7 @@ public final class NamespaceHandlers implements BindableService {
         .async(NamespaceServiceGrpc.getStageFileMethod(), staging::stage)
         .async(NamespaceServiceGrpc.getExtendStagedFileMethod(), staging::extend)
         .async(NamespaceServiceGrpc.getPublishStagedFileMethod(), staging::publish)
+        .async(NamespaceServiceGrpc.getReplaceWithStagedFileMethod(), staging::replace)
         .async(NamespaceServiceGrpc.getDiscardStagedFileMethod(), staging::discard)
         .async(NamespaceServiceGrpc.getCloneFileMethod(), content::cloneFile)
         .async(NamespaceServiceGrpc.getCloneTreeMethod(), content::cloneTree)

@@ -1,9 +1,11 @@
 package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.staging.CheckpointStagedFile;
 import io.skerry.metadata.command.staging.DiscardStagedFile;
 import io.skerry.metadata.command.staging.ExtendStagedFile;
 import io.skerry.metadata.command.staging.PublishStagedFile;
+import io.skerry.metadata.command.staging.ReplaceWithStagedFile;
 import io.skerry.metadata.command.staging.StageFile;
 import io.skerry.metadata.command.staging.StagedTarget;
 import io.skerry.metadata.model.StagedInode;
@@ -20,12 +22,13 @@ import io.skerry.proto.rpc.ExtendStagedFileReply;
 import io.skerry.proto.rpc.ExtendStagedFileRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.PublishStagedFileRequest;
+import io.skerry.proto.rpc.ReplaceWithStagedFileRequest;
 import io.skerry.proto.rpc.StageFileReply;
 import io.skerry.proto.rpc.StageFileRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 
 /// Implements the calls on staged files.
 final class StagingCalls {
@@ -79,23 +82,20 @@ final class StagingCalls {
 
   void extend(ExtendStagedFileRequest request, Responses.PendingCall<ExtendStagedFileReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Optional<ExtendStagedFile.Source> source =
+    StagedTarget staged = target(request.getStaged(), resolved);
+    Command command =
         request.hasSource()
-            ? Optional.of(
+            ? new ExtendStagedFile(
+                mutations.nowNanos(),
+                resolved.caller(),
+                staged,
                 new ExtendStagedFile.Source(
                     files.resolveSecond(request.getSource(), request.getFile(), resolved),
                     request.getSourceInode(),
-                    request.getSourceVersion(),
-                    RequestMapper.size(request.getOffset()),
-                    RequestMapper.size(request.getLength())))
-            : Optional.empty();
-    Command command =
-        new ExtendStagedFile(
-            mutations.nowNanos(),
-            resolved.caller(),
-            target(request.getStaged(), resolved),
-            RequestMapper.size(request.getPosition()),
-            source);
+                    request.getSourceVersion()),
+                ranges(request))
+            : new CheckpointStagedFile(
+                mutations.nowNanos(), staged, RequestMapper.size(request.getCheckpoint()));
     files.submit(
         resolved,
         request.getId(),
@@ -106,10 +106,48 @@ final class StagingCalls {
           StatReply file = files.stat(resolved.location(), applied, view);
           return ExtendStagedFileReply.newBuilder()
               .setFile(file.toBuilder().setCommittedVersion(ids.get(1)))
-              .setSize(ids.get(2))
+              .setEnd(ids.get(2))
               .setSourceInode(ids.get(3))
               .build();
         });
+  }
+
+  private static List<ExtendStagedFile.Range> ranges(ExtendStagedFileRequest request) {
+    if (request.getRangesCount() > ExtendStagedFile.MAX_RANGES) {
+      throw RpcException.invalid(
+          "a request can have at most " + ExtendStagedFile.MAX_RANGES + " ranges");
+    }
+    return request.getRangesList().stream()
+        .map(
+            range ->
+                new ExtendStagedFile.Range(
+                    RequestMapper.size(range.getPosition()),
+                    RequestMapper.size(range.getOffset()),
+                    RequestMapper.size(range.getLength())))
+        .toList();
+  }
+
+  void replace(ReplaceWithStagedFileRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Command command =
+        new ReplaceWithStagedFile(
+            mutations.nowNanos(),
+            resolved.caller(),
+            target(request.getStaged(), resolved),
+            resolved.target(),
+            RequestMapper.precondition(request.getExpected()),
+            request.hasMtimeNanos()
+                ? OptionalLong.of(request.getMtimeNanos())
+                : OptionalLong.empty());
+    files.submit(
+        resolved,
+        request.getId(),
+        command,
+        call,
+        (applied, view) ->
+            files.stat(resolved.location(), applied, view).toBuilder()
+                .setCommittedVersion(applied.outcome().ids().get(1))
+                .build());
   }
 
   void publish(PublishStagedFileRequest request, Responses.PendingCall<StatReply> call) {

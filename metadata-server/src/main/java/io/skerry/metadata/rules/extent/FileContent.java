@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 public final class FileContent {
   /// Maximum number of extents that one command may remove. Larger files are truncated or replaced
   /// in steps.
-  static final int MAX_EXTENTS = 10_000;
+  public static final int MAX_EXTENTS = 10_000;
 
   /// Maximum number of extents that one commit may overwrite, which yields a log entry of several
   /// megabytes. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
@@ -148,8 +148,15 @@ public final class FileContent {
 
   /// Returns the end of a prefix of `[start, end)` that is small enough to clone in one command.
   public long cloneableEnd(long start, long end) {
-    List<Extent> page = source.scan(Extent.from(file.namespace(), file.id(), start), MAX_PAGE);
-    return page.size() < MAX_PAGE ? end : Math.min(end, page.getLast().end());
+    for (int size = MIN_PAGE; ; size *= 8) {
+      List<Extent> page = source.scan(Extent.from(file.namespace(), file.id(), start), size);
+      if (page.size() < size || page.getLast().end() >= end) {
+        return end;
+      }
+      if (size >= MAX_PAGE) {
+        return page.getLast().end();
+      }
+    }
   }
 
   /// Moves all extents to another file, starting at offset `end`.

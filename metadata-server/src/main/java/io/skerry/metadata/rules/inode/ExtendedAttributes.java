@@ -100,7 +100,7 @@ public final class ExtendedAttributes {
   }
 
   /// Deletes all attributes of an inode.
-  static void deleteAll(Overlay state, Inode inode) {
+  public static void deleteAll(Overlay state, Inode inode) {
     if (inode.extras().attributeBytes() > 0) {
       // History capture may copy the values into the log entry.
       state.reserve((int) (inode.extras().attributeBytes() / TYPICAL_ROW_BYTES));

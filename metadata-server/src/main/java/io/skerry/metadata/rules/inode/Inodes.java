@@ -163,7 +163,7 @@ public final class Inodes {
 
   /// Queues an unlinked inode and its subtree for purging once they are no longer open. Clears a
   /// directory's parent, so that its descendants no longer resolve to the root.
-  void detach(Inode inode) {
+  public void detach(Inode inode) {
     Inode unlinked = inode.withLinks(0);
     state.put(inode.isDirectory() ? unlinked.withName(0, "") : unlinked);
     long sequence = state.next(Counter.Kind.DETACHED, 0);

@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param openProof the caller's proof that it has the base file open
 /// @param expected the inode that the last component must refer to
 /// @param expectedDirectory the directory that must contain the last component
+/// @param precondition the state that the last component must have
 public record FileTarget(
     int namespace,
     InodeId base,
@@ -22,7 +23,8 @@ public record FileTarget(
     boolean follow,
     OpenProof openProof,
     Optional<InodeId> expected,
-    Optional<InodeId> expectedDirectory) {
+    Optional<InodeId> expectedDirectory,
+    Optional<Precondition> precondition) {
   /// The evidence that a caller has a file open.
   public enum OpenProof {
     /// No evidence, so path permissions apply.
@@ -56,7 +58,15 @@ public record FileTarget(
   /// Creates a target without expected inodes.
   public FileTarget(
       int namespace, InodeId base, List<Name> names, boolean follow, OpenProof openProof) {
-    this(namespace, base, names, follow, openProof, Optional.empty(), Optional.empty());
+    this(
+        namespace,
+        base,
+        names,
+        follow,
+        openProof,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   /// Creates a target without proof of an open file.
@@ -70,14 +80,28 @@ public record FileTarget(
   }
 
   /// Returns a copy that resolves only to the given inode and directory, where present. It does not
-  /// follow a trailing symbolic link.
+  /// follow a trailing symbolic link and has no precondition.
   public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
-    return new FileTarget(namespace, base, names, false, openProof, inode, directory);
+    return new FileTarget(
+        namespace, base, names, false, openProof, inode, directory, Optional.empty());
   }
 
-  /// Returns whether an expected inode or directory is set.
+  /// Returns a copy with a precondition. It does not follow a trailing symbolic link.
+  public FileTarget onlyIf(Precondition condition) {
+    return new FileTarget(
+        namespace,
+        base,
+        names,
+        false,
+        openProof,
+        expected,
+        expectedDirectory,
+        Optional.of(condition));
+  }
+
+  /// Returns whether an expected inode, an expected directory or a precondition is set.
   public boolean isPinned() {
-    return expected.isPresent() || expectedDirectory.isPresent();
+    return expected.isPresent() || expectedDirectory.isPresent() || precondition.isPresent();
   }
 
   /// Returns whether both targets have the same base and parent path.

@@ -166,7 +166,10 @@ public final class PathWalk {
   }
 
   private WalkResult walk(FileTarget target, boolean followLast) throws RejectedException {
-    WalkResult result = walkComponents(target, followLast);
+    WalkResult result =
+        target.precondition().isPresent()
+            ? walkConditionally(target, target.precondition().get())
+            : walkComponents(target, followLast);
     if (target.expectedDirectory().filter(id -> !id.equals(result.directory().id())).isPresent()) {
       throw stale("the parent directory was replaced");
     }
@@ -175,6 +178,18 @@ public final class PathWalk {
       throw stale("the name no longer refers to this file");
     }
     return result;
+  }
+
+  private WalkResult walkConditionally(FileTarget target, Precondition condition)
+      throws RejectedException {
+    try {
+      WalkResult result = walkComponents(target, /* followLast= */ false);
+      condition.check(inode(result.entry().orElseThrow(Precondition::missing)));
+      return result;
+    } catch (RejectedException e) {
+      boolean missing = e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.NOT_A_DIRECTORY;
+      throw missing ? Precondition.missing() : e;
+    }
   }
 
   private static RejectedException stale(String reason) {

@@ -117,7 +117,7 @@ public final class BatchSender {
       }
       for (BatchResult result : reply.getResultsList()) {
         Queued queued = queue.remove();
-        queued.callback().accept(outcome(queued.path(), result));
+        queued.callback().accept(outcome(queued.path(), queued.entry(), result));
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.LOCK_LOST) {
@@ -128,9 +128,15 @@ public final class BatchSender {
     }
   }
 
-  private CreateOutcome outcome(RemotePath path, BatchResult result) {
+  private CreateOutcome outcome(RemotePath path, BatchEntry entry, BatchResult result) {
     if (!result.hasError()) {
-      return new CreateOutcome.Created(FileStatusMapper.status(path, result.getAttributes()));
+      // A new file has version 1, or 2 with data.
+      long version =
+          entry.hasData()
+              ? 1 + Math.min(1, entry.getData().getChunksCount())
+              : result.getAttributes().getVersion();
+      return new CreateOutcome.Created(
+          FileStatusMapper.written(path, result.getAttributes(), version));
     }
     ErrorCode code = ErrorCode.ofNumber(result.getError().getCode());
     SkerryException failure =

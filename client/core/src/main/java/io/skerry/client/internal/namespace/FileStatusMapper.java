@@ -41,6 +41,16 @@ public final class FileStatusMapper {
         attributes.getHoleBytes());
   }
 
+  /// Returns a status with the version that the caller wrote. A response may already include
+  /// another client's write, which a condition based on this status must detect.
+  public static FileStatus written(RemotePath path, Attributes attributes, long version) {
+    return status(
+        path,
+        attributes.getVersion() == version
+            ? attributes
+            : attributes.toBuilder().setVersion(version).build());
+  }
+
   /// Returns the status of the synthetic directory `/`.
   public static FileStatus clusterRoot(int namespaces) {
     return new FileStatus(

@@ -6,8 +6,10 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ThreadLocalRandom;
 
 /// A validated absolute path: a namespace and the components below its root or below an inode. The
@@ -21,8 +23,31 @@ public record RemotePath(
   private static final String PIN = "\0=" + ThreadLocalRandom.current().nextLong() + '=';
 
   /// The expected inode IDs of the last component and of its parent; 0 matches any.
-  public record Pin(long inode, long directory) {
+  ///
+  /// @param version for a conditional path, the expected data version
+  /// @param ctimeNanos for a conditional path that covers attributes, the expected ctime
+  public record Pin(long inode, long directory, OptionalLong version, OptionalLong ctimeNanos) {
     static final Pin NONE = new Pin(0, 0);
+
+    Pin(long inode, long directory) {
+      this(inode, directory, OptionalLong.empty(), OptionalLong.empty());
+    }
+
+    static Pin parse(String text) {
+      long[] values = Arrays.stream(text.split(",", 4)).mapToLong(Long::parseLong).toArray();
+      return new Pin(
+          values[0],
+          values[1],
+          Arrays.stream(values).skip(2).findFirst(),
+          Arrays.stream(values).skip(3).findFirst());
+    }
+
+    String text() {
+      StringBuilder text = new StringBuilder().append(inode).append(',').append(directory);
+      version.ifPresent(value -> text.append(',').append(value));
+      ctimeNanos.ifPresent(value -> text.append(',').append(value));
+      return text.toString();
+    }
   }
 
   public RemotePath {
@@ -47,10 +72,7 @@ public record RemotePath(
       return parseNames(text);
     }
     try {
-      int comma = text.indexOf(',', pin);
-      long inode = Long.parseLong(text.substring(pin + PIN.length(), comma));
-      long directory = Long.parseLong(text.substring(comma + 1));
-      return parseNames(text.substring(0, pin)).with(new Pin(inode, directory));
+      return parseNames(text.substring(0, pin)).with(Pin.parse(text.substring(pin + PIN.length())));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       throw invalidPath(printable(text.substring(0, pin)), "cannot append to a pinned path");
     }
@@ -115,12 +137,25 @@ public record RemotePath(
 
   /// Returns this path, valid only while it refers to the given inode.
   public RemotePath expecting(long inode) throws SkerryException {
-    return with(new Pin(inode, 0));
+    return with(new Pin(inode, 0, pin.version(), pin.ctimeNanos()));
   }
 
   /// Returns this path, valid only while its parent is the given inode.
   public RemotePath expectingDirectory(long inode) throws SkerryException {
-    return with(new Pin(0, inode));
+    return with(
+        isConditional()
+            ? new Pin(pin.inode(), inode, pin.version(), pin.ctimeNanos())
+            : new Pin(0, inode));
+  }
+
+  /// Returns this path, valid only while its entry has this inode, data version and ctime.
+  public RemotePath onlyIf(long inode, long version, OptionalLong ctimeNanos)
+      throws SkerryException {
+    return with(new Pin(inode, 0, OptionalLong.of(version), ctimeNanos));
+  }
+
+  public boolean isConditional() {
+    return pin.version().isPresent();
   }
 
   private RemotePath with(Pin expected) throws SkerryException {
@@ -207,6 +242,11 @@ public record RemotePath(
             .setExpectedInode(pin.inode())
             .setExpectedParent(pin.directory())
             .setFollow(links == LinkPolicy.FOLLOW && !isPinned());
+    if (isConditional()) {
+      var condition = file.getPreconditionBuilder().setInode(pin.inode());
+      pin.version().ifPresent(condition::setVersion);
+      pin.ctimeNanos().ifPresent(condition::setCtimeNanos);
+    }
     start.ifPresent(inode -> file.setBase(inode.inode()));
     if (names.isEmpty()) {
       start.ifPresent(inode -> file.setHandle(inode.handle()));
@@ -217,7 +257,7 @@ public record RemotePath(
   /// Returns the lossless form that [#parse] accepts.
   public String text() {
     String text = format(start.map(StartInode::text));
-    return isPinned() ? text + PIN + pin.inode() + ',' + pin.directory() : text;
+    return isPinned() ? text + PIN + pin.text() : text;
   }
 
   @Override

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// remain, and nothing further is committed. Thread-safe.
 public final class ContentWriter {
   /// Amount of stored data at which a staged file is committed.
-  private static final long CHECKPOINT_BYTES = 32L << 20;
+  static final long CHECKPOINT_BYTES = 32L << 20;
 
   private final DataContext context;
   private final RemotePath path;

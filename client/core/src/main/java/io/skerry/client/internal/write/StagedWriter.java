@@ -1,11 +1,10 @@
 package io.skerry.client.internal.write;
 
-import java.util.Optional;
-import java.time.Instant;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.StagedFile;
+import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
@@ -18,23 +17,41 @@ import io.skerry.proto.rpc.ExtendStagedFileReply;
 import io.skerry.proto.rpc.ExtendStagedFileRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.PublishStagedFileRequest;
+import io.skerry.proto.rpc.ReplaceWithStagedFileRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.types.ErrorCode;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Writes a staged file. Every request names the version that the previous one created, so the data
 /// of two writers never mixes. Thread-safe.
 public final class StagedWriter implements StagedFile {
+  /// Number of cloned ranges at which a checkpoint is made.
+  private static final int CHECKPOINT_RANGES = 1_024;
+
   private final MetadataCalls calls;
   private final RemotePath path;
   private final ContentWriter writer;
   private final StagedFileRef opened;
   private final boolean resumable;
+  private final Map<Source, PendingRanges> sources = new LinkedHashMap<>();
   private long position;
 
   /// Whether the file has been published or discarded.
   private boolean finished;
+
+  /// Ranges appended since the last checkpoint. While there are any, the server knows that the file
+  /// may have gaps, and the writer's own commits do not count as checkpoints.
+  private int ranges;
+
+  /// Bytes written since the first of those ranges.
+  private long bytesSinceRange;
+
+  private record Source(RemotePath path, long version) {}
 
   private StagedWriter(
       MetadataCalls calls,
@@ -70,6 +87,10 @@ public final class StagedWriter implements StagedFile {
     long end = positionAfter(length);
     writer.write(position, bytes, offset, length);
     position = end;
+    bytesSinceRange += ranges > 0 ? length : 0;
+    if (bytesSinceRange >= ContentWriter.CHECKPOINT_BYTES) {
+      checkpoint();
+    }
   }
 
   @Override
@@ -92,25 +113,38 @@ public final class StagedWriter implements StagedFile {
     if (!from.namespace().equals(path.namespace())) {
       throw SkerryException.of(ErrorCode.CROSS_NAMESPACE, from + " -> " + path);
     }
-    long start = position;
+    if (offset < 0) {
+      throw new IllegalArgumentException("invalid offset: " + offset);
+    }
     long end = positionAfter(length);
-    writer.sync();
-    var request =
-        ExtendStagedFileRequest.newBuilder()
-            .setSource(from.reference(LinkPolicy.FOLLOW))
-            .setSourceVersion(version);
-    writer.runOrFail(
-        () -> {
-          do {
-            request.setOffset(offset + position - start).setLength(end - position);
-            request.setSourceInode(extend(request, from + " -> " + path).getSourceInode());
-          } while (position < end);
-        });
+    Source key = new Source(from, version);
+    // The first request identifies the source's inode, or tells the server that gaps may follow.
+    boolean first = ranges == 0 || !sources.containsKey(key);
+    PendingRanges pending = sources.computeIfAbsent(key, any -> new PendingRanges());
+    ranges += pending.add(position, offset, length) ? 1 : 0;
+    position = end;
+    if (first) {
+      send(key, pending);
+    }
+    if (ranges >= CHECKPOINT_RANGES) {
+      checkpoint();
+    }
+  }
+
+  private void send(Source source, PendingRanges pending) throws SkerryException {
+    while (!pending.isEmpty()) {
+      var request =
+          pending
+              .nextRequest()
+              .setSource(source.path().reference(LinkPolicy.FOLLOW))
+              .setSourceVersion(source.version());
+      writer.runOrFail(() -> pending.acknowledge(extend(request, source.path() + " -> " + path)));
+    }
   }
 
   private ExtendStagedFileReply extend(ExtendStagedFileRequest.Builder request, String subject)
       throws SkerryException {
-    request.setFile(path.reference()).setStaged(reference()).setPosition(position);
+    request.setFile(path.reference()).setStaged(reference());
     ExtendStagedFileReply reply =
         calls.mutate(
             path,
@@ -120,7 +154,6 @@ public final class StagedWriter implements StagedFile {
     StatReply file = reply.getFile();
     writer.advanceTo(
         FileStatusMapper.status(path, file.getAttributes()), file.getCommittedVersion());
-    position = reply.getSize();
     return reply;
   }
 
@@ -130,30 +163,65 @@ public final class StagedWriter implements StagedFile {
 
   @Override
   public synchronized void checkpoint() throws SkerryException {
+    flush(/* resumePoint= */ true);
+  }
+
+  /// Sends all data, ranges and holes.
+  ///
+  /// @param resumePoint whether a later writer must be able to resume from here
+  private void flush(boolean resumePoint) throws SkerryException {
+    writer.checkOpen();
+    for (Map.Entry<Source, PendingRanges> source : sources.entrySet()) {
+      send(source.getKey(), source.getValue());
+    }
     writer.sync();
-    if (writer.size() < position) {
-      writer.runOrFail(() -> extend(ExtendStagedFileRequest.newBuilder(), path.toString()));
+    if (writer.size() < position || (resumePoint && ranges > 0)) {
+      var request = ExtendStagedFileRequest.newBuilder().setCheckpoint(position);
+      writer.runOrFail(() -> extend(request, path.toString()));
+      ranges = 0;
+      bytesSinceRange = 0;
     }
   }
 
   @Override
   public synchronized FileStatus publish(EntryAttributes attributes, boolean replace)
       throws SkerryException {
-    checkpoint();
+    flush(/* resumePoint= */ false);
     var request =
         PublishStagedFileRequest.newBuilder()
             .setFile(path.reference())
             .setStaged(reference())
             .setAttributes(EntryAttributesMapper.message(path, attributes))
             .setReplace(replace);
-    FileStatus status =
-        calls.mutateToStatus(
+    StatReply reply =
+        calls.mutate(
             path,
             NamespaceServiceGrpc.getPublishStagedFileMethod(),
             id -> request.setId(id).build());
+    return finish(reply, writer.version());
+  }
+
+  @Override
+  public synchronized FileStatus replace(FileStatus expected, Optional<Instant> mtime)
+      throws SkerryException {
+    flush(/* resumePoint= */ false);
+    var request =
+        ReplaceWithStagedFileRequest.newBuilder().setFile(path.reference()).setStaged(reference());
+    request.getExpectedBuilder().setInode(expected.inode()).setVersion(expected.version());
+    Timestamps.toNanos(path.toString(), mtime).ifPresent(request::setMtimeNanos);
+    StatReply reply =
+        calls.mutateFile(
+            path,
+            expected.inode(),
+            NamespaceServiceGrpc.getReplaceWithStagedFileMethod(),
+            id -> request.setId(id).build());
+    return finish(reply, reply.getCommittedVersion());
+  }
+
+  private FileStatus finish(StatReply reply, long version) throws SkerryException {
     finished = true;
     writer.close();
-    return status;
+    return FileStatusMapper.written(path, reply.getAttributes(), version);
   }
 
   @Override
@@ -176,10 +244,5 @@ public final class StagedWriter implements StagedFile {
     } else {
       discard();
     }
-  }
-
-  @Override
-  public FileStatus replace(FileStatus expected, Optional<Instant> mtime) throws SkerryException {
-    throw SkerryException.of(ErrorCode.NOT_SUPPORTED, path.toString());
   }
 }
