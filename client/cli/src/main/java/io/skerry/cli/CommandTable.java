@@ -45,6 +45,7 @@ import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.snapshot.SnapshotCommand;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
@@ -98,6 +99,7 @@ final class CommandTable {
                   new Entry("find", FindCommand::new),
                   new Entry("checksum", ChecksumCommand::new),
                   new Entry("watch", WatchCommand::new),
+                  new Entry("snapshot", SnapshotCommand::new),
                   new Entry("trash", TrashCommand::new))),
           new Group(
               "Transfers",

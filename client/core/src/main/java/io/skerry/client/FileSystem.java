@@ -203,6 +203,9 @@ public interface FileSystem {
   /// Like [#deleteTree], but bypasses the trash.
   void deleteTreePermanently(String path) throws SkerryException;
 
+  /// Returns the API for managing snapshots.
+  Snapshots snapshots();
+
   /// Returns the API for listing and restoring deleted files.
   Trash trash();
 
@@ -345,8 +348,8 @@ public interface FileSystem {
   /// @throws IllegalArgumentException if the type is not supported
   <T> T extension(Class<T> type);
 
-  /// Starts a file that appears at `path` only when it is published, or that replaces the data
-  /// of the file there. The caller needs permission for one of the two. The caller's other staged
+  /// Starts a file that appears at `path` only when it is published, or that replaces the data of
+  /// the file there. The caller needs permission for one of the two. The caller's other staged
   /// files for that path are deleted once their writers have ended, or earlier if quota is short.
   ///
   /// @param tag identifies the content, in at most 1,024 UTF-8 bytes. A tagged file outlives the

@@ -9,6 +9,8 @@ package io.skerry.client;
 /// @param contentBytes logical size of all files, excluding holes and replication
 /// @param quotaBytes limit on `contentBytes`; 0 if unlimited
 /// @param quotaInodes limit on `inodes`; 0 if unlimited
+/// @param historyBytes data in the namespace that only snapshots and file versions use; not part of
+///   `contentBytes`
 public record SpaceStatus(
     long capacityBytes,
     long freeBytes,
@@ -16,9 +18,10 @@ public record SpaceStatus(
     long inodes,
     long contentBytes,
     long quotaBytes,
-    long quotaInodes) {
+    long quotaInodes,
+    long historyBytes) {
   /// Zero capacity and usage.
-  public static final SpaceStatus NONE = new SpaceStatus(0, 0, 1, 0, 0, 0, 0);
+  public static final SpaceStatus NONE = new SpaceStatus(0, 0, 1, 0, 0, 0, 0, 0);
 
   /// Returns the usable capacity in bytes after replication, capped by the quota.
   public long contentCapacityBytes() {

@@ -2,6 +2,8 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.command.erasure.Transcode;
 import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.command.snapshot.MaintainSnapshots;
+import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.TrashedInode;
@@ -15,11 +17,12 @@ import io.skerry.metadata.state.View;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Describes pending trash expiry, transcoding and quota scans. Reads a few counters and one trash
-/// row per namespace. Any user may run `health`, so messages never contain file names.
+/// Describes pending trash expiry, transcoding, quota scans and refused scheduled snapshots. Any
+/// user may run `health`, so messages never contain file names.
 public final class NamespaceActivityReport {
   private final Instant now;
   private final List<String> lines = new ArrayList<>();
@@ -55,6 +58,9 @@ public final class NamespaceActivityReport {
               + " completes");
     }
     addTranscode(state, namespace);
+    new MaintainSnapshots(EpochNanos.now(InstantSource.fixed(now)), namespace.id())
+        .refusal(state, namespace)
+        .ifPresent(reason -> addLine(namespace, "is skipping scheduled snapshots. " + reason));
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
   }
 

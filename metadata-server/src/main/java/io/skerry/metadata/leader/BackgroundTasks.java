@@ -176,6 +176,7 @@ public final class BackgroundTasks {
       HistoryReclaimer history = new HistoryReclaimer(replica, clock);
       runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
+      runner.every(SECOND, "snapshots" + name, new SnapshotScheduler(replica, clock)::run);
       runner.every(
           SECOND,
           "staged files" + name,

@@ -47,6 +47,11 @@ public record Snapshot(
         new RestorePointIndex(RestorePointIndex.snapshotView(namespace, view), key()));
   }
 
+  /// Returns whether it has a lock that the leader has not released yet.
+  public boolean isLocked() {
+    return lockedUntilMillis != 0;
+  }
+
   public Snapshot withName(Name changed) {
     return new Snapshot(
         namespace,

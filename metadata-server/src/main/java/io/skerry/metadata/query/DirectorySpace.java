@@ -36,7 +36,8 @@ public record DirectorySpace(int namespace, FindQuota quotaQuery) {
         namespaceSpace.replicas(),
         nearest.inodes(),
         nearest.bytes(),
-        new Namespace.Quota(limit(nearest.bytes(), bytes), limit(nearest.inodes(), inodes)));
+        new Namespace.Quota(limit(nearest.bytes(), bytes), limit(nearest.inodes(), inodes)),
+        namespaceSpace.historyBytes());
   }
 
   private static long remaining(long limit, long used) {

@@ -22,7 +22,8 @@ public record FileSystemSpace(int namespace) {
       int replicas,
       long inodes,
       long usedBytes,
-      Namespace.Quota quota) {}
+      Namespace.Quota quota,
+      long historyBytes) {}
 
   public Space execute(StateReader state) throws RejectedException {
     Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
@@ -37,7 +38,8 @@ public record FileSystemSpace(int namespace) {
         row.policy().replicas(),
         state.counter(Counter.Kind.INODES_LIVE, namespace),
         state.counter(Counter.Kind.BYTES_LIVE, namespace),
-        row.quota());
+        row.quota(),
+        state.counter(Counter.Kind.HISTORY_BYTES, namespace));
   }
 
   /// Under a site constraint, the site with the least space per replica is the limit. A site with

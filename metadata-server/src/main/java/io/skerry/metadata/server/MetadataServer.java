@@ -57,6 +57,7 @@ import io.skerry.metadata.rpc.fs.FeedHandlers;
 import io.skerry.metadata.rpc.fs.LockHandlers;
 import io.skerry.metadata.rpc.fs.NamespaceHandlers;
 import io.skerry.metadata.rpc.fs.SessionHandlers;
+import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
@@ -228,6 +229,7 @@ public final class MetadataServer implements AutoCloseable {
         new AttributeHandlers(shared).bindService(),
         new LockHandlers(shared).bindService(),
         new FeedHandlers(shared.resolver(), shared.calls()).bindService(),
+        new SnapshotHandlers(shared).bindService(),
         new TrashHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),

@@ -41,6 +41,7 @@ final class Metrics implements AutoCloseable {
           bindFiles(replica, group);
           bindDelegations(replica.delegations(), group);
           bindFeeds(replica, group);
+          bindHistory(replica, group);
           antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
         });
     metrics.gauge(
@@ -156,6 +157,33 @@ final class Metrics implements AutoCloseable {
         "skerry_compaction_pending_ranges",
         "Fragmented file ranges that await compaction, capped at 10,000.",
         () -> CompactionReport.count(replica));
+  }
+
+  private void bindHistory(GroupReplica replica, ServerMetrics group) {
+    group.gauge(
+        "skerry_snapshots",
+        "Namespace snapshots.",
+        () -> sumOverNamespaces(replica, Counter.Kind.SNAPSHOTS));
+    group.gauge(
+        "skerry_file_versions",
+        "Retained file versions.",
+        () -> sumOverNamespaces(replica, Counter.Kind.FILE_VERSIONS));
+    group.gauge(
+        "skerry_history_bytes",
+        "Data that only snapshots and file versions use, before replication.",
+        () -> sumOverNamespaces(replica, Counter.Kind.HISTORY_BYTES));
+    group.gauge(
+        "skerry_history_rows",
+        "Metadata rows kept for snapshots and file versions.",
+        () -> sumOverNamespaces(replica, Counter.Kind.HISTORY_ROWS));
+  }
+
+  private static double sumOverNamespaces(GroupReplica replica, Counter.Kind kind) {
+    try (View view = replica.appliedView()) {
+      return view.scan(Namespace.all(), Integer.MAX_VALUE).stream()
+          .mapToLong(namespace -> view.counter(kind, namespace.id()))
+          .sum();
+    }
   }
 
   private void bindFeeds(GroupReplica replica, ServerMetrics group) {

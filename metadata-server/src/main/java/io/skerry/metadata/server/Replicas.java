@@ -12,6 +12,8 @@ import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.command.snapshot.DeleteSnapshot;
+import io.skerry.metadata.command.snapshot.LockSnapshot;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -149,6 +151,8 @@ final class Replicas {
         || command instanceof RemoveDirectory
         || command instanceof DeleteTree
         || command instanceof EmptyTrash
+        || command instanceof DeleteSnapshot
+        || command instanceof LockSnapshot
         || command instanceof CloseForWrite
         || command instanceof ReleaseAllocations
         || command instanceof ReleaseLocks;

@@ -84,6 +84,6 @@ class QueryTest {
         new FileSystemSpace(MetadataFixture.NAMESPACE).execute(fixture.store());
 
     assertEquals(
-        new FileSystemSpace.Space(4L << 40, 4L << 39, 3, 2, 0, Namespace.Quota.NONE), space);
+        new FileSystemSpace.Space(4L << 40, 4L << 39, 3, 2, 0, Namespace.Quota.NONE, 0), space);
   }
 }

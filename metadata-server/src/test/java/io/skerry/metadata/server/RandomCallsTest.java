@@ -40,6 +40,7 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.TaskServiceGrpc;
@@ -85,6 +86,7 @@ final class RandomCallsTest {
           AccessTokenServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),
           TaskServiceGrpc.getServiceDescriptor(),
+          SnapshotServiceGrpc.getServiceDescriptor(),
           TrashServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
           StorageMembershipServiceGrpc.getServiceDescriptor(),

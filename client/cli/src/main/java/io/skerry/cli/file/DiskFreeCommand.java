@@ -39,7 +39,16 @@ public final class DiskFreeCommand extends PathCommand {
   public Integer call() {
     Table table =
         new Table(
-            "Namespace", "Size", "Used", "Available", "Use%", "Replicas", "Files", "Data", "Quota");
+            "Namespace",
+            "Size",
+            "Used",
+            "Available",
+            "Use%",
+            "Replicas",
+            "Files",
+            "Data",
+            "Quota",
+            "History");
     int exitCode = forEachPath(paths, (files, path) -> measure(files, path, table));
     if (json) {
       terminal().json(results);
@@ -87,6 +96,8 @@ public final class DiskFreeCommand extends PathCommand {
             space.inodes(),
             "contentBytes",
             space.contentBytes(),
+            "historyBytes",
+            space.historyBytes(),
             "quotaBytes",
             space.quotaBytes(),
             "quotaInodes",
@@ -100,7 +111,8 @@ public final class DiskFreeCommand extends PathCommand {
         space.replicas(),
         space.inodes(),
         size(space.contentBytes()),
-        space.quotaBytes() == 0 ? "-" : size(space.quotaBytes()));
+        space.quotaBytes() == 0 ? "-" : size(space.quotaBytes()),
+        size(space.historyBytes()));
   }
 
   private String size(long bytes) {

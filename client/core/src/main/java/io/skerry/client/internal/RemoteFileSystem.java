@@ -17,6 +17,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
+import io.skerry.client.Snapshots;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.StagedFile;
 import io.skerry.client.Timestamps;
@@ -39,6 +40,7 @@ import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.namespace.PagedListing;
 import io.skerry.client.internal.namespace.RemoteChangeFeed;
+import io.skerry.client.internal.namespace.SnapshotCalls;
 import io.skerry.client.internal.namespace.TrashCalls;
 import io.skerry.client.internal.namespace.TreeWalk;
 import io.skerry.client.internal.path.RemotePath;
@@ -400,6 +402,11 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
+  public Snapshots snapshots() {
+    return new SnapshotCalls(calls);
+  }
+
+  @Override
   public Trash trash() {
     return new TrashCalls(calls);
   }
@@ -665,7 +672,8 @@ final class RemoteFileSystem implements FileSystem {
         reply.getInodes(),
         reply.getUsedBytes(),
         reply.getQuotaBytes(),
-        reply.getQuotaInodes());
+        reply.getQuotaInodes(),
+        reply.getHistoryBytes());
   }
 
   @Override

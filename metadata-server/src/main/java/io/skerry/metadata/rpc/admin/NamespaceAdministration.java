@@ -94,13 +94,15 @@ final class NamespaceAdministration {
         });
   }
 
-  /// Lists all namespaces with their erasure coding progress.
+  /// Lists all namespaces with their history usage and erasure coding progress.
   ListNamespacesReply list() {
     RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     for (Namespace row : rows.namespaces()) {
       reply.addNamespaces(
           ClusterReplies.namespace(row, rows).toBuilder()
+              .setHistoryBytes(readCounter(Counter.Kind.HISTORY_BYTES, row))
+              .setHistoryRows(readCounter(Counter.Kind.HISTORY_ROWS, row))
               .setErasureCodedBytes(readCounter(Counter.Kind.ERASURE_CODED_BYTES, row))
               .setPendingTranscodeBytes(readCounter(Counter.Kind.TRANSCODE_REMAINING, row)));
     }

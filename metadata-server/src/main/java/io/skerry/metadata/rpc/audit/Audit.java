@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -95,8 +96,9 @@ public final class Audit implements ServerInterceptor {
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     AuditedCall<A, B> audited = new AuditedCall<>(call, caller(call) + impersonation(headers));
     ServerCall.Listener<A> listener = next.startCall(audited, headers);
-    if (level == AuditLevel.ADMIN
-        || !FILE_SERVICES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
+    String service = String.valueOf(call.getMethodDescriptor().getServiceName());
+    boolean administrative = service.equals(SnapshotServiceGrpc.SERVICE_NAME);
+    if (!administrative && (level == AuditLevel.ADMIN || !FILE_SERVICES.contains(service))) {
       return listener;
     }
     return new SimpleForwardingServerCallListener<>(listener) {

@@ -30,6 +30,7 @@ final class AuditSubject {
           "size",
           "name",
           "target",
+          "until_millis",
           "number",
           "numbers");
 

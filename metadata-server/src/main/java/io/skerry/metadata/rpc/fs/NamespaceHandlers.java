@@ -135,6 +135,7 @@ public final class NamespaceHandlers implements BindableService {
         .setReplicas(space.replicas())
         .setInodes(space.inodes())
         .setUsedBytes(space.usedBytes())
+        .setHistoryBytes(space.historyBytes())
         .setQuotaBytes(space.quota().bytes())
         .setQuotaInodes(space.quota().inodes())
         .build();

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.FeedServiceOuterClass;
 import io.skerry.proto.rpc.KeyServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
+import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
 import io.skerry.proto.rpc.TaskServiceOuterClass;
 import io.skerry.proto.rpc.TrashServiceOuterClass;
@@ -59,6 +60,7 @@ final class MessageFormTest {
           NamespaceServiceOuterClass.getDescriptor(),
           StorageMembership.getDescriptor(),
           TaskServiceOuterClass.getDescriptor(),
+          SnapshotServiceOuterClass.getDescriptor(),
           TrashServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),
           Rows.getDescriptor());

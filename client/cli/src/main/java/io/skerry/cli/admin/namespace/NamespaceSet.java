@@ -8,9 +8,11 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceUpdate;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,7 +44,7 @@ public final class NamespaceSet extends Subcommand {
 
   @Option(
       names = {"-f", "--force"},
-      description = "Apply a shorter retention or a lower quota even if it purges the trash.")
+      description = "Apply a lower retention or limit even if it deletes trash or history.")
   private boolean force;
 
   @Parameters(
@@ -106,6 +108,13 @@ public final class NamespaceSet extends Subcommand {
                 + ": this change can permanently delete files in the trash; restore them first, or"
                 + " use --force");
       }
+      if (!force && deletesSnapshots(skerry.files(), found, update)) {
+        throw CommandException.of(
+            "/"
+                + found.name()
+                + ": this change deletes scheduled snapshots; rename those to keep, or use"
+                + " --force");
+      }
       before.put(found.name(), found);
     }
     cluster.updateNamespace(List.copyOf(before.keySet()), update);
@@ -143,6 +152,33 @@ public final class NamespaceSet extends Subcommand {
     } else if (before.replicas() != after.replicas()) {
       printLine("existing data is copied in the background; see: skerry health");
     }
+  }
+
+  private static boolean deletesSnapshots(
+      FileSystem files, NamespaceStatus namespace, NamespaceUpdate update) throws IOException {
+    HistoryPolicy current = namespace.history();
+    Map<String, Integer> lowered = new LinkedHashMap<>();
+    update
+        .snapshotsHourly()
+        .filter(n -> n < current.hourly())
+        .ifPresent(n -> lowered.put("hourly", n));
+    update
+        .snapshotsDaily()
+        .filter(n -> n < current.daily())
+        .ifPresent(n -> lowered.put("daily", n));
+    update
+        .snapshotsWeekly()
+        .filter(n -> n < current.weekly())
+        .ifPresent(n -> lowered.put("weekly", n));
+    if (lowered.isEmpty()) {
+      return false;
+    }
+    List<String> schedules =
+        files.snapshots().list(namespace.name()).stream()
+            .flatMap(it -> it.schedule().stream())
+            .toList();
+    return lowered.entrySet().stream()
+        .anyMatch(it -> Collections.frequency(schedules, it.getKey()) > it.getValue());
   }
 
   private static boolean mayPurgeTrash(

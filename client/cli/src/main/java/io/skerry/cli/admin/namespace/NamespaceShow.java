@@ -55,6 +55,9 @@ public final class NamespaceShow extends AdminCommand {
               + Quantity.formatBytes(found.erasureCodedBytes())
               + (found.transcodeBytes() == 0 ? "" : remaining));
     }
+    printLine(
+        "history:        %s, %d rows"
+            .formatted(Quantity.formatBytes(found.historyBytes()), found.historyRows()));
     int toleratedFailures = found.minReplicas() - 1;
     printLine(
         toleratedFailures < 1

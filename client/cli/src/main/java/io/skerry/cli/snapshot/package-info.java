@@ -1,0 +1,5 @@
+/// The `snapshot` commands.
+@NullMarked
+package io.skerry.cli.snapshot;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,26 @@
+package io.skerry.client;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/// Describes a snapshot. Immutable and thread-safe.
+///
+/// @param namespace the name of its namespace, without a slash
+/// @param generation identifies it in the namespace across renames; later snapshots have higher
+///   ones
+/// @param creator the principal that created it, such as `user/alice`
+/// @param lockedUntil the end of its lock; empty if it is not locked
+/// @param schedule `hourly`, `daily` or `weekly`; empty if retention does not apply to it
+public record SnapshotStatus(
+    String namespace,
+    String name,
+    long generation,
+    Instant created,
+    String creator,
+    Optional<Instant> lockedUntil,
+    Optional<String> schedule) {
+  /// Returns the path of its read-only root directory.
+  public String path() {
+    return '/' + namespace + "/.snapshots/" + name;
+  }
+}

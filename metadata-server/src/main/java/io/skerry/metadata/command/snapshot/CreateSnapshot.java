@@ -1,0 +1,25 @@
+package io.skerry.metadata.command.snapshot;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Name;
+
+/// Takes a manual snapshot. Outcome: its generation and its creation time in nanoseconds.
+public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name name)
+    implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Namespace row = SnapshotRules.requireOwner(state, caller, namespace);
+    SnapshotRules.requireAvailable(state, namespace, name);
+    SnapshotRules.requireCapacity(state, row, 0);
+    Snapshot snapshot =
+        RestorePoints.createSnapshot(state, namespace, name, caller.principal(), nowNanos);
+    return Outcome.done(snapshot.generation(), nowNanos);
+  }
+}

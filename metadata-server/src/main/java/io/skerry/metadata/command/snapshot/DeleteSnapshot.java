@@ -1,0 +1,21 @@
+package io.skerry.metadata.command.snapshot;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Name;
+
+/// Deletes an unlocked snapshot. Outcome: its generation.
+public record DeleteSnapshot(Caller caller, int namespace, Name name) implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    SnapshotRules.requireOwner(state, caller, namespace);
+    Snapshot snapshot = SnapshotRules.requireUnlocked(state, namespace, name);
+    RestorePoints.delete(state, snapshot);
+    return Outcome.done(snapshot.generation());
+  }
+}

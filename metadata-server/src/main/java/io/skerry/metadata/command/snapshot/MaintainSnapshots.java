@@ -1,0 +1,106 @@
+package io.skerry.metadata.command.snapshot;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Releases a namespace's expired locks, takes the scheduled snapshots that are due, and deletes
+/// those beyond the retention counts. Idempotent. Retention counts generations rather than time, so
+/// downtime or a clock jump displaces at most one snapshot of each schedule.
+///
+/// @param nowNanos must come from a clock that is trusted for expiry
+public record MaintainSnapshots(long nowNanos, int namespace) implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
+    for (Snapshot snapshot : RestorePoints.snapshots(state, namespace)) {
+      if (hasExpiredLock(snapshot)) {
+        RestorePoints.update(state, snapshot.withLockedUntil(0));
+      }
+    }
+    for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
+      if (canTake(state, row, schedule)) {
+        Snapshot taken =
+            RestorePoints.createSnapshot(
+                state, namespace, schedule.nameAt(nowNanos), Caller.SERVICE.principal(), nowNanos);
+        RestorePoints.update(state, taken.withSchedule(schedule.tag()));
+      }
+      List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace);
+      for (Snapshot snapshot :
+          surplus(snapshots, schedule, schedule.retainedCount(row.history()))) {
+        RestorePoints.delete(state, snapshot);
+      }
+    }
+    return Outcome.done();
+  }
+
+  /// Returns whether the command would change anything.
+  public boolean hasWork(StateReader state, Namespace row) {
+    List<Snapshot> snapshots =
+        state.counter(Counter.Kind.SNAPSHOTS, namespace) == 0
+            ? List.of()
+            : RestorePoints.snapshots(state, namespace);
+    for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
+      if (canTake(state, row, schedule)
+          || !surplus(snapshots, schedule, schedule.retainedCount(row.history())).isEmpty()) {
+        return true;
+      }
+    }
+    return snapshots.stream().anyMatch(this::hasExpiredLock);
+  }
+
+  /// Returns the reason why a snapshot that is due cannot be taken, if there is one.
+  public Optional<String> refusal(StateReader state, Namespace row) {
+    return Stream.of(SnapshotSchedule.values())
+        .filter(schedule -> isDue(state, row, schedule))
+        .flatMap(schedule -> refusal(state, row, schedule).stream())
+        .findFirst();
+  }
+
+  private Optional<String> refusal(StateReader state, Namespace row, SnapshotSchedule schedule) {
+    int kept = schedule.retainedCount(row.history()) - 1;
+    int replaced = surplus(RestorePoints.snapshots(state, namespace), schedule, kept).size();
+    try {
+      SnapshotRules.requireCapacity(state, row, replaced);
+      return Optional.empty();
+    } catch (RejectedException e) {
+      return Optional.of(e.text());
+    }
+  }
+
+  private boolean canTake(StateReader state, Namespace row, SnapshotSchedule schedule) {
+    return isDue(state, row, schedule) && refusal(state, row, schedule).isEmpty();
+  }
+
+  private boolean isDue(StateReader state, Namespace row, SnapshotSchedule schedule) {
+    return schedule.retainedCount(row.history()) > 0
+        && RestorePoints.snapshotByName(state, namespace, schedule.nameAt(nowNanos)).isEmpty();
+  }
+
+  private boolean hasExpiredLock(Snapshot snapshot) {
+    return snapshot.isLocked()
+        && snapshot.lockedUntilMillis() <= Duration.ofNanos(nowNanos).toMillis();
+  }
+
+  private static List<Snapshot> surplus(
+      List<Snapshot> newestFirst, SnapshotSchedule schedule, int kept) {
+    String tag = schedule.tag();
+    return newestFirst.stream()
+        .filter(it -> it.schedule().equals(tag))
+        .skip(kept)
+        .filter(it -> !it.isLocked())
+        .toList();
+  }
+}

@@ -1,0 +1,108 @@
+package io.skerry.metadata.command.snapshot;
+
+import static io.skerry.metadata.state.RejectedException.alreadyExists;
+import static io.skerry.metadata.state.RejectedException.invalid;
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
+import java.time.Instant;
+
+/// The checks that the snapshot commands share.
+final class SnapshotRules {
+  static final int MAX_SNAPSHOTS = 1_024;
+
+  private SnapshotRules() {}
+
+  static Namespace requireOwner(StateReader state, Caller caller, int namespace)
+      throws RejectedException {
+    Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
+    Permissions.requireRole(caller, row, NamespaceRole.OWNER);
+    return row;
+  }
+
+  static Snapshot require(StateReader state, int namespace, Name name) throws RejectedException {
+    return RestorePoints.snapshotByName(state, namespace, name)
+        .orElseThrow(() -> notFound("No such snapshot: \"" + name + '"'));
+  }
+
+  /// Does not compare times: only [MaintainSnapshots], whose clock is verified, releases a lock.
+  static Snapshot requireUnlocked(StateReader state, int namespace, Name name)
+      throws RejectedException {
+    Snapshot snapshot = require(state, namespace, name);
+    if (snapshot.isLocked()) {
+      throw notPermitted(describeLock(snapshot));
+    }
+    return snapshot;
+  }
+
+  static String describeLock(Snapshot snapshot) {
+    return "Snapshot \"%s\" is locked until %s"
+        .formatted(snapshot.name(), Instant.ofEpochMilli(snapshot.lockedUntilMillis()));
+  }
+
+  /// Checks that a user may give this name to a snapshot.
+  static void requireAvailable(StateReader state, int namespace, Name name)
+      throws RejectedException {
+    if (name.value().chars().anyMatch(Character::isISOControl)) {
+      throw invalid("Invalid snapshot name: control characters are not allowed");
+    }
+    rejectPrefix(name, "@", "file versions");
+    for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
+      rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
+    }
+    if (RestorePoints.snapshotByName(state, namespace, name).isPresent()) {
+      throw alreadyExists("Snapshot \"" + name + "\" already exists");
+    }
+  }
+
+  private static void rejectPrefix(Name name, String prefix, String use) throws RejectedException {
+    if (name.value().startsWith(prefix)) {
+      throw invalid(
+          "Invalid snapshot name \"%s\": the prefix %s is reserved for %s"
+              .formatted(name, prefix, use));
+    }
+  }
+
+  /// Checks that the namespace can have another snapshot.
+  ///
+  /// @param replaced the number of snapshots that the same command deletes
+  static void requireCapacity(StateReader state, Namespace namespace, int replaced)
+      throws RejectedException {
+    RestorePoints.requireSupported(state);
+    long snapshots = state.counter(Counter.Kind.SNAPSHOTS, namespace.id());
+    if (snapshots - replaced >= MAX_SNAPSHOTS) {
+      throw new RejectedException(
+          ErrorCode.QUOTA_EXCEEDED,
+          "The limit of " + MAX_SNAPSHOTS + " snapshots is reached; delete a snapshot first");
+    }
+    long bytes = state.counter(Counter.Kind.HISTORY_BYTES, namespace.id());
+    long rows = state.counter(Counter.Kind.HISTORY_ROWS, namespace.id());
+    HistoryPolicy policy = namespace.history();
+    // Without snapshots, any excess belongs to file versions and is about to be reclaimed.
+    if (snapshots > 0 && policy.isExceededBy(bytes, rows)) {
+      String excess =
+          policy.isExceededBy(bytes, 0)
+              ? "history-bytes (%d of %d)".formatted(bytes, policy.maxBytes())
+              : "history-rows (%d of %d)".formatted(rows, policy.maxRows());
+      boolean reclaiming =
+          state.counter(Counter.Kind.FILE_VERSIONS, namespace.id()) > 0
+              || state.counter(Counter.Kind.DELETED_RESTORE_POINTS, namespace.id()) > 0;
+      throw new RejectedException(
+          ErrorCode.QUOTA_EXCEEDED,
+          "History exceeds the limit %s; %sdelete snapshots or raise the limit"
+              .formatted(excess, reclaiming ? "wait until space is reclaimed, " : ""));
+    }
+  }
+}
