@@ -26,6 +26,9 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
   /// @param permissions bit mask: read 4, write 2, execute 1
   /// @return whether all requested permissions are granted
   public boolean allows(UserAccount caller, int permissions) {
+    if ((permissions & 2) != 0 && status.isHistory()) {
+      return false;
+    }
     if (caller.role().equals(SUPERUSER)) {
       // Even a superuser needs at least one execute bit to execute a file.
       return (permissions & 1) == 0 || status.isDirectory() || (status.mode() & 0111) != 0;

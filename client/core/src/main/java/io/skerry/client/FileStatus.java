@@ -68,6 +68,12 @@ public record FileStatus(
     return (inode == 0 ? 0 : new InodeId(inode).number()) + "-" + version;
   }
 
+  /// Returns whether this is `.snapshots`, an entry of a snapshot, or a file version. These are
+  /// read-only regardless of their mode.
+  public boolean isHistory() {
+    return inode > InodeId.MAX_NUMBER;
+  }
+
   public boolean isDirectory() {
     return type == FileType.DIRECTORY;
   }

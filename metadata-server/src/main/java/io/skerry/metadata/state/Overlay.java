@@ -47,7 +47,6 @@ public final class Overlay implements StateReader {
   private final List<Runnable> whenMerged = new ArrayList<>();
   private final Map<RowKey<?>, Consumer<Overlay>> deferred = new LinkedHashMap<>();
   private Optional<ClusterMap> map;
-  private StateReader beforeCommand;
   private long inlineBytes;
   private long lookups;
   private int reserved;
@@ -67,21 +66,13 @@ public final class Overlay implements StateReader {
   /// @param map the cluster map of the base, if the caller already has it
   public Overlay(StateReader base, OpenFileLeases leases, Optional<ClusterMap> map) {
     this.base = base;
-    this.beforeCommand = base;
     this.leases = leases;
     this.map = map;
   }
 
-  /// Returns a child overlay for further changes of the same command.
-  public Overlay nested() {
-    Overlay child = new Overlay(this);
-    child.beforeCommand = beforeCommand;
-    return child;
-  }
-
   @Override
   public StateReader forHistory() {
-    return beforeCommand;
+    return base;
   }
 
   public OpenFileLeases leases() {

@@ -41,7 +41,8 @@ public final class RejectedException extends Exception {
   public static RejectedException stale(InodeId id) {
     return id.isLive()
         ? new RejectedException(ErrorCode.STALE)
-        : new RejectedException(ErrorCode.STALE, "The snapshot or file version was deleted");
+        : new RejectedException(
+            ErrorCode.STALE, ErrorCode.STALE.text() + ": the snapshot or file version was deleted");
   }
 
   public ErrorCode code() {

@@ -30,6 +30,13 @@ final class AccessCheck {
     if (requestedBits == 0) {
       return;
     }
+    if (file.isHistory()) {
+      // Only the server knows the present permissions.
+      String real = RealPath.resolve(path, LinkPolicy.FOLLOW).clientPath();
+      int bits = requestedBits;
+      NioExceptions.run(path, () -> path.files().access(real, bits));
+      return;
+    }
     UserAccount caller = NioExceptions.call(path, () -> path.getFileSystem().accounts().caller());
     List<AclEntry> acl =
         file.hasAcl()

@@ -133,11 +133,11 @@ final class NamespaceUsage {
         recordShortfall(attempt, overlay);
         break;
       }
-      Overlay freed = overlay.nested();
+      Overlay freed = new Overlay(overlay);
       if (apply(eviction.get(), freed, overlay) instanceof Outcome.Done) {
         overlay.merge(freed);
       }
-      attempt = overlay.nested();
+      attempt = new Overlay(overlay);
       outcome = apply(command, attempt, overlay);
     }
     if (outcome instanceof Outcome.Done) {

@@ -19,7 +19,6 @@ import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.InodeId;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -402,7 +401,7 @@ public final class ContentReader {
   }
 
   private SkerryException versionConflict() {
-    if (status.inode() > InodeId.MAX_NUMBER) {
+    if (status.isHistory()) {
       return path.failure(
           ErrorCode.STALE, "the snapshot or file version was deleted during the read");
     }
