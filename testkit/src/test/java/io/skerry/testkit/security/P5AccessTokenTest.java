@@ -207,6 +207,8 @@ class P5AccessTokenTest {
         assertDenied(() -> files.setMode("/demo/for-readers", 0777));
         assertDenied(() -> files.stat("/scoped/d"));
         assertDenied(() -> files.list("/scoped"));
+        assertDenied(() -> files.snapshots().create("demo", "new"));
+        assertDenied(() -> files.snapshots().list("scoped"));
       }
       TokenScope writer = new TokenScope(/* readOnly= */ false, "scoped");
       try (Skerry client =

@@ -73,6 +73,8 @@ class P5AuditTest {
           List.of(NewEntry.directory("/demo/e", mode), NewEntry.directory("/demo/e/f", mode)));
       assertAuditedOnce(cluster, "ApplyBatch file=/demo/e ", "mode=0500", "done, inode ");
       assertAuditedOnce(cluster, "ApplyBatch file=/demo/e/f ", "denied: ");
+      files.snapshots().create("demo", "s");
+      assertAuditedOnce(cluster, "alice", "CreateSnapshot namespace=demo name=s", "done");
       assertFalse(auditLines(cluster).toString().contains("hidden"));
     }
   }

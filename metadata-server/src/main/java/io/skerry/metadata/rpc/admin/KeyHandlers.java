@@ -9,11 +9,15 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.rekey.RewrapProgress;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
 import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
@@ -23,6 +27,8 @@ import io.skerry.proto.rpc.NamespaceKeyInfo;
 import io.skerry.proto.rpc.NamespaceKeyReply;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Instant;
 import java.util.function.Function;
 
 /// gRPC handlers for namespace keys and the master key. All calls require the admin role.
@@ -72,8 +78,13 @@ public final class KeyHandlers implements BindableService {
         submitAudited(
             "EraseNamespaceKeys " + request.getNamespace(),
             request.getId(),
-            caller ->
-                new EraseNamespaceKeys(caller, request.getNamespace(), request.getConfirmation()));
+            caller -> {
+              resolver
+                  .find(rows -> rows.namespace(request.getNamespace()))
+                  .ifPresent(this::requireNoLockedSnapshot);
+              return new EraseNamespaceKeys(
+                  caller, request.getNamespace(), request.getConfirmation());
+            });
     EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
     RootGroupSnapshot rows = resolver.snapshot();
     rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row)));
@@ -81,6 +92,25 @@ public final class KeyHandlers implements BindableService {
         .filter(Peer::isMember)
         .forEach(peer -> reply.addServers(peer.name()));
     return reply.build();
+  }
+
+  /// Erasing the key would destroy the data of a locked snapshot. The command cannot check this,
+  /// because snapshots are stored in another metadata group.
+  private void requireNoLockedSnapshot(Namespace namespace) {
+    GroupReplica replica =
+        resolver
+            .groups()
+            .group(namespace.group())
+            .orElseThrow(() -> RpcException.retry("the metadata group is still starting"));
+    for (Snapshot snapshot :
+        calls.scan(replica, view -> RestorePoints.snapshots(view, namespace.id()))) {
+      if (snapshot.isLocked()) {
+        throw new RpcException(
+            ErrorCode.NOT_PERMITTED,
+            "cannot erase the key: snapshot \"%s\" is locked until %s"
+                .formatted(snapshot.name(), Instant.ofEpochMilli(snapshot.lockedUntilMillis())));
+      }
+    }
   }
 
   private Namespace submitAudited(String action, RequestId id, Function<Caller, Command> command) {
