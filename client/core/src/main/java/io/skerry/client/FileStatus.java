@@ -63,7 +63,8 @@ public record FileStatus(
   }
 
   /// Returns the ID of this file's data: the inode number, `-` and the data version. The ID is
-  /// unique in the namespace and is the same in a snapshot or file version that holds this data.
+  /// unique in the namespace and is the same in a snapshot and in the list of the file's versions.
+  /// It has no meaning for a status read from the path of an earlier file version.
   public String versionId() {
     return (inode == 0 ? 0 : new InodeId(inode).number()) + "-" + version;
   }

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.rules.extent.FileContent;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -108,8 +109,13 @@ public record ExtendStagedFile(
 
   /// Readers of the new file receive the source's key, so it must not encrypt further data.
   private void markKeyExposed(Overlay state, Inode original) {
+    InodeId id = original.id();
+    InodeId liveId =
+        id.view() == InodeId.FILE_VERSION_VIEW
+            ? RestorePoints.version(state, namespace(), id.number()).orElseThrow().inode()
+            : id.inView(InodeId.LIVE_VIEW);
     state
-        .get(Inode.key(namespace(), new InodeId(original.id().number())))
+        .get(Inode.key(namespace(), liveId))
         .filter(live -> live.fileKey() == original.fileKey() && !live.extras().keyExposed())
         .ifPresent(live -> state.put(live.withExtras(live.extras().withKeyExposed(true))));
   }
