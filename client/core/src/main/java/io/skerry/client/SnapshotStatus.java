@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param creator the principal that created it, such as `user/alice`
 /// @param lockedUntil the end of its lock; empty if it is not locked
 /// @param schedule `hourly`, `daily` or `weekly`; empty if retention does not apply to it
+/// @param lastInode files created after the snapshot have a higher [FileStatus#inode]
 public record SnapshotStatus(
     String namespace,
     String name,
@@ -18,7 +19,8 @@ public record SnapshotStatus(
     Instant created,
     String creator,
     Optional<Instant> lockedUntil,
-    Optional<String> schedule) {
+    Optional<String> schedule,
+    long lastInode) {
   /// Returns the path of its read-only root directory.
   public String path() {
     return '/' + namespace + "/.snapshots/" + name;

@@ -3,6 +3,7 @@ package io.skerry.client;
 import io.skerry.client.error.SkerryException;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /// Manages snapshots: atomic, read-only images of a namespace, whose files are readable below
 /// [SnapshotStatus#path]. Thread-safe. Each change is applied exactly once.
@@ -42,4 +43,18 @@ public interface Snapshots {
   /// @throws SkerryException ROLE_REFUSED unless the caller is an administrator; NOT_PERMITTED if
   ///   this would shorten a lock; INVALID_ARGUMENT unless `until` is within the next 100 years
   void lock(String namespace, String name, Instant until) throws SkerryException;
+
+  /// Compares a snapshot with another or with the live tree, at a cost proportional to the changes.
+  /// A comparison with the live tree is not atomic: entries that change while it runs may be
+  /// missing or repeated.
+  ///
+  /// @param to a snapshot, which may be older than `from`; empty for the live tree
+  SnapshotDiff diff(String namespace, String from, Optional<String> to) throws SkerryException;
+
+  /// Returns whether two regular files of one namespace refer to the same stored data, as a clone
+  /// and its source do. True implies equal content; false implies nothing. Reads no data.
+  ///
+  /// @throws SkerryException PERMISSION_DENIED unless both are readable; VERSION_CONFLICT if one
+  ///   has been written or replaced since its status was read
+  boolean sharesData(FileStatus first, FileStatus second) throws SkerryException;
 }

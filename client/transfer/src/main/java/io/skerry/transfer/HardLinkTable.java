@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Remembers the first copy of each file that has several names. Paths are kept in a temporary
 /// file, so a million such files need less than 100 MB of heap. Thread-safe.
-final class HardLinkTable implements Closeable {
+public final class HardLinkTable implements Closeable {
   private static final int HEADER_BYTES = Long.BYTES + Integer.BYTES;
 
   private final Map<FileId, Long> offsets = new HashMap<>();
@@ -56,7 +56,11 @@ final class HardLinkTable implements Closeable {
     return Objects.requireNonNull(inProgress.remove(source));
   }
 
-  synchronized void recordCopy(FileId source, String path, long inode) throws IOException {
+  public synchronized boolean hasCopy(FileId source) {
+    return offsets.containsKey(source);
+  }
+
+  public synchronized void recordCopy(FileId source, String path, long inode) throws IOException {
     if (paths == null) {
       paths =
           FileChannel.open(
@@ -76,7 +80,7 @@ final class HardLinkTable implements Closeable {
     offsets.put(new FileId(source.volume().intern(), source.inode()), offset);
   }
 
-  synchronized Creation.HardLink firstCopy(FileId source) throws IOException {
+  public synchronized Creation.HardLink firstCopy(FileId source) throws IOException {
     long offset = Objects.requireNonNull(offsets.get(source));
     InputStream in = Channels.newInputStream(Objects.requireNonNull(paths).position(offset));
     ByteBuffer header = ByteBuffer.wrap(in.readNBytes(HEADER_BYTES));

@@ -151,6 +151,7 @@ final class SimulatedHistory {
 
   void check() {
     copies.keySet().forEach(this::check);
+    DiffCheck.checkRandomPair(store, new Random(store.appliedIndex()));
   }
 
   private void check(long generation) {

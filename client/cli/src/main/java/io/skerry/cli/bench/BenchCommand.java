@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 /// Parent of the benchmark commands.
 @Command(
     name = "bench",
-    header = "Benchmark metadata operations, large-file I/O and small files.",
-    subcommands = {BenchMeta.class, BenchIo.class, BenchSmall.class},
+    header = "Benchmark metadata operations, large-file I/O, small files and snapshots.",
+    subcommands = {BenchMeta.class, BenchIo.class, BenchSmall.class, BenchSnapshot.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench meta --threads 16 --seconds 10",

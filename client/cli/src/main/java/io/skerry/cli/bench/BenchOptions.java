@@ -16,7 +16,7 @@ final class BenchOptions {
       paramLabel = "N",
       split = ",",
       description =
-          "Thread counts to run in turn (default: 8 for meta; 1,8,32 for small; 1,4 for io).")
+          "Thread counts to run in turn (default: 1,8,32 for small; 1,4 for io; otherwise 8).")
   private int[] threads = {};
 
   @Option(names = "--seconds", paramLabel = "S", description = "Seconds per phase (default: 5).")

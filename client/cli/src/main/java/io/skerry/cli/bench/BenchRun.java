@@ -111,9 +111,10 @@ final class BenchRun {
 
   /// Runs phases without reporting them, to warm up the JIT compilers.
   void warmUp(Phases unmeasured) throws IOException, InterruptedException {
+    boolean nested = warming;
     warming = true;
     unmeasured.run(this);
-    warming = false;
+    warming = nested;
   }
 
   /// Deletes a tree in the benchmark directory, bypassing the trash.

@@ -24,8 +24,29 @@ record NamespaceFiller(int count) implements BenchRun.Phases {
 
   @Override
   public void run(BenchRun run) throws IOException, InterruptedException {
+    fill(run, run.options().path().child("fill").path());
+  }
+
+  /// Returns the path of the file with this index, counted from 0, in a filled directory.
+  static String file(String target, int index) {
+    int dir = index / THOUSAND;
+    int file = index % THOUSAND;
+    return target
+        + "/"
+        + dir / THOUSAND
+        + "/"
+        + dir % THOUSAND
+        + "/"
+        + name(file % CREATING_THREADS, file / CREATING_THREADS);
+  }
+
+  private static String name(int thread, int count) {
+    return "file-" + thread + "-" + count;
+  }
+
+  /// Creates and fills the directory `target`.
+  void fill(BenchRun run, String target) throws IOException, InterruptedException {
     FileSystem files = run.files();
-    String target = run.options().path().child("fill").path();
     int dirs = count / THOUSAND;
     files.createDirectory(target, 0755);
     for (int million = 0; million * THOUSAND < dirs; million++) {
@@ -38,7 +59,7 @@ record NamespaceFiller(int count) implements BenchRun.Phases {
         new Phase.Limits(CREATING_THREADS, MAX_SECONDS, THOUSAND / CREATING_THREADS),
         0,
         (t, i) -> {
-          files.create(original + "/file-" + t + "-" + i, CreateOptions.defaults()).close();
+          files.create(original + "/" + name(t, i), CreateOptions.defaults()).close();
           return true;
         });
     run.phase(
@@ -53,5 +74,6 @@ record NamespaceFiller(int count) implements BenchRun.Phases {
           }
           return dir < dirs;
         });
+    run.remove("original");
   }
 }

@@ -5,7 +5,7 @@ import io.skerry.proto.types.FileType;
 import java.util.Locale;
 
 /// Formats file types and permission bits as `ls` and `stat` do.
-final class ModeText {
+public final class ModeText {
   private static final int SETUID = 04000;
   private static final int SETGID = 02000;
   private static final int STICKY = 01000;
@@ -58,11 +58,11 @@ final class ModeText {
   }
 
   /// Returns the type name used in JSON output.
-  static String jsonType(FileStatus status) {
+  public static String jsonType(FileStatus status) {
     return jsonType(status.type());
   }
 
-  static String jsonType(FileType type) {
+  public static String jsonType(FileType type) {
     return switch (type) {
       case REGULAR -> "file";
       case DIRECTORY -> "directory";

@@ -13,6 +13,8 @@ import picocli.CommandLine.Command;
     subcommands = {
       SnapshotCreate.class,
       SnapshotList.class,
+      SnapshotDiffCommand.class,
+      SnapshotRestoreCommand.class,
       SnapshotRename.class,
       SnapshotLock.class,
       SnapshotDelete.class

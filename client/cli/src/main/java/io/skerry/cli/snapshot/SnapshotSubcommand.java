@@ -19,6 +19,12 @@ abstract class SnapshotSubcommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    RemotePath path = parseNamespace(operand);
+    return AdminRunner.run(
+        context(), List.of(path), skerry -> run(skerry.files(), path.names().getFirst()));
+  }
+
+  static RemotePath parseNamespace(String operand) {
     RemotePath path =
         RemotePath.parse(
             operand.startsWith("/") || operand.contains("://") ? operand : '/' + operand);
@@ -26,7 +32,6 @@ abstract class SnapshotSubcommand extends Subcommand {
       throw CommandException.usage(
           path + ": not a namespace; a snapshot covers one whole namespace");
     }
-    return AdminRunner.run(
-        context(), List.of(path), skerry -> run(skerry.files(), path.names().getFirst()));
+    return path;
   }
 }

@@ -1,7 +1,6 @@
 package io.skerry.transfer.cluster;
 
 import io.skerry.client.EntryAttributes;
-import io.skerry.client.FileAcls;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -19,8 +18,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Instant;
 import java.util.Iterator;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// An entry in a cluster. All access is pinned to its inode, so a user with write access to the
@@ -93,19 +90,7 @@ record ClusterEntry(FileSystem files, FileStatus status, long parentInode) imple
 
   @Override
   public EntryAttributes attributes(Losses omitted) throws IOException {
-    FileAcls acls =
-        status.hasAcl()
-            ? files.attributes().acl(PinnedPath.of(status))
-            : new FileAcls(status, List.of(), List.of());
-    return new EntryAttributes(
-        acls.status().mode(),
-        Optional.of(status.atime()),
-        Optional.of(status.mtime()),
-        Optional.of(Integer.toUnsignedString(status.uid())),
-        Optional.of(Integer.toUnsignedString(status.gid())),
-        status.hasXattrs() ? files.attributes().getAll(PinnedPath.of(status)) : Map.of(),
-        acls.access(),
-        acls.defaults());
+    return ClusterStore.attributes(files, PinnedPath.of(status), status);
   }
 
   /// Opens this file or, if it was replaced, its successor: many programs save by renaming.

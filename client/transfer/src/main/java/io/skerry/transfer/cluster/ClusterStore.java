@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -71,6 +72,24 @@ public final class ClusterStore implements Store {
             () ->
                 client.cluster().groups().stream()
                     .collect(Collectors.toMap(UserGroup::name, UserGroup::gid)));
+  }
+
+  /// Reads all attributes of an entry. Sends requests only for ACLs and extended attributes.
+  ///
+  /// @param path a path to the entry that `status` describes
+  public static EntryAttributes attributes(FileSystem files, String path, FileStatus status)
+      throws SkerryException {
+    FileAcls acls =
+        status.hasAcl() ? files.attributes().acl(path) : new FileAcls(status, List.of(), List.of());
+    return new EntryAttributes(
+        acls.status().mode(),
+        Optional.of(status.atime()),
+        Optional.of(status.mtime()),
+        Optional.of(Integer.toUnsignedString(status.uid())),
+        Optional.of(Integer.toUnsignedString(status.gid())),
+        status.hasXattrs() ? files.attributes().getAll(path) : Map.of(),
+        acls.access(),
+        acls.defaults());
   }
 
   static String pinned(Location location) throws SkerryException {

@@ -10,7 +10,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Name;
 
-/// Takes a manual snapshot. Outcome: its generation and its creation time in nanoseconds.
+/// Takes a manual snapshot. Outcome: generation, creation time in nanoseconds, last inode number.
 public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name name)
     implements Command {
   @Override
@@ -20,6 +20,6 @@ public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name n
     SnapshotRules.requireCapacity(state, row, 0);
     Snapshot snapshot =
         RestorePoints.createSnapshot(state, namespace, name, caller.principal(), nowNanos);
-    return Outcome.done(snapshot.generation(), nowNanos);
+    return Outcome.done(snapshot.generation(), nowNanos, snapshot.lastInode());
   }
 }

@@ -36,12 +36,14 @@ public final class SnapshotHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
+  private final DiffCalls diffs;
 
   public SnapshotHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.files = new FileCalls(shared);
+    this.diffs = new DiffCalls(shared, files);
   }
 
   @Override
@@ -52,6 +54,8 @@ public final class SnapshotHandlers implements BindableService {
         .async(SnapshotServiceGrpc.getRenameSnapshotMethod(), this::rename)
         .async(SnapshotServiceGrpc.getLockSnapshotMethod(), this::lock)
         .unary(SnapshotServiceGrpc.getListSnapshotsMethod(), this::list)
+        .unary(SnapshotServiceGrpc.getDiffSnapshotsMethod(), diffs::diff)
+        .unary(SnapshotServiceGrpc.getCompareExtentsMethod(), diffs::compareExtents)
         .build();
   }
 
@@ -71,6 +75,7 @@ public final class SnapshotHandlers implements BindableService {
                 .setName(name.value())
                 .setGeneration(applied.id())
                 .setCreatedNanos(applied.outcome().ids().get(1))
+                .setLastInode(applied.outcome().ids().get(2))
                 .setCreator(root.caller().principal())
                 .build());
   }
@@ -124,6 +129,7 @@ public final class SnapshotHandlers implements BindableService {
               .setGeneration(snapshot.generation())
               .setCreatedNanos(snapshot.createdNanos())
               .setCreator(snapshot.creator())
+              .setLastInode(snapshot.lastInode())
               .setLockedUntilMillis(snapshot.lockedUntilMillis())
               .setSchedule(snapshot.schedule()));
     }

@@ -1,11 +1,16 @@
 package io.skerry.client.internal.namespace;
 
 import io.grpc.MethodDescriptor;
+import io.skerry.client.FileStatus;
+import io.skerry.client.SnapshotDiff;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.Snapshots;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.rpc.CallFailedException;
+import io.skerry.proto.rpc.CompareExtentsReply;
+import io.skerry.proto.rpc.CompareExtentsRequest;
+import io.skerry.proto.rpc.DiffSnapshotsRequest;
 import io.skerry.proto.rpc.ListSnapshotsReply;
 import io.skerry.proto.rpc.ListSnapshotsRequest;
 import io.skerry.proto.rpc.LockSnapshotRequest;
@@ -20,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -85,6 +91,48 @@ public final class SnapshotCalls implements Snapshots {
     }
   }
 
+  @Override
+  public SnapshotDiff diff(String namespace, String from, Optional<String> to)
+      throws SkerryException {
+    RemotePath root = root(namespace);
+    var request =
+        DiffSnapshotsRequest.newBuilder()
+            .setNamespace(root.namespace())
+            .setName(valid(root, from))
+            .setTarget(to.isPresent() ? valid(root, to.get()) : "");
+    return new PagedDiff(
+        root.toString(),
+        cursor -> {
+          try {
+            return calls.query(
+                root,
+                SnapshotServiceGrpc.getDiffSnapshotsMethod(),
+                request.setCursor(cursor).build());
+          } catch (SkerryException e) {
+            throw withServerMessage(root, e);
+          }
+        });
+  }
+
+  @Override
+  public boolean sharesData(FileStatus first, FileStatus second) throws SkerryException {
+    RemotePath path = atVersion(first);
+    var request =
+        CompareExtentsRequest.newBuilder()
+            .setFirst(path.reference())
+            .setSecond(atVersion(second).reference());
+    CompareExtentsReply reply;
+    do {
+      reply = calls.query(path, SnapshotServiceGrpc.getCompareExtentsMethod(), request.build());
+      request.setOffset(reply.getNextOffset());
+    } while (reply.getNextOffset() != 0);
+    return reply.getEqual();
+  }
+
+  private static RemotePath atVersion(FileStatus file) throws SkerryException {
+    return RemotePath.parse(file.path()).onlyIf(file.inode(), file.version(), OptionalLong.empty());
+  }
+
   private <Q, R> R mutate(
       RemotePath root, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
@@ -132,6 +180,7 @@ public final class SnapshotCalls implements Snapshots {
         Optional.of(snapshot.getLockedUntilMillis())
             .filter(it -> it != 0)
             .map(Instant::ofEpochMilli),
-        Optional.of(snapshot.getSchedule()).filter(it -> !it.isEmpty()));
+        Optional.of(snapshot.getSchedule()).filter(it -> !it.isEmpty()),
+        snapshot.getLastInode());
   }
 }
