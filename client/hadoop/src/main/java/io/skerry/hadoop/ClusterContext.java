@@ -45,4 +45,8 @@ record ClusterContext(
   AclChanges acls() {
     return new AclChanges(files().attributes());
   }
+
+  SnapshotOperations snapshots() {
+    return new SnapshotOperations(files().snapshots(), paths);
+  }
 }

@@ -65,6 +65,7 @@ final class HadoopExceptions {
           case DIRECTORY_NOT_EMPTY -> new PathIsNotEmptyDirectoryException(failure.path());
           case PERMISSION_DENIED,
               NOT_PERMITTED,
+              READ_ONLY,
               UNAUTHENTICATED,
               ROLE_REFUSED,
               TOKEN_REFUSED,

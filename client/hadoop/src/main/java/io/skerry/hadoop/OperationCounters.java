@@ -22,6 +22,7 @@ final class OperationCounters {
   static final String OPEN_FILE = StoreStatisticNames.OP_OPENFILE;
   static final String RENAME = StoreStatisticNames.OP_RENAME;
   static final String SET_ATTRIBUTES = "op_set_attributes";
+  static final String SNAPSHOT = "op_snapshot";
   static final String TRUNCATE = StoreStatisticNames.OP_TRUNCATE;
 
   /// Aggregated over all streams.
@@ -44,6 +45,7 @@ final class OperationCounters {
               OPEN_FILE,
               RENAME,
               SET_ATTRIBUTES,
+              SNAPSHOT,
               TRUNCATE,
               VECTORED_READS)
           .build();

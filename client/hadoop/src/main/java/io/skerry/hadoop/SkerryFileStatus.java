@@ -1,6 +1,7 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.FileStatus;
+import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.Path;
@@ -33,7 +34,11 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
         status.group(),
         linkTarget.orElse(null),
         path,
-        attributes(status.hasAcl(), /* crypt= */ false, /* ec= */ false, /* sn= */ false));
+        attributes(
+            status.hasAcl(),
+            /* crypt= */ false,
+            /* ec= */ false,
+            /* sn= */ status.inode() == InodeId.ROOT.value()));
     inode = status.inode();
     version = status.version();
   }

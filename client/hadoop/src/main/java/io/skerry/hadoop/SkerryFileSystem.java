@@ -546,6 +546,10 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   public void access(Path path, FsAction action) throws IOException {
     String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
     io.skerry.client.FileStatus status = cluster().directories().status(file);
+    if (status.isHistory()) {
+      // Only the server knows the present permissions.
+      HadoopExceptions.call(() -> cluster().files().access(file, AclMapper.toBits(action)));
+    }
     boolean allowed =
         HadoopExceptions.call(
             () -> {
@@ -631,6 +635,21 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   @Override
+  public Path createSnapshot(Path path, @Nullable String name) throws IOException {
+    return cluster().snapshots().create(beginWrite(OperationCounters.SNAPSHOT, path), name);
+  }
+
+  @Override
+  public void renameSnapshot(Path path, String name, String newName) throws IOException {
+    cluster().snapshots().rename(beginWrite(OperationCounters.SNAPSHOT, path), name, newName);
+  }
+
+  @Override
+  public void deleteSnapshot(Path path, String name) throws IOException {
+    cluster().snapshots().delete(beginWrite(OperationCounters.SNAPSHOT, path), name);
+  }
+
+  @Override
   public boolean supportsSymlinks() {
     return true;
   }
@@ -700,6 +719,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
           CommonPathCapabilities.FS_CONCAT,
           CommonPathCapabilities.FS_PATHHANDLES,
           CommonPathCapabilities.FS_PERMISSIONS,
+          CommonPathCapabilities.FS_SNAPSHOTS,
           CommonPathCapabilities.FS_TRUNCATE,
           CommonPathCapabilities.FS_XATTRS,
           CommonPathCapabilities.FS_MULTIPART_UPLOADER,

@@ -16,6 +16,7 @@ import org.apache.hadoop.fs.XAttrSetFlag;
 import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsAction;
+import org.jspecify.annotations.Nullable;
 
 /// Adapts {@link SkerryFileSystem} to `FileContext`. Configured through
 /// `fs.AbstractFileSystem.skerry.impl`.
@@ -117,5 +118,20 @@ public final class SkerryFs extends DelegateToFileSystem {
   @Override
   public void removeXAttr(Path path, String name) throws IOException {
     fsImpl.removeXAttr(path, name);
+  }
+
+  @Override
+  public Path createSnapshot(Path path, @Nullable String name) throws IOException {
+    return fsImpl.createSnapshot(path, name);
+  }
+
+  @Override
+  public void renameSnapshot(Path path, String name, String newName) throws IOException {
+    fsImpl.renameSnapshot(path, name, newName);
+  }
+
+  @Override
+  public void deleteSnapshot(Path path, String name) throws IOException {
+    fsImpl.deleteSnapshot(path, name);
   }
 }

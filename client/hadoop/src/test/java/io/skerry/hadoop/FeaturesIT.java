@@ -23,6 +23,7 @@ import java.util.zip.CRC32C;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.ClusterStorageCapacityExceededException;
+import org.apache.hadoop.fs.CommonPathCapabilities;
 import org.apache.hadoop.fs.CreateFlag;
 import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
@@ -401,5 +402,30 @@ final class FeaturesIT {
         assertThrows(IOException.class, () -> FileSystem.newInstance(configuration));
     assertTrue(
         unknownIdentity.toString().contains("no identity \"eve\""), unknownIdentity.toString());
+  }
+
+  @Test
+  void createsReadsRenamesAndDeletesSnapshots() throws IOException {
+    Path root = DIR.getParent();
+    assertTrue(files.hasPathCapability(root, CommonPathCapabilities.FS_SNAPSHOTS));
+    assertTrue(files.getFileStatus(root).isSnapshotEnabled());
+    assertThrows(PathIOException.class, () -> files.createSnapshot(DIR, "below"));
+    write("f", text("old"));
+    Path snapshot = files.createSnapshot(root);
+    write("f", text("newer"));
+
+    Path old = files.listFiles(new Path(snapshot, DIR.getName()), true).next().getPath();
+    assertArrayEquals(text("old"), read(old));
+    files.access(old, FsAction.READ);
+    assertThrows(AccessControlException.class, () -> files.access(old, FsAction.WRITE));
+    assertThrows(AccessControlException.class, () -> files.create(old, true).close());
+    assertThrows(AccessControlException.class, () -> files.delete(snapshot, true));
+
+    FileContext.getFileContext(files.getConf()).renameSnapshot(root, snapshot.getName(), "kept");
+    assertFalse(files.exists(old));
+    assertEquals(
+        3, files.getContentSummary(new Path(root, ".snapshots/kept/features")).getLength());
+    files.deleteSnapshot(root, "kept");
+    assertThrows(FileNotFoundException.class, () -> files.deleteSnapshot(root, "kept"));
   }
 }

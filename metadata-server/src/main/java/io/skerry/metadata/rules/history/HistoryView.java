@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.Row;
@@ -152,7 +153,8 @@ public final class HistoryView implements StateReader {
         namespace,
         DIRECTORY,
         FileType.DIRECTORY,
-        new Inode.Ownership(root.ownership().uid(), root.ownership().gid(), 0555),
+        new Inode.Ownership(
+            root.ownership().uid(), root.ownership().gid(), root.ownership().mode() & 0555),
         RestorePoints.newestSnapshot(forHistory(), namespace)
             .map(newest -> Inode.Times.allAt(newest.createdNanos()))
             .orElse(root.times()),
@@ -162,7 +164,8 @@ public final class HistoryView implements StateReader {
         /* parent= */ root.id().value(),
         /* linkTarget= */ "",
         /* fileKey= */ 0,
-        /* children= */ snapshots);
+        /* children= */ snapshots,
+        InodeExtras.NONE.withAcl(root.extras().acl()));
   }
 
   private static Dentry entry(Snapshot snapshot) {

@@ -222,6 +222,9 @@ class HistoryPermissionsTest {
   @Test
   void revocationHidesNamesAndAttributes() throws RejectedException {
     preserve();
+    setAclOfBob("/", 1);
+    assertFails(ErrorCode.PERMISSION_DENIED, () -> history.list(BOB, "/.snapshots"));
+    setAclOfBob("/", 5);
     trash.chmod(ALICE, "/a/b", 0711);
     assertFails(ErrorCode.PERMISSION_DENIED, () -> history.list(BOB, "/.snapshots/s/a/b"));
     assertEquals(
