@@ -2,6 +2,7 @@ package io.skerry.testkit.security;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -13,7 +14,9 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
+import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.rpc.Call;
@@ -21,8 +24,13 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.EndSessionRequest;
 import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.rpc.FileRef;
+import io.skerry.proto.rpc.LeaseChunksRequest;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -32,6 +40,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
@@ -49,6 +58,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
 
 /// P5: requests that the client library would never send affect only their sender.
 @ExtendWith(SharedCluster.class)
@@ -133,6 +143,62 @@ class P5MaliciousClientTest {
     try (Skerry alice = cluster.connect("alice")) {
       alice.files().createDirectory("/demo/beside-the-greedy", 0755);
     }
+  }
+
+  @Test
+  void handlesGrantNoChunksThatOnlyHistoryRetains() throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createNamespace(NamespaceSpec.of("retained").withMode(0755));
+      FileSystem files = admin.files();
+      Contents.write(files, "/retained/f", Contents.of(1, 100_000));
+      files.snapshots().create("retained", "s");
+      MutualTls tls = cluster.config("bob", "a").tls();
+      var sessions = sessions(tls, leader());
+      long session =
+          sessions
+              .openSession(OpenSessionRequest.newBuilder().setNamespace("retained").build())
+              .getSession();
+      LeaseChunksRequest live = chunkLease(tls, session, "f");
+      LeaseChunksRequest old = chunkLease(tls, session, ".snapshots", "s", "f");
+      LeaseFilesRequest renewal =
+          LeaseFilesRequest.newBuilder()
+              .setNamespace("retained")
+              .setSession(session)
+              .addHandles(old.getReadHandle())
+              .build();
+      assertTrue(sessions.leaseFiles(renewal).getFiles(0).getCurrent());
+
+      files.setMode("/retained/f", 0600);
+      files.deleteTreePermanently("/retained/f");
+      assertRefused(ErrorCode.PERMISSION_DENIED, () -> sessions.leaseChunks(live));
+      assertRefused(ErrorCode.PERMISSION_DENIED, () -> sessions.leaseChunks(old));
+
+      files.snapshots().delete("retained", "s");
+      assertFalse(sessions.leaseFiles(renewal).getFiles(0).getCurrent());
+      assertRefused(ErrorCode.STALE, () -> sessions.leaseChunks(old));
+    }
+  }
+
+  /// Opens a file with one chunk in `/retained` and returns a request for new capabilities.
+  private LeaseChunksRequest chunkLease(MutualTls tls, long session, String... names)
+      throws IOException {
+    FileRef file =
+        FileRef.newBuilder().setNamespace("retained").addAllNames(List.of(names)).build();
+    OpenFileReply opened =
+        NamespaceServiceGrpc.newBlockingStub(channel(tls, leader()))
+            .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+            .openFile(OpenFileRequest.newBuilder().setFile(file).build());
+    return LeaseChunksRequest.newBuilder()
+        .setNamespace("retained")
+        .setSession(session)
+        .setReadHandle(opened.getReadHandle())
+        .setChunksProof(opened.getChunksProof())
+        .addChunks(opened.getGrants(0).getChunk())
+        .build();
+  }
+
+  private static void assertRefused(ErrorCode expected, Executable call) {
+    assertEquals(Optional.of(expected), code(assertThrows(StatusRuntimeException.class, call)));
   }
 
   @Test
