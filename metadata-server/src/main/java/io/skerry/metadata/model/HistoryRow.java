@@ -19,7 +19,19 @@ public record HistoryRow(RowKey<?> original, long generation, Optional<Row> valu
 
   /// Returns the inode that owns a key in a table that has history; for a dentry, the directory.
   public static long inodeOf(RowKey<?> original) {
-    return KeyBytes.read(original.bytes(), Integer.BYTES, Long.BYTES);
+    return inodeOf(original.bytes());
+  }
+
+  /// Like [#inodeOf(RowKey)], for the bytes of a key or of a prefix that includes the inode.
+  public static long inodeOf(byte[] original) {
+    return KeyBytes.read(original, Integer.BYTES, Long.BYTES);
+  }
+
+  /// Returns a copy of such a key or prefix for another inode.
+  public static byte[] withInode(byte[] original, long inode) {
+    byte[] changed = original.clone();
+    System.arraycopy(new KeyBytes().int64(inode).build(), 0, changed, Integer.BYTES, Long.BYTES);
+    return changed;
   }
 
   public static RowKey<HistoryRow> key(RowKey<?> original, long generation) {

@@ -19,7 +19,6 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -93,9 +92,9 @@ public final class HistoryView implements StateReader {
     if (!hasView(range.table(), range.prefix())) {
       return live.scan(range, limit);
     }
-    ByteBuffer prefix = ByteBuffer.wrap(range.prefix());
-    int namespace = prefix.getInt();
-    InodeId id = new InodeId(prefix.getLong());
+    RowKey<R> prefix = new RowKey<>(range.table(), range.prefix());
+    int namespace = HistoryRow.namespaceOf(prefix);
+    InodeId id = new InodeId(HistoryRow.inodeOf(prefix));
     if (id.equals(DIRECTORY) && range.table() == Table.DENTRY) {
       return (List<R>)
           RestorePoints.snapshots(forHistory(), namespace).stream()
@@ -113,7 +112,7 @@ public final class HistoryView implements StateReader {
   private static boolean hasView(Table table, byte[] key) {
     return table.hasHistory()
         && key.length >= PREFIX_BYTES
-        && ByteBuffer.wrap(key).getLong(Integer.BYTES) > InodeId.MAX_NUMBER;
+        && HistoryRow.inodeOf(key) > InodeId.MAX_NUMBER;
   }
 
   private static boolean isLive(RowKey<?> key) {
@@ -208,7 +207,7 @@ public final class HistoryView implements StateReader {
     }
 
     private byte[] stored(byte[] key) {
-      return ByteBuffer.wrap(key.clone()).putLong(Integer.BYTES, storedId).array();
+      return HistoryRow.withInode(key, storedId);
     }
 
     @SuppressWarnings("unchecked") // each case preserves the type

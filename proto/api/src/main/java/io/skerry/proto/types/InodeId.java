@@ -3,7 +3,7 @@ package io.skerry.proto.types;
 /// Identifies an inode within a namespace. The value must be positive.
 ///
 /// The low 42 bits are the inode number. The 20 bits above are a view, which selects the live file
-/// system, a snapshot or a file version (ADR 0034). Only live IDs are stored.
+/// system, a snapshot or a file version (ADR 0034). Rows of files hold only live IDs.
 public record InodeId(long value) implements Comparable<InodeId> {
   /// The root directory of every namespace.
   public static final InodeId ROOT = new InodeId(1);
