@@ -32,6 +32,8 @@ start() {
     local w; w=$("$PEERS_HOME/bench.sh" --cp "$(conf)" --uri "$(uri)" --base /demo --ops firstwrite --timeout 120 2>"$D/first.err" | grep FIRSTWRITE) && [[ $w != *never* ]] || { echo "first write failed: $w"; return 1; }
     echo "$w" | awk -v t="$t0" '{printf "START_TO_FIRST_WRITE_S %.1f\n", ($2-t)/1000}'
   fi
+  # The other systems keep no history either.
+  skerry --as admin namespace set --force demo versions=disabled >>"$D/start.out" 2>&1 9>&-
 }
 conf() {
   mkdir -p "$D/conf-client"; echo '<configuration/>' >"$D/conf-client/core-site.xml"; cp "$PEERS_HOME/bench/conf/log4j.properties" "$D/conf-client/"

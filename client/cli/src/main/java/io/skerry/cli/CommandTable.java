@@ -35,6 +35,7 @@ import io.skerry.cli.file.StatCommand;
 import io.skerry.cli.file.TailCommand;
 import io.skerry.cli.file.TouchCommand;
 import io.skerry.cli.file.TrashCommand;
+import io.skerry.cli.file.VersionCommand;
 import io.skerry.cli.file.WatchCommand;
 import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
@@ -100,6 +101,7 @@ final class CommandTable {
                   new Entry("checksum", ChecksumCommand::new),
                   new Entry("watch", WatchCommand::new),
                   new Entry("snapshot", SnapshotCommand::new),
+                  new Entry("version", VersionCommand::new),
                   new Entry("trash", TrashCommand::new))),
           new Group(
               "Transfers",

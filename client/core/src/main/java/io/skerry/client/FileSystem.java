@@ -200,7 +200,7 @@ public interface FileSystem {
   ///   the caller may not empty; nothing is removed
   void deleteTree(String path) throws SkerryException;
 
-  /// Like [#deleteTree], but bypasses the trash.
+  /// Like [#deleteTree], but bypasses the trash and also deletes the file versions.
   void deleteTreePermanently(String path) throws SkerryException;
 
   /// Returns the API for managing snapshots.
@@ -208,6 +208,9 @@ public interface FileSystem {
 
   /// Returns the API for listing and restoring deleted files.
   Trash trash();
+
+  /// Returns the API for listing, reading and restoring earlier contents of files.
+  FileVersions versions();
 
   /// Creates a hard link.
   ///

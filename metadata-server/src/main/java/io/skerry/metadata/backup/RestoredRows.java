@@ -10,6 +10,8 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
@@ -96,6 +98,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case RestorePoint _,
           RestorePointIndex _,
           DeletedRestorePoint _,
+          DeletedDirectory _,
+          DeletedDentry _,
           HistoryIndex _,
           Tombstone _ ->
           Optional.of(row);

@@ -5,6 +5,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.model.AccessControl;
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.HistoryIndex;
@@ -15,12 +17,17 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.proto.stored.AccessControlRow;
+import io.skerry.proto.stored.DeletedDentryRow;
+import io.skerry.proto.stored.DeletedDirectoryRow;
 import io.skerry.proto.stored.DeletedRestorePointRow;
 import io.skerry.proto.stored.FileVersionRow;
 import io.skerry.proto.stored.HistoryEntryRow;
+import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.SnapshotRow;
+import io.skerry.proto.stored.VersionNameRow;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.nio.ByteBuffer;
@@ -49,10 +56,25 @@ final class HistoryRows {
         .setNamespace(r.namespace())
         .setInode(r.inode().value())
         .setGeneration(r.generation())
-        .setDirectory(r.directory().value())
+        .addAllNames(r.names().stream().map(HistoryRows::encodeName).toList())
         .addAllAncestors(r.ancestors().stream().map(HistoryRows::encodeAccess).toList())
-        .setName(r.name().value())
         .setCreatedNanos(r.createdNanos())
+        .build();
+  }
+
+  static MessageLite message(DeletedDirectory r) {
+    return DeletedDirectoryRow.newBuilder()
+        .setLast((InodeRow) RowEncoder.message(r.last()))
+        .setVersionsPending(r.versionsPending())
+        .build();
+  }
+
+  static MessageLite message(DeletedDentry r) {
+    return DeletedDentryRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setParent(r.parent())
+        .setName(r.name().value())
+        .setChild(r.child().value())
         .build();
   }
 
@@ -105,13 +127,31 @@ final class HistoryRows {
         r.getLastInode());
   }
 
+  private static VersionNameRow encodeName(VersionName name) {
+    return VersionNameRow.newBuilder()
+        .setDirectory(name.directory().value())
+        .setName(name.name().value())
+        .build();
+  }
+
+  static Row directory(DeletedDirectoryRow r) {
+    Inode last = RowDecoder.inode(r.getLast());
+    return new DeletedDirectory(last, r.getVersionsPending());
+  }
+
+  static Row dentry(DeletedDentryRow r) {
+    return new DeletedDentry(
+        r.getNamespace(), r.getParent(), new Name(r.getName()), new InodeId(r.getChild()));
+  }
+
   static Row version(FileVersionRow r) {
     return new FileVersion(
         r.getNamespace(),
         new InodeId(r.getInode()),
         r.getGeneration(),
-        new InodeId(r.getDirectory()),
-        new Name(r.getName()),
+        r.getNamesList().stream()
+            .map(it -> new VersionName(new InodeId(it.getDirectory()), new Name(it.getName())))
+            .toList(),
         r.getCreatedNanos(),
         r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList());
   }

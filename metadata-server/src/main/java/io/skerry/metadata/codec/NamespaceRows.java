@@ -11,6 +11,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.VersionPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -58,6 +59,8 @@ final class NamespaceRows {
         .setSnapshotsWeekly(r.history().weekly())
         .setHistoryMaxBytes(r.history().maxBytes())
         .setHistoryMaxRows(r.history().maxRows())
+        .setVersions(r.versions().count())
+        .setVersionsMaxAgeSeconds(r.versions().maxAgeSeconds())
         .setTrashSeconds(r.trashSeconds())
         .setCompression(r.policy().compression().number())
         .build();
@@ -99,7 +102,8 @@ final class NamespaceRows {
             r.getSnapshotsDaily(),
             r.getSnapshotsWeekly(),
             r.getHistoryMaxBytes(),
-            r.getHistoryMaxRows()));
+            r.getHistoryMaxRows()),
+        new VersionPolicy(r.getVersions(), r.getVersionsMaxAgeSeconds()));
   }
 
   private static List<RoleRow> rows(SortedMap<Integer, NamespaceRole> roles) {

@@ -16,6 +16,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.MissingReplica;
@@ -44,6 +45,8 @@ import io.skerry.proto.stored.ChunkRow;
 import io.skerry.proto.stored.ClusterRow;
 import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.CounterRow;
+import io.skerry.proto.stored.DeletedDentryRow;
+import io.skerry.proto.stored.DeletedDirectoryRow;
 import io.skerry.proto.stored.DeletedRestorePointRow;
 import io.skerry.proto.stored.DentryRow;
 import io.skerry.proto.stored.DetachedInodeRow;
@@ -150,6 +153,8 @@ final class RowDecoder {
       case RETAINED_CHUNK -> BackupRows.retainedChunk(RetainedChunkRow.parseFrom(body));
       case SNAPSHOT -> HistoryRows.snapshot(SnapshotRow.parseFrom(body));
       case FILE_VERSION -> HistoryRows.version(FileVersionRow.parseFrom(body));
+      case DELETED_DIRECTORY -> HistoryRows.directory(DeletedDirectoryRow.parseFrom(body));
+      case DELETED_DENTRY -> HistoryRows.dentry(DeletedDentryRow.parseFrom(body));
       case RESTORE_POINT_INDEX -> HistoryRows.index(RestorePointIndexRow.parseFrom(body));
       case DELETED_RESTORE_POINT -> HistoryRows.deleted(DeletedRestorePointRow.parseFrom(body));
       case HISTORY -> HistoryRows.history(HistoryEntryRow.parseFrom(body));
@@ -173,7 +178,7 @@ final class RowDecoder {
     return new Acl.Entry(Acl.Tag.ofNumber(entry.getTag()), entry.getId(), entry.getPermissions());
   }
 
-  private static Inode inode(InodeRow r) {
+  static Inode inode(InodeRow r) {
     return new Inode(
         r.getNamespace(),
         new InodeId(r.getId()),
@@ -198,7 +203,10 @@ final class RowDecoder {
             r.getLayoutVersion(),
             r.getKeyExposed(),
             r.getAppends(),
-            r.getHoleBytes()));
+            r.getHoleBytes(),
+            r.getWrittenNanos() == 0
+                ? LastWrite.UNKNOWN
+                : new LastWrite(r.getWriterUid(), r.getWrittenNanos(), r.getWriterSession())));
   }
 
   private static Row dentry(DentryRow r) {

@@ -13,6 +13,8 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
@@ -136,6 +138,8 @@ final class RowEncoder {
       case TrashedInode r -> FeedRows.message(r);
       case Snapshot r -> HistoryRows.message(r);
       case FileVersion r -> HistoryRows.message(r);
+      case DeletedDirectory r -> HistoryRows.message(r);
+      case DeletedDentry r -> HistoryRows.message(r);
       case RestorePointIndex r -> HistoryRows.message(r);
       case DeletedRestorePoint r -> HistoryRows.message(r);
       case HistoryRow r -> HistoryRows.message(r);
@@ -292,6 +296,9 @@ final class RowEncoder {
         .setKeyExposed(r.extras().keyExposed())
         .setAppends(r.extras().appends())
         .setHoleBytes(r.extras().holeBytes())
+        .setWriterUid(r.extras().lastWrite().uid())
+        .setWrittenNanos(r.extras().lastWrite().nanos())
+        .setWriterSession(r.extras().lastWrite().session())
         .build();
   }
 

@@ -10,6 +10,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.history.Coverage;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.state.StateReader;
@@ -95,9 +96,11 @@ final class FsckContext {
             + " in snapshot "
             + snapshot.name().value();
       }
-      case FileVersion version ->
-          "an earlier version of "
-              + path(namespace, version.directory().value(), version.name().value()).orElse(inode);
+      case FileVersion version -> {
+        VersionName name = version.names().getLast();
+        yield "an earlier version of "
+            + path(namespace, name.directory().value(), name.name().value()).orElse(inode);
+      }
       case null -> "deleted history of " + inode;
     };
   }

@@ -1,6 +1,8 @@
 package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Extent;
@@ -47,6 +49,9 @@ final class HistoryChecks {
         new TableScan<HistoryRow>(
             RowRange.all(Table.HISTORY), LARGE_ROWS, this::checkRow, () -> {}),
         new TableScan<HistoryIndex>(RowRange.all(Table.HISTORY_INDEX), this::checkHistoryIndex),
+        new TableScan<DeletedDirectory>(
+            RowRange.all(Table.DELETED_DIRECTORY), this::checkDeletedDirectory),
+        new TableScan<DeletedDentry>(RowRange.all(Table.DELETED_DENTRY), this::checkDeletedDentry),
         new TableScan<Tombstone>(RowRange.all(Table.TOMBSTONE), this::checkTombstone));
   }
 
@@ -119,6 +124,22 @@ final class HistoryChecks {
   private void checkHistoryIndex(HistoryIndex row) {
     context.require(
         context.get(row.historyKey()).isPresent(), row.key().toString(), "has no history row");
+  }
+
+  private void checkDeletedDirectory(DeletedDirectory row) {
+    Inode last = row.last();
+    countAcls(last.withExtras(last.extras().withDefaultAcl(0)));
+    context.require(
+        context.get(last.key()).filter(it -> it.links() > 0).isEmpty() && exists(row.dentry()),
+        FsckContext.describeInode(last.namespace(), last.id()),
+        "is recorded as a deleted directory, but is linked or not indexed");
+  }
+
+  private void checkDeletedDentry(DeletedDentry row) {
+    context.require(
+        context.get(row.childKey()).filter(it -> it.dentry().equals(row)).isPresent(),
+        row.key().toString(),
+        "has no matching deleted directory");
   }
 
   private void checkTombstone(Tombstone row) {

@@ -15,6 +15,7 @@ import io.skerry.metadata.maintenance.gc.HistoryReclaimer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
+import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
@@ -177,6 +178,10 @@ public final class BackgroundTasks {
       runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
       runner.every(SECOND, "snapshots" + name, new SnapshotScheduler(replica, clock)::run);
+      runner.every(
+          SECOND,
+          "file versions" + name,
+          unlessPaused(Job.GC, new VersionExpiry(replica, clock)::run));
       runner.every(
           SECOND,
           "staged files" + name,

@@ -1,25 +1,29 @@
 package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
-import io.skerry.proto.types.Name;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// A restore point that covers one regular file.
 ///
-/// @param directory the directory that contained the file as `name` at that time
+/// @param names the names whose history includes it, in the order in which the file had them
 /// @param createdNanos when the content became history
-/// @param ancestors the distinct permissions of the directories that restricted access to that name
+/// @param ancestors the distinct permissions of the directories that restricted access at that time
 public record FileVersion(
     int namespace,
     InodeId inode,
     long generation,
-    InodeId directory,
-    Name name,
+    List<VersionName> names,
     long createdNanos,
     List<AccessControl> ancestors)
     implements RestorePoint {
   public FileVersion {
     ancestors = List.copyOf(ancestors);
+    names = List.copyOf(names);
+  }
+
+  public FileVersion withNames(List<VersionName> changed) {
+    return new FileVersion(namespace, inode, generation, changed, createdNanos, ancestors);
   }
 
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {
@@ -43,8 +47,10 @@ public record FileVersion(
 
   @Override
   public List<RestorePointIndex> indexRows() {
-    return List.of(
-        new RestorePointIndex(RestorePointIndex.version(namespace, generation), key()),
-        new RestorePointIndex(RestorePointIndex.versionName(this), key()));
+    return Stream.concat(
+            Stream.of(RestorePointIndex.version(namespace, generation)),
+            names.stream().map(name -> RestorePointIndex.versionName(this, name)))
+        .map(index -> new RestorePointIndex(index, key()))
+        .toList();
   }
 }

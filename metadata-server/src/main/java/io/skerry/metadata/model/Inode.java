@@ -171,14 +171,14 @@ public record Inode(
     copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
     copy.size = changedSize;
     copy.version = version + 1;
-    copy.extras = extras.withAppends(0);
+    copy.extras = extras.withAppends(0).withLastWrite(LastWrite.UNKNOWN);
     return copy.build();
   }
 
   /// Like {@link #withContent}, for a change that only appends.
   public Inode withAppended(long changedSize, long nanos) {
     return withContent(changedSize, nanos, nanos)
-        .withExtras(extras.withAppends(extras.appends() + 1));
+        .withExtras(extras.withAppends(extras.appends() + 1).withLastWrite(LastWrite.UNKNOWN));
   }
 
   /// Returns whether the file has at most been appended to since `openedVersion`, so that readers

@@ -15,6 +15,7 @@ package io.skerry.metadata.model;
 /// @param keyExposed whether a user who has lost read access may know the file's key
 /// @param appends number of consecutive latest versions that only appended data
 /// @param holeBytes lower bound on the number of the file's bytes that no extent covers
+/// @param lastWrite the author of a file's content
 public record InodeExtras(
     long device,
     long acl,
@@ -26,12 +27,13 @@ public record InodeExtras(
     long layout,
     boolean keyExposed,
     long appends,
-    long holeBytes) {
+    long holeBytes,
+    LastWrite lastWrite) {
   public static final InodeExtras NONE = of(0, 0, 0);
 
   /// Creates the extras of a new inode.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
-    return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0, 0);
+    return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0, 0, LastWrite.UNKNOWN);
   }
 
   public InodeExtras withAcl(long changed) {
@@ -94,6 +96,12 @@ public record InodeExtras(
     return copy.build();
   }
 
+  public InodeExtras withLastWrite(LastWrite changed) {
+    Copy copy = new Copy();
+    copy.lastWrite = changed;
+    return copy.build();
+  }
+
   /// A mutable copy of the components that the `with` methods change.
   private final class Copy {
     long acl = acl();
@@ -106,6 +114,7 @@ public record InodeExtras(
     boolean keyExposed = keyExposed();
     long appends = appends();
     long holeBytes = holeBytes();
+    LastWrite lastWrite = lastWrite();
 
     InodeExtras build() {
       return new InodeExtras(
@@ -119,7 +128,8 @@ public record InodeExtras(
           layout,
           keyExposed,
           appends,
-          holeBytes);
+          holeBytes,
+          lastWrite);
     }
   }
 }

@@ -4,6 +4,7 @@ import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.VersionPolicy;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -19,6 +20,7 @@ import java.util.Optional;
 /// @param leaderSite preferred site for the metadata group's leader; empty for no preference
 /// @param roles access roles of users and user groups
 /// @param history the snapshot schedule and history limits
+/// @param versions the retention of file versions
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
@@ -34,7 +36,8 @@ public record Namespace(
     long trashSeconds,
     String leaderSite,
     Roles roles,
-    HistoryPolicy history)
+    HistoryPolicy history,
+    VersionPolicy versions)
     implements Row {
 
   /// Creates a namespace without a quota or trash.
@@ -62,7 +65,8 @@ public record Namespace(
         0,
         "",
         Roles.OPEN,
-        HistoryPolicy.NONE);
+        HistoryPolicy.NONE,
+        VersionPolicy.DISABLED);
   }
 
   /// The storage policy for file data.
@@ -184,6 +188,12 @@ public record Namespace(
     return copy.build();
   }
 
+  public Namespace withVersions(VersionPolicy changed) {
+    Copy copy = new Copy();
+    copy.versions = changed;
+    return copy.build();
+  }
+
   public Namespace withRoles(Roles changed) {
     Copy copy = new Copy();
     copy.roles = changed;
@@ -241,6 +251,7 @@ public record Namespace(
         && leaderSite.equals(n.leaderSite)
         && roles.equals(n.roles)
         && history.equals(n.history)
+        && versions.equals(n.versions)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }
 
@@ -264,6 +275,7 @@ public record Namespace(
     String leaderSite = leaderSite();
     Roles roles = roles();
     HistoryPolicy history = history();
+    VersionPolicy versions = versions();
 
     Namespace build() {
       return new Namespace(
@@ -280,7 +292,8 @@ public record Namespace(
           trashSeconds,
           leaderSite,
           roles,
-          history);
+          history,
+          versions);
     }
   }
 }

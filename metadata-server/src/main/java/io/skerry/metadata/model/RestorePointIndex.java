@@ -2,6 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import java.nio.charset.StandardCharsets;
 
 /// An entry of a secondary index of snapshots or file versions.
 ///
@@ -25,9 +26,9 @@ public record RestorePointIndex(
     return prefix(namespace, VERSION_GENERATION).int64(generation).key(Table.RESTORE_POINT_INDEX);
   }
 
-  public static RowKey<RestorePointIndex> versionName(FileVersion version) {
+  public static RowKey<RestorePointIndex> versionName(FileVersion version, VersionName name) {
     return new KeyBytes()
-        .raw(versions(version.namespace(), version.directory(), version.name()).prefix())
+        .raw(versions(version.namespace(), name.directory(), name.name()).prefix())
         .int64(~version.generation())
         .key(Table.RESTORE_POINT_INDEX);
   }
@@ -37,7 +38,29 @@ public record RestorePointIndex(
     return prefix(namespace, VERSION_GENERATION).range(Table.RESTORE_POINT_INDEX);
   }
 
-  /// Returns the range of the file versions created under a name, newest first.
+  /// Returns the range of a namespace's file versions, once for each of their names.
+  public static RowRange<RestorePointIndex> versionNames(int namespace) {
+    return prefix(namespace, VERSION_NAME).range(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the name of an entry of [#versionNames].
+  public VersionName toVersionName() {
+    byte[] bytes = key.bytes();
+    int start = Integer.BYTES + 1 + Long.BYTES;
+    int length = bytes.length - start - 1 - Long.BYTES;
+    return new VersionName(
+        new InodeId(KeyBytes.read(bytes, start - Long.BYTES, Long.BYTES)),
+        new Name(new String(bytes, start, length, StandardCharsets.UTF_8)));
+  }
+
+  /// Returns the part of [#versionNames] that lies in one directory.
+  public static RowRange<RestorePointIndex> versions(int namespace, InodeId directory) {
+    return prefix(namespace, VERSION_NAME)
+        .int64(directory.value())
+        .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the range of the file versions listed under a name, newest first.
   public static RowRange<RestorePointIndex> versions(int namespace, InodeId directory, Name name) {
     return prefix(namespace, VERSION_NAME)
         .int64(directory.value())

@@ -41,6 +41,8 @@ public sealed interface Row
         RestorePoint,
         RestorePointIndex,
         DeletedRestorePoint,
+        DeletedDirectory,
+        DeletedDentry,
         HistoryRow,
         HistoryIndex,
         Tombstone,

@@ -56,6 +56,8 @@ public enum Table {
   HISTORY_INDEX(51),
   TOMBSTONE(52),
   DELETED_RESTORE_POINT(53),
+  DELETED_DIRECTORY(58),
+  DELETED_DENTRY(59),
   STAGED(60);
 
   private static final List<Table> ALL = List.of(values());

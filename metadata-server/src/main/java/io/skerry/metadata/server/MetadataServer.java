@@ -59,6 +59,7 @@ import io.skerry.metadata.rpc.fs.NamespaceHandlers;
 import io.skerry.metadata.rpc.fs.SessionHandlers;
 import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
+import io.skerry.metadata.rpc.fs.VersionHandlers;
 import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
@@ -231,6 +232,7 @@ public final class MetadataServer implements AutoCloseable {
         new FeedHandlers(shared.resolver(), shared.calls()).bindService(),
         new SnapshotHandlers(shared).bindService(),
         new TrashHandlers(shared).bindService(),
+        new VersionHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),

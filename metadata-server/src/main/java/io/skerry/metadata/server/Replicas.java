@@ -7,6 +7,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CloseForWrite;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.fs.PurgeVersions;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.command.fs.RemoveDirectory;
@@ -153,6 +154,7 @@ final class Replicas {
         || command instanceof EmptyTrash
         || command instanceof DeleteSnapshot
         || command instanceof LockSnapshot
+        || command instanceof PurgeVersions
         || command instanceof CloseForWrite
         || command instanceof ReleaseAllocations
         || command instanceof ReleaseLocks;

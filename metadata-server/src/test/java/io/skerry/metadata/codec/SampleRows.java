@@ -10,6 +10,8 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
@@ -29,6 +31,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
@@ -58,6 +61,7 @@ import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Compression;
@@ -70,6 +74,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.VersionPolicy;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -209,7 +214,19 @@ public final class SampleRows {
               "",
               0,
               0,
-              new InodeExtras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false, 0, 0)),
+              new InodeExtras(
+                  5L << 32 | 1,
+                  7,
+                  8,
+                  900,
+                  "gerät",
+                  6,
+                  44,
+                  0,
+                  false,
+                  0,
+                  0,
+                  new LastWrite(1000, 55, 3))),
           INODE.withNextLayout(),
           INODE.withExtras(INODE.extras().withKeyExposed(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
@@ -272,7 +289,8 @@ public final class SampleRows {
               86_400,
               "",
               Roles.OPEN,
-              new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000)),
+              new HistoryPolicy(24, 7, 4, 1L << 40, 1_000_000),
+              new VersionPolicy(100, 86_400)),
           new Node(
               4,
               "s4",
@@ -362,7 +380,15 @@ public final class SampleRows {
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
           new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44),
-          new FileVersion(3, new InodeId(17), 6, new InodeId(44), new Name("a"), 7, List.of()),
+          new FileVersion(
+              3,
+              new InodeId(17),
+              6,
+              List.of(new VersionName(new InodeId(44), new Name("a"))),
+              7,
+              List.of()),
+          new DeletedDirectory(INODE, true),
+          new DeletedDentry(3, 44, new Name("d"), new InodeId(17)),
           new RestorePointIndex(RestorePointIndex.snapshotView(3, 2), Snapshot.key(3, 5)),
           new DeletedRestorePoint(3, 4),
           new HistoryRow(INODE.key(), 5, Optional.of(INODE)),

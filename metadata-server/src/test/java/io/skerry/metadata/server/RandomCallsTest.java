@@ -45,6 +45,7 @@ import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
+import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
@@ -88,6 +89,7 @@ final class RandomCallsTest {
           TaskServiceGrpc.getServiceDescriptor(),
           SnapshotServiceGrpc.getServiceDescriptor(),
           TrashServiceGrpc.getServiceDescriptor(),
+          VersionServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),
           StorageMembershipServiceGrpc.getServiceDescriptor(),
           JoinServiceGrpc.getServiceDescriptor());

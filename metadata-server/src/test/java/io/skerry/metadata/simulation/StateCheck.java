@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
@@ -277,6 +278,9 @@ final class StateCheck {
       refCounts.merge(inode.extras().acl(), 1L, Long::sum);
       refCounts.merge(inode.extras().defaultAcl(), 1L, Long::sum);
     }
+    store
+        .all(DeletedDirectory.class)
+        .forEach(row -> refCounts.merge(row.last().extras().acl(), 1L, Long::sum));
     refCounts.remove(0L);
     Map<Long, Long> recorded = new TreeMap<>();
     store.all(Acl.class).forEach(acl -> recorded.put(acl.id(), acl.refCount()));

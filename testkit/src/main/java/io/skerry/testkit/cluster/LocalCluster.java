@@ -316,7 +316,7 @@ public final class LocalCluster implements AutoCloseable {
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
       new Provisioner(layout, admin)
-          .createDemo(Provisioner.REPLICAS); // tests may add storage nodes later
+          .createDemo(Provisioner.REPLICAS, false); // tests may add storage nodes later
       poll().until(() -> isPlacementReady(admin.cluster().describe()));
       if (spec.storage() >= Provisioner.REPLICAS) {
         awaitWritable();

@@ -60,7 +60,7 @@ public final class BenchSmall extends Subcommand {
         limits,
         bytes,
         (t, i) -> {
-          create(run.files(), run.resolve(dir + t + "/f" + i), buffers[t], i);
+          create(run.files(), path(run, dir + t, i), buffers[t], i);
           created[t] = i + 1;
           return true;
         });
@@ -69,8 +69,7 @@ public final class BenchSmall extends Subcommand {
         "small_read" + sizeSuffix(),
         limits,
         bytes,
-        (t, i) ->
-            i < created[t] && read(run.files(), run.resolve(dir + t + "/f" + i), buffers[t], i));
+        (t, i) -> i < created[t] && read(run.files(), path(run, dir + t, i), buffers[t], i));
     run.phase(
         "small_delete",
         limits,
@@ -79,7 +78,7 @@ public final class BenchSmall extends Subcommand {
           if (i >= created[t]) {
             return false;
           }
-          run.files().delete(run.resolve(dir + t + "/f" + i));
+          run.files().delete(path(run, dir + t, i));
           return true;
         });
   }
@@ -121,5 +120,10 @@ public final class BenchSmall extends Subcommand {
       }
       return true;
     }
+  }
+
+  /// Temporary names get no file versions, so deleting frees the data in every namespace.
+  private static String path(BenchRun run, String directory, int index) {
+    return run.resolve(directory + "/f" + index + ".tmp");
   }
 }

@@ -48,7 +48,7 @@ final class AotTrainingRun {
     command("du", "-s", "/demo");
     command("health", "--as", "admin");
     for (int round = 0; round < ROUNDS; round++) {
-      command("rm", "-r", "/demo/practice-" + round);
+      command("rm", "-r", "--skip-trash", "/demo/practice-" + round);
     }
     generateLoad();
     return exitCode;

@@ -108,7 +108,7 @@ public final class DevFailover extends Subcommand {
         }
         awaitHealthy(admin, load);
       } finally {
-        user.files().deleteTree(path.path());
+        user.files().deleteTreePermanently(path.path());
       }
       errors = load.errors();
     }

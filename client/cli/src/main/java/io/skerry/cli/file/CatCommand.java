@@ -1,8 +1,7 @@
 package io.skerry.cli.file;
 
-import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.Terminal;
 import io.skerry.client.FileReader;
-import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -22,16 +21,16 @@ public final class CatCommand extends PathCommand {
 
   @Override
   public Integer call() {
-    return forEachPath(paths, this::write);
+    return forEachPath(paths, (files, path) -> writeAndClose(files.open(path.path()), terminal()));
   }
 
-  private void write(FileSystem files, RemotePath path) throws IOException {
+  static void writeAndClose(FileReader reader, Terminal terminal) throws IOException {
     byte[] buffer = new byte[BUFFER_BYTES];
-    try (FileReader reader = files.open(path.path());
+    try (reader;
         InputStream stream = reader.stream()) {
       for (int n = stream.read(buffer); n >= 0; n = stream.read(buffer)) {
-        terminal().out().write(buffer, 0, n);
-        if (terminal().hasOutputError()) {
+        terminal.out().write(buffer, 0, n);
+        if (terminal.hasOutputError()) {
           return;
         }
       }

@@ -42,7 +42,9 @@ public final class RemoveCommand extends PathCommand {
 
   @Option(
       names = "--skip-trash",
-      description = "Delete permanently, even if the namespace has a trash.")
+      description =
+          "Delete permanently: bypass the trash and delete all file versions. Snapshots keep"
+              + " their copies.")
   private boolean skipTrash;
 
   @Option(names = "--dry-run", description = "Print the paths to remove, and remove nothing.")

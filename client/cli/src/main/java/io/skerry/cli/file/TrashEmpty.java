@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     description = {
       "Space is freed within seconds, or later for large trees. Only administrators can purge"
           + " trees",
-      "that other users deleted. To bypass the trash, use skerry rm --skip-trash."
+      "that other users deleted. To bypass the trash, use skerry rm --skip-trash.",
+      "File versions and snapshots keep their copies; see skerry version purge."
     },
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
 public final class TrashEmpty extends PathCommand {

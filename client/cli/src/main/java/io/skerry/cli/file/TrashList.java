@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
     })
 public final class TrashList extends PathCommand {
   private static final int ROWS_PER_BATCH = 10_000;
-  private static final DateTimeFormatter TIME =
+  static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss").withZone(ZoneId.systemDefault());
 
   @Option(

@@ -5,6 +5,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.VersionPolicy;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -30,6 +31,7 @@ import java.util.Optional;
 /// @param history the snapshot schedule and history limits
 /// @param historyBytes data that only snapshots and file versions use; set only in listings
 /// @param historyRows metadata rows kept for snapshots and file versions; set only in listings
+/// @param versions the retention of file versions
 public record NamespaceStatus(
     int id,
     String name,
@@ -56,4 +58,5 @@ public record NamespaceStatus(
     Map<String, NamespaceRole> roles,
     HistoryPolicy history,
     long historyBytes,
-    long historyRows) {}
+    long historyRows,
+    VersionPolicy versions) {}

@@ -13,6 +13,7 @@ import io.skerry.client.FileLocks;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.FileVersions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
@@ -43,6 +44,7 @@ import io.skerry.client.internal.namespace.RemoteChangeFeed;
 import io.skerry.client.internal.namespace.SnapshotCalls;
 import io.skerry.client.internal.namespace.TrashCalls;
 import io.skerry.client.internal.namespace.TreeWalk;
+import io.skerry.client.internal.namespace.VersionCalls;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.read.ContentReader;
 import io.skerry.client.internal.read.ReaderHandle;
@@ -409,6 +411,11 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public Trash trash() {
     return new TrashCalls(calls);
+  }
+
+  @Override
+  public FileVersions versions() {
+    return new VersionCalls(calls, this);
   }
 
   @Override

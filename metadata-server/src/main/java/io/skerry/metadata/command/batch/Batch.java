@@ -62,7 +62,8 @@ public final class Batch {
     Overlay overlay = new Overlay(pending);
     Outcome outcome = NamespaceUsage.apply(submission.command(), overlay, pending);
     if (outcome instanceof Outcome.Done) {
-      DentryChanges entries = CommandCompletion.apply(overlay, pending);
+      DentryChanges entries =
+          CommandCompletion.apply(overlay, pending, submission.caller(), submission.command());
       if (!admission.admits(overlay)) {
         return Optional.empty();
       }

@@ -1,7 +1,9 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.Command;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 
@@ -9,12 +11,14 @@ import io.skerry.metadata.state.StateReader;
 final class CommandCompletion {
   private CommandCompletion() {}
 
-  /// Updates back references, captures history, then deletes unreferenced chunks and ACLs.
+  /// Updates back references, creates the version that a write calls for, captures history, then
+  /// deletes unreferenced chunks and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
-  static DentryChanges apply(Overlay overlay, StateReader before) {
+  static DentryChanges apply(Overlay overlay, StateReader before, Caller caller, Command command) {
     DentryChanges entries = DentryChanges.apply(overlay, before);
+    SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
     overlay.runDeferred();
     return entries;

@@ -90,7 +90,7 @@ record RequestDeduplicator(
         && code == ErrorCode.RETRY) {
       return Optional.of(outcome); // not stored, so the retry executes the command again
     }
-    DentryChanges entries = CommandCompletion.apply(overlay, batch);
+    DentryChanges entries = CommandCompletion.apply(overlay, batch, caller, command);
     overlay.put(toRecord(outcome, command));
     if (acknowledgedBelow > session.acknowledgedBelow()) {
       deleteAcknowledged(overlay, session, acknowledgedBelow);
@@ -106,7 +106,7 @@ record RequestDeduplicator(
   /// Admits all steps together, so that their delegations are recalled in one round.
   private Optional<Outcome> executeSequence(
       CommandSequence sequence, Session session, long acknowledgedBelow) {
-    SequenceExecution execution = new SequenceExecution(batch);
+    SequenceExecution execution = new SequenceExecution(batch, caller);
     Outcome outcome = execution.run(sequence);
     if (outcome instanceof Outcome.Rejected) {
       return Optional.of(outcome); // RETRY, which is not stored
@@ -114,7 +114,7 @@ record RequestDeduplicator(
     if (!admission.admits(execution.changes())) {
       return Optional.empty();
     }
-    execution.merge(feed, caller.principal());
+    execution.merge(feed);
     batch.put(toRecord(outcome, sequence));
     if (acknowledgedBelow > session.acknowledgedBelow()) {
       deleteAcknowledged(batch, session, acknowledgedBelow);

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ErrorCode;
@@ -26,13 +27,15 @@ final class SequenceExecution {
   private static final long MAX_INLINE_BYTES = 1 << 20;
 
   private final Overlay batch;
+  private final Caller caller;
   private final Overlay changes;
   private final List<Step> steps = new ArrayList<>();
   private long work;
 
   private record Step(Overlay changes, DentryChanges entries) {}
 
-  SequenceExecution(Overlay batch) {
+  SequenceExecution(Overlay batch, Caller caller) {
+    this.caller = caller;
     this.batch = batch;
     this.changes = new Overlay(batch);
   }
@@ -72,7 +75,7 @@ final class SequenceExecution {
       outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
       work += overlay.lookups() + WORK_PER_WRITE * overlay.size();
     }
-    DentryChanges entries = CommandCompletion.apply(overlay, changes);
+    DentryChanges entries = CommandCompletion.apply(overlay, changes, caller, command);
     work += 2 * WORK_PER_WRITE * overlay.changed(Table.HISTORY).size();
     if (entries.added().isEmpty()) {
       for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
@@ -92,10 +95,10 @@ final class SequenceExecution {
   }
 
   /// Merges the steps one by one, so that each event describes the state right after its step.
-  void merge(FeedRecorder feed, String principal) {
+  void merge(FeedRecorder feed) {
     for (Step step : steps) {
       Overlay overlay = step.changes().rebase(batch).orElseThrow();
-      feed.add(overlay, batch, step.entries(), principal);
+      feed.add(overlay, batch, step.entries(), caller.principal());
       batch.merge(overlay);
     }
   }

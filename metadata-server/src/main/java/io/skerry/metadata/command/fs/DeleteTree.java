@@ -10,6 +10,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -60,6 +61,8 @@ public record DeleteTree(
     Trash trash = new Trash(state, nowNanos);
     long number = 0;
     if (skipTrash) {
+      new VersionRecorder(state, target.namespace(), nowNanos)
+          .beforePermanentRemoval(caller, target, root.entry(), root.inode());
       trash.removePermanently(root.entry(), root.inode());
     } else {
       number = trash.remove(caller, root.entry(), root.inode());

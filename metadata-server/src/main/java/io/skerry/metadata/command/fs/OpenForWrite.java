@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -48,9 +49,19 @@ public record OpenForWrite(
       key = FileKeys.add(state, file.namespace(), wrappedKey);
       state.put(file.withFileKey(key));
     }
+    endSave(state, state.get(file.key()).orElseThrow());
     state.whenMerged(
         () -> state.leases().recordOpen(file.namespace(), file.id(), request.session()));
     List<ChunkId> chunks = allocation.allocate(file.namespace(), request);
     return new Outcome.Done(List.of(file.id().value(), key, needsHandle ? 1L : 0L), chunks);
+  }
+
+  /// Makes the next write keep the current content as a file version.
+  private static void endSave(Overlay state, Inode file) {
+    LastWrite last = file.extras().lastWrite();
+    if (last.session() != 0) {
+      LastWrite ended = new LastWrite(last.uid(), last.nanos(), 0);
+      state.put(file.withExtras(file.extras().withLastWrite(ended)));
+    }
   }
 }

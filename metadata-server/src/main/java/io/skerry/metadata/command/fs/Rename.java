@@ -4,6 +4,7 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -11,6 +12,7 @@ import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -47,11 +49,17 @@ public record Rename(
       return Outcome.done(moved.id().value(), 0L);
     }
     requireAllowed(state, pair);
+    VersionRecorder versions = new VersionRecorder(state, source.namespace(), nowNanos);
+    VersionName from = VersionName.of(pair.from().requireEntry());
+    VersionName to = new VersionName(pair.to().directory().id(), pair.to().name());
     long replaced = 0;
     if (mode == RenameMode.EXCHANGE) {
       exchange(state, pair);
+      versions.keep(moved, from);
+      versions.keep(pair.other().orElseThrow(), to);
     } else {
       replaced = move(state, pair);
+      versions.afterRename(moved, from, to);
     }
     return Outcome.done(moved.id().value(), replaced);
   }

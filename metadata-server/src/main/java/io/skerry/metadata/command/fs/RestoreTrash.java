@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -48,6 +49,7 @@ public record RestoreTrash(
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
     if (inode.isDirectory()) {
       walk.isSameOrAncestor(inode, directory); // called only to enforce the depth limit
+      new DeletedDirectories(state, namespace).remove(inode.id());
       restored =
           (parentChanged ? Trash.withWatermark(state, restored) : restored)
               .withParent(directory.id());

@@ -10,6 +10,7 @@ import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -107,15 +108,17 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
     PathWalk walk = new PathWalk(state, Caller.SERVICE);
     Dentries entries = new Dentries(state, nowNanos);
     Inodes inodes = new Inodes(state, nowNanos);
+    VersionRecorder versions = new VersionRecorder(state, directory.namespace(), nowNanos);
     long left = directory.children();
     List<Dentry> names = state.scan(from, limit);
     state.prefetch(names.stream().map(Dentry::key).toList());
     state.prefetch(names.stream().map(Dentry::childKey).toList());
     for (Dentry entry : names) {
-      if (state.size() - rows >= budget) {
+      if (state.size() - rows >= budget || versions.isExhausted()) {
         return false;
       }
       Inode child = walk.inode(entry);
+      versions.beforePurge(entry, child);
       entries.remove(entry, child);
       inodes.unlink(child);
       left--;

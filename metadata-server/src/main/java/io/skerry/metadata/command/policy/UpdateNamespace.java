@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -21,6 +22,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.VersionPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,6 +57,9 @@ public record UpdateNamespace(
     Permissions.requireSuperuser(caller);
     if (names.isEmpty()) {
       throw invalid("Specify a namespace");
+    }
+    if (update.versions().orElse(0) > 0) {
+      RestorePoints.requireSupported(state);
     }
     List<Namespace> namespaces = new ArrayList<>();
     for (String name : names) {
@@ -94,7 +99,23 @@ public record UpdateNamespace(
         .withCompression(update.compression().orElse(policy.compression()))
         .withErasureRule(erasureCoding(policy))
         .withHistory(history(namespace.history()))
+        .withVersions(versions(namespace.versions()))
         .withLeaderSite(update.leaderSite().orElse(namespace.leaderSite()));
+  }
+
+  private VersionPolicy versions(VersionPolicy current) throws RejectedException {
+    int count = update.versions().orElse(current.count());
+    long age = update.versionsMaxAge().map(Duration::toSeconds).orElse(current.maxAgeSeconds());
+    if (count < 0 || count > VersionPolicy.MAX_COUNT) {
+      throw invalid("versions must be 0 to " + VersionPolicy.MAX_COUNT);
+    }
+    if (age < 0 || age > MAX_TRASH_SECONDS) {
+      throw invalid("versions-max-age must be between zero and ten years");
+    }
+    if (count == 0 && age != 0 && age != current.maxAgeSeconds()) {
+      throw invalid("versions-max-age requires file versions; also set versions=N");
+    }
+    return new VersionPolicy(count, count == 0 ? 0 : age);
   }
 
   private HistoryPolicy history(HistoryPolicy current) throws RejectedException {

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
@@ -19,6 +20,7 @@ import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -104,6 +106,7 @@ public record ReplaceWithStagedFile(
               + MAX_LINKS
               + " links");
     }
+    new VersionRecorder(state, namespace(), nowNanos).keep(file, VersionName.of(file));
     moveLink(state, new InodeId(file.parent()), new Name(file.extras().name()), data);
     for (LinkName link : state.scan(LinkName.of(namespace(), file.id()), MAX_LINKS)) {
       moveLink(state, link.parent(), link.name(), data);

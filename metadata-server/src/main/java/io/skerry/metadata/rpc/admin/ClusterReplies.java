@@ -183,6 +183,8 @@ final class ClusterReplies {
         .setSnapshotsWeekly(namespace.history().weekly())
         .setHistoryMaxBytes(namespace.history().maxBytes())
         .setHistoryMaxRows(namespace.history().maxRows())
+        .setVersions(namespace.versions().count())
+        .setVersionsMaxAgeSeconds(namespace.versions().maxAgeSeconds())
         .setTrashSeconds(namespace.trashSeconds())
         .setCompression(namespace.policy().compression().number())
         .build();

@@ -156,6 +156,9 @@ final class NamespaceAdministration {
         field(patch.hasSnapshotsWeekly(), patch.getSnapshotsWeekly()),
         field(patch.hasHistoryMaxBytes(), patch.getHistoryMaxBytes()),
         field(patch.hasHistoryMaxRows(), patch.getHistoryMaxRows()),
+        field(patch.hasVersions(), patch.getVersions()),
+        field(
+            patch.hasVersionsMaxAgeSeconds(), Duration.ofSeconds(patch.getVersionsMaxAgeSeconds())),
         field(patch.hasLeaderSite(), patch.getLeaderSite()),
         field(patch.hasVoters(), patch.getVoters().getNamesList()),
         patch.hasErasureCoding() && patch.getErasureCoding().isEmpty());

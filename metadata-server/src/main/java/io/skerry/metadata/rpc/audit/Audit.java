@@ -20,6 +20,7 @@ import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
+import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
@@ -48,6 +49,7 @@ public final class Audit implements ServerInterceptor {
           NamespaceServiceGrpc.SERVICE_NAME,
           AttributeServiceGrpc.SERVICE_NAME,
           TrashServiceGrpc.SERVICE_NAME,
+          VersionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME,
           FeedServiceGrpc.SERVICE_NAME);
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -79,6 +80,13 @@ public final class RestorePoints {
         .toList();
   }
 
+  /// Returns a file as it was at one of its versions.
+  public static Inode inodeOf(StateReader state, FileVersion version) {
+    return new GenerationReader(state.forHistory(), version)
+        .get(Inode.key(version.namespace(), version.inode()))
+        .orElseThrow();
+  }
+
   private static <P> Optional<P> resolve(
       StateReader state, RowKey<RestorePointIndex> key, Class<P> type) {
     return state.get(key).flatMap(entry -> state.get(entry.target())).map(type::cast);
@@ -104,16 +112,21 @@ public final class RestorePoints {
   /// Creates a version of a regular file as it was before the current command.
   public static FileVersion createVersion(
       Overlay state, Inode file, InodeId directory, Name name, long nowNanos) {
+    return createVersion(state, file, List.of(new VersionName(directory, name)), nowNanos);
+  }
+
+  /// Creates a version with several names, of which the last is the file's present one.
+  public static FileVersion createVersion(
+      Overlay state, Inode file, List<VersionName> names, long nowNanos) {
     long generation = state.next(Counter.Kind.GENERATION, file.namespace());
     FileVersion version =
         new FileVersion(
             file.namespace(),
             file.id(),
             generation,
-            directory,
-            name,
+            names,
             nowNanos,
-            HistoryPermissions.ancestors(state.forHistory(), file, directory));
+            HistoryPermissions.ancestors(state.forHistory(), file, names.getLast().directory()));
     insert(state, version);
     return version;
   }

@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -159,6 +160,9 @@ public final class Inodes {
     acls.release(inode.extras().defaultAcl());
     state.delete(inode.key());
     state.add(Counter.Kind.INODES_LIVE, inode.namespace(), -1);
+    if (inode.isDirectory()) {
+      new DeletedDirectories(state, inode.namespace()).prune(inode.id().value());
+    }
   }
 
   /// Queues an unlinked inode and its subtree for purging once they are no longer open. Clears a

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Overlay;
 
 /// Preserves deleted files for the namespace's retention period (ADR 0024). A trashed inode is
@@ -25,7 +26,9 @@ public final class Trash {
   /// @return the trash sequence number, or 0 if the inode was not trashed
   public long remove(Caller caller, Dentry entry, Inode child) {
     boolean last = child.isDirectory() || child.links() == 1;
-    if (!last || !isEnabled(child.namespace())) {
+    boolean trashed = last && isEnabled(child.namespace());
+    new VersionRecorder(state, child.namespace(), nowNanos).beforeRemoval(entry, child, trashed);
+    if (!trashed) {
       removePermanently(entry, child);
       return 0;
     }

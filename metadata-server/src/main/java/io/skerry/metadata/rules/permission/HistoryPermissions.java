@@ -2,12 +2,16 @@ package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.AccessControl;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.DeletedDirectory;
+import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Tombstone;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -16,13 +20,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /// Decides who may read snapshots and file versions. The caller needs permission both at the time
 /// of the restore point and now, so revoking access to a file also revokes access to its history.
 ///
 /// Permission now means permission on the present inode and search permission along one of its
 /// present paths. A deleted inode has the permissions and location in its [Tombstone]. If a deleted
-/// ancestor has no tombstone, only the inode's owner and administrators have access.
+/// ancestor has neither that nor a [DeletedDirectory], only the inode's owner and administrators
+/// have access.
 ///
 /// An instance caches ancestors and serves one request in one namespace. Not thread-safe.
 public final class HistoryPermissions {
@@ -90,7 +96,36 @@ public final class HistoryPermissions {
         && version.ancestors().stream()
             .allMatch(
                 it -> Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
-        && isAllowedNow(version.namespace(), version.inode(), bits);
+        && isAllowedNow(version.namespace(), version.inode(), bits)
+        && isAllowedByName(version, then, bits);
+  }
+
+  /// Saving by rename changes the inode, so the files that last had the version's names govern it
+  /// too. One suffices for the owner, whom another user's file at a former name must not lock out.
+  private boolean isAllowedByName(FileVersion version, Inode then, int bits) {
+    int namespace = version.namespace();
+    Predicate<VersionName> allowed =
+        name -> isAllowedNow(namespace, lastFileAt(namespace, name), bits);
+    return Permissions.isOwnerOrSuperuser(caller, then)
+        ? version.names().stream().anyMatch(allowed)
+        : version.names().stream().allMatch(allowed);
+  }
+
+  private InodeId lastFileAt(int namespace, VersionName name) {
+    StateReader live = state.forHistory();
+    Optional<Dentry> entry = live.get(name.dentryKey(namespace));
+    if (entry.isPresent() && entry.get().type() == FileType.REGULAR) {
+      return entry.get().child();
+    }
+    RestorePointIndex newest = live.scan(name.versions(namespace), 1).getFirst();
+    return ((FileVersion) live.get(newest.target()).orElseThrow()).inode();
+  }
+
+  /// Returns whether the whole path of a live or deleted directory is known and searchable.
+  public boolean canSearch(int namespace, InodeId directory) {
+    steps = 0;
+    PathAccess access = path(namespace, directory.value());
+    return access.searchable() && access.complete();
   }
 
   /// Checks only the present permissions and path of an inode, which may have been deleted.
@@ -109,7 +144,7 @@ public final class HistoryPermissions {
   }
 
   /// Returns the inode's latest permissions and location, with no links if it was deleted.
-  private Optional<Inode> present(int namespace, InodeId id) {
+  public Optional<Inode> present(int namespace, InodeId id) {
     Optional<Inode> live = state.forHistory().get(Inode.key(namespace, id));
     if (live.isPresent() && live.get().links() > 0) {
       return live;
@@ -118,8 +153,13 @@ public final class HistoryPermissions {
         .forHistory()
         .get(Tombstone.key(namespace, id))
         .map(Tombstone::last)
+        .or(() -> deletedDirectory(state.forHistory(), namespace, id))
         .map(last -> live.orElse(last).withName(last.parent(), "").withLinks(0))
         .or(() -> live);
+  }
+
+  private static Optional<Inode> deletedDirectory(StateReader state, int namespace, InodeId id) {
+    return state.get(DeletedDirectory.key(namespace, id)).map(DeletedDirectory::last);
   }
 
   private boolean canReach(Inode inode) {
@@ -178,7 +218,13 @@ public final class HistoryPermissions {
     int entries = 0;
     long current = directory.value();
     for (int depth = 0; depth < MAX_STEPS && current != 0; depth++) {
-      Inode ancestor = state.get(Inode.key(file.namespace(), new InodeId(current))).orElse(null);
+      InodeId id = new InodeId(current);
+      Inode ancestor =
+          state
+              .get(Inode.key(file.namespace(), id))
+              .filter(it -> it.links() > 0)
+              .or(() -> deletedDirectory(state, file.namespace(), id))
+              .orElse(null);
       if (ancestor == null) {
         break;
       }

@@ -22,6 +22,8 @@ public record NamespaceUpdate(
     Optional<Integer> snapshotsWeekly,
     Optional<Long> historyMaxBytes,
     Optional<Long> historyMaxRows,
+    Optional<Integer> versions,
+    Optional<Duration> versionsMaxAge,
     Optional<String> leaderSite,
     Optional<List<String>> voters,
     boolean disableErasureCoding) {
@@ -58,6 +60,8 @@ public record NamespaceUpdate(
     private Optional<Integer> snapshotsWeekly = Optional.empty();
     private Optional<Long> historyMaxBytes = Optional.empty();
     private Optional<Long> historyMaxRows = Optional.empty();
+    private Optional<Integer> versions = Optional.empty();
+    private Optional<Duration> versionsMaxAge = Optional.empty();
     private Optional<String> leaderSite = Optional.empty();
     private Optional<List<String>> voters = Optional.empty();
     private boolean disableErasureCoding;
@@ -165,6 +169,20 @@ public record NamespaceUpdate(
       return this;
     }
 
+    /// Sets how many earlier versions each file keeps, at most 1,000; 0 disables versions. Existing
+    /// versions beyond that number are deleted.
+    public Builder versions(int value) {
+      versions = Optional.of(value);
+      return this;
+    }
+
+    /// Sets how long replaced content is kept as a version, rounded up to seconds and at most ten
+    /// years; zero removes the limit. Also applies to existing versions.
+    public Builder versionsMaxAge(Duration value) {
+      versionsMaxAge = Optional.of(value);
+      return this;
+    }
+
     /// Sets the preferred site of the metadata leader, which must have a voter; an empty string
     /// removes the preference.
     public Builder leaderSite(String value) {
@@ -196,6 +214,8 @@ public record NamespaceUpdate(
           snapshotsWeekly,
           historyMaxBytes,
           historyMaxRows,
+          versions,
+          versionsMaxAge,
           leaderSite,
           voters,
           disableErasureCoding);

@@ -25,6 +25,7 @@ import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
 import io.skerry.proto.rpc.TaskServiceOuterClass;
 import io.skerry.proto.rpc.TrashServiceOuterClass;
+import io.skerry.proto.rpc.VersionServiceOuterClass;
 import io.skerry.proto.stored.Log;
 import io.skerry.proto.stored.Rows;
 import java.io.IOException;
@@ -62,6 +63,7 @@ final class MessageFormTest {
           TaskServiceOuterClass.getDescriptor(),
           SnapshotServiceOuterClass.getDescriptor(),
           TrashServiceOuterClass.getDescriptor(),
+          VersionServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),
           Rows.getDescriptor());
 

@@ -10,7 +10,9 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.VersionPolicy;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -115,6 +117,10 @@ public final class NamespaceSet extends Subcommand {
                 + ": this change deletes scheduled snapshots; rename those to keep, or use"
                 + " --force");
       }
+      if (!force && mayDeleteVersions(found, update)) {
+        throw CommandException.of(
+            "/" + found.name() + ": this change can permanently delete file versions; use --force");
+      }
       before.put(found.name(), found);
     }
     cluster.updateNamespace(List.copyOf(before.keySet()), update);
@@ -179,6 +185,20 @@ public final class NamespaceSet extends Subcommand {
             .toList();
     return lowered.entrySet().stream()
         .anyMatch(it -> Collections.frequency(schedules, it.getKey()) > it.getValue());
+  }
+
+  private static boolean mayDeleteVersions(NamespaceStatus namespace, NamespaceUpdate update) {
+    VersionPolicy policy = namespace.versions();
+    Duration age = update.versionsMaxAge().orElse(Duration.ZERO);
+    HistoryPolicy limits =
+        new HistoryPolicy(
+            0, 0, 0, update.historyMaxBytes().orElse(0L), update.historyMaxRows().orElse(0L));
+    return policy.isEnabled()
+        && namespace.historyRows() > 0
+        && (update.versions().orElse(policy.count()) < policy.count()
+            || (!age.isZero()
+                && (policy.maxAgeSeconds() == 0 || age.toSeconds() < policy.maxAgeSeconds()))
+            || limits.isExceededBy(namespace.historyBytes(), namespace.historyRows()));
   }
 
   private static boolean mayPurgeTrash(

@@ -102,20 +102,36 @@ public enum NamespaceSetting {
       "snapshots-hourly",
       "N",
       "Take a snapshot every hour and keep the newest N; 0 keeps none.",
-      (update, text) -> update.snapshotsHourly(snapshotCount(text)),
+      (update, text) -> update.snapshotsHourly(retainedCount(text)),
       it -> Integer.toString(it.history().hourly())),
   SNAPSHOTS_DAILY(
       "snapshots-daily",
       "N",
       "Take a snapshot every day at 00:00 UTC and keep the newest N; 0 keeps none.",
-      (update, text) -> update.snapshotsDaily(snapshotCount(text)),
+      (update, text) -> update.snapshotsDaily(retainedCount(text)),
       it -> Integer.toString(it.history().daily())),
   SNAPSHOTS_WEEKLY(
       "snapshots-weekly",
       "N",
       "Take a snapshot every Monday at 00:00 UTC and keep the newest N; 0 keeps none.",
-      (update, text) -> update.snapshotsWeekly(snapshotCount(text)),
+      (update, text) -> update.snapshotsWeekly(retainedCount(text)),
       it -> Integer.toString(it.history().weekly())),
+  VERSIONS(
+      "versions",
+      "N|disabled",
+      "Earlier versions to keep of each file, at most 1000. See: skerry version.",
+      (update, text) -> update.versions(text.equals("disabled") ? 0 : retainedCount(text)),
+      it -> it.versions().isEnabled() ? Integer.toString(it.versions().count()) : "disabled"),
+  VERSIONS_MAX_AGE(
+      "versions-max-age",
+      "DURATION|none",
+      "How long replaced or deleted content is kept as a version. Requires versions.",
+      (update, text) ->
+          update.versionsMaxAge(text.equals("none") ? Duration.ZERO : Quantity.parseDuration(text)),
+      it ->
+          it.versions().maxAgeSeconds() == 0
+              ? "none"
+              : Quantity.formatDuration(Duration.ofSeconds(it.versions().maxAgeSeconds()))),
   HISTORY_BYTES(
       "history-bytes",
       "SIZE|none",
@@ -218,9 +234,9 @@ public enum NamespaceSetting {
     return Integer.parseInt(text);
   }
 
-  private static int snapshotCount(String text) {
+  private static int retainedCount(String text) {
     if (!text.matches("[0-9]{1,9}")) {
-      throw invalid("snapshot count", text);
+      throw invalid("count", text);
     }
     return Integer.parseInt(text);
   }

@@ -173,6 +173,10 @@ public final class AdminCalls implements ClusterAdmin {
     update.snapshotsWeekly().ifPresent(patch::setSnapshotsWeekly);
     update.historyMaxBytes().ifPresent(patch::setHistoryMaxBytes);
     update.historyMaxRows().ifPresent(patch::setHistoryMaxRows);
+    update.versions().ifPresent(patch::setVersions);
+    update
+        .versionsMaxAge()
+        .ifPresent(it -> patch.setVersionsMaxAgeSeconds(it.plusNanos(999_999_999).toSeconds()));
     update.leaderSite().ifPresent(patch::setLeaderSite);
     update.voters().ifPresent(it -> patch.setVoters(NameList.newBuilder().addAllNames(it)));
     return patch.build();

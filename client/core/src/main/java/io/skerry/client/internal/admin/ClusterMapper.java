@@ -27,6 +27,7 @@ import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.types.VersionPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -134,7 +135,8 @@ final class ClusterMapper {
             namespace.getHistoryMaxBytes(),
             namespace.getHistoryMaxRows()),
         namespace.getHistoryBytes(),
-        namespace.getHistoryRows());
+        namespace.getHistoryRows(),
+        new VersionPolicy(namespace.getVersions(), namespace.getVersionsMaxAgeSeconds()));
   }
 
   private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {

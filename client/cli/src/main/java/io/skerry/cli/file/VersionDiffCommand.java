@@ -1,0 +1,49 @@
+package io.skerry.cli.file;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.client.FileVersions;
+import io.skerry.client.VersionStatus;
+import io.skerry.transfer.VersionDiff;
+import java.io.IOException;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+
+/// Compares two versions of a file.
+@Command(
+    name = "diff",
+    header = "Show the changes between two versions as a unified diff.",
+    description = {
+      "Binary files and files over 4 MiB that differ get a single line.",
+      "The exit code is 0 whether or not the versions differ."
+    },
+    footer = {
+      "  skerry version diff /demo/notes.txt 17-2",
+      "  skerry version diff /demo/notes.txt 17-2 17-5"
+    })
+public final class VersionDiffCommand extends VersionSubcommand {
+  @Parameters(index = "1", paramLabel = "ID", description = "An ID from: skerry version list.")
+  private String id = "";
+
+  @Parameters(
+      index = "2",
+      arity = "0..1",
+      paramLabel = "ID",
+      description = "The version to compare it with (default: the current content).")
+  private Optional<String> other = Optional.empty();
+
+  @Override
+  void run(FileVersions versions, String path) throws IOException {
+    String to = other.isPresent() ? other.get() : currentId(versions, path);
+    VersionDiff.write(versions, path, id, to, terminal().out());
+  }
+
+  private static String currentId(FileVersions versions, String path) throws IOException {
+    VersionStatus newest = versions.list(path).getFirst();
+    if (!newest.current()) {
+      throw CommandException.of(
+          path + ": the file is deleted; specify a second ID, such as " + newest.id());
+    }
+    return newest.id();
+  }
+}

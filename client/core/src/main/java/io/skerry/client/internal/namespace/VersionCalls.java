@@ -1,0 +1,177 @@
+package io.skerry.client.internal.namespace;
+
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.FileVersions;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.StagedFile;
+import io.skerry.client.VersionStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.ListVersionsRequest;
+import io.skerry.proto.rpc.PurgeVersionsRequest;
+import io.skerry.proto.rpc.VersionEntry;
+import io.skerry.proto.rpc.VersionServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Implements [FileVersions] with metadata requests and the read-only paths of versions.
+public final class VersionCalls implements FileVersions {
+  private static final int OWNER_ONLY = 0700;
+  private static final int PERMISSION_BITS = 0777;
+  private static final int MAX_LINKS = 40;
+
+  private final MetadataCalls calls;
+  private final FileSystem files;
+
+  public VersionCalls(MetadataCalls calls, FileSystem files) {
+    this.calls = calls;
+    this.files = files;
+  }
+
+  @Override
+  public List<VersionStatus> list(String path) throws SkerryException {
+    RemotePath file = RemotePath.parseInNamespace(path);
+    return entries(file).stream().map(entry -> version(file, entry)).toList();
+  }
+
+  private List<VersionEntry> entries(RemotePath file) throws SkerryException {
+    var request = ListVersionsRequest.newBuilder().setFile(file.reference(LinkPolicy.FOLLOW));
+    return calls
+        .query(file, VersionServiceGrpc.getListVersionsMethod(), request.build())
+        .getEntriesList();
+  }
+
+  private static VersionStatus version(RemotePath file, VersionEntry entry) {
+    boolean current = entry.getGeneration() == 0;
+    RemotePath content =
+        current
+            ? file
+            : new RemotePath(file.namespace(), List.of(".snapshots", "@" + entry.getGeneration()));
+    return new VersionStatus(
+        FileStatusMapper.instant(entry.getWrittenNanos()),
+        entry.getAuthor(),
+        current,
+        FileStatusMapper.status(content, entry.getAttributes()));
+  }
+
+  private static VersionStatus find(RemotePath file, List<VersionEntry> entries, String id)
+      throws SkerryException {
+    return entries.stream()
+        .map(entry -> version(file, entry))
+        .filter(version -> version.id().equals(id))
+        .findFirst()
+        .orElseThrow(() -> file.failure(ErrorCode.NOT_FOUND, "No such version: " + id));
+  }
+
+  @Override
+  public FileReader open(String path, String id) throws SkerryException {
+    RemotePath file = RemotePath.parseInNamespace(path);
+    VersionStatus version = find(file, entries(file), id);
+    FileReader reader = files.open(version.status().path());
+    if (version.current() && !reader.status().versionId().equals(id)) {
+      reader.close();
+      throw SkerryException.of(ErrorCode.VERSION_CONFLICT, file.toString());
+    }
+    return reader;
+  }
+
+  @Override
+  public FileStatus restore(String path, String id) throws SkerryException {
+    RemotePath file = RemotePath.parseInNamespace(path);
+    List<VersionEntry> entries = entries(file);
+    FileStatus source = find(file, entries, id).status();
+    VersionStatus newest = version(file, entries.get(0));
+    RemotePath target = isLink(file) ? expandLinks(file) : file;
+    if (!newest.current()) {
+      files.createDirectories(target.parent().text(), OWNER_ONLY);
+    }
+    try (StagedFile staged = files.stage(target.text(), "", false)) {
+      if (source.size() > 0) {
+        staged.append(source.path(), source.version(), 0, source.size());
+      }
+      return newest.current()
+          ? staged.replace(newest.status())
+          : recreate(staged, newest.status(), entries.get(0).getPermissionsChanged());
+    }
+  }
+
+  private FileStatus recreate(StagedFile staged, FileStatus last, boolean permissionsChanged)
+      throws SkerryException {
+    EntryAttributes restricted =
+        EntryAttributes.ofMode(last.mode() & OWNER_ONLY)
+            .withXattrs(last.hasXattrs() ? files.attributes().getAll(last.path()) : Map.of());
+    if (permissionsChanged) {
+      return staged.publish(restricted, false);
+    }
+    EntryAttributes exact =
+        restricted
+            .withMode(last.mode() & PERMISSION_BITS)
+            .withOwners(Optional.of(last.owner()), Optional.of(last.group()))
+            .withAcls(
+                last.hasAcl() ? files.attributes().acl(last.path()).access() : List.of(),
+                List.of());
+    try {
+      return staged.publish(exact, false);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
+        throw e;
+      }
+      return staged.publish(restricted, false);
+    }
+  }
+
+  private boolean isLink(RemotePath path) throws SkerryException {
+    return files.exists(path.text()) && files.stat(path.text()).isSymbolicLink();
+  }
+
+  /// Expands the symbolic links of a path as the server does. The result need not exist.
+  private RemotePath expandLinks(RemotePath path) throws SkerryException {
+    RemotePath resolved = new RemotePath(path.namespace(), List.of(), path.start());
+    List<String> remaining = new ArrayList<>(path.names());
+    for (int links = 0; !remaining.isEmpty(); ) {
+      String name = remaining.remove(0);
+      if (name.equals("..")) {
+        resolved = resolved.isNamespaceRoot() ? resolved : resolved.parent();
+      } else if (!name.isEmpty() && !name.equals(".")) {
+        resolved = resolved.child(name);
+      }
+      if (isLink(resolved)) {
+        if (++links > MAX_LINKS) {
+          throw SkerryException.of(ErrorCode.SYMBOLIC_LINK_LOOP, path.toString());
+        }
+        String link = files.stat(resolved.text()).linkTarget().orElse(name);
+        resolved = link.startsWith("/") ? RemotePath.parse("/") : resolved.parent();
+        remaining.addAll(0, List.of(link.split("/", -1)));
+      }
+    }
+    return resolved;
+  }
+
+  @Override
+  public long purge(String path) throws SkerryException {
+    RemotePath file = RemotePath.parseInNamespace(path);
+    var request = PurgeVersionsRequest.newBuilder().setFile(file.reference(LinkPolicy.FOLLOW));
+    long total = 0;
+    int deleted;
+    do {
+      deleted =
+          calls
+              .mutate(
+                  file,
+                  VersionServiceGrpc.getPurgeVersionsMethod(),
+                  id -> request.setId(id).build())
+              .getDeleted();
+      total += deleted;
+    } while (deleted > 0);
+    if (total == 0 && files.stat(path, LinkPolicy.FOLLOW).isDirectory()) {
+      throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, file.toString());
+    }
+    return total;
+  }
+}

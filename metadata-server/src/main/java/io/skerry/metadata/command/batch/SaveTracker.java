@@ -1,0 +1,84 @@
+package io.skerry.metadata.command.batch;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.fs.CloneRange;
+import io.skerry.metadata.command.fs.CommitFile;
+import io.skerry.metadata.command.fs.CreateFile;
+import io.skerry.metadata.command.fs.PunchHole;
+import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.version.VersionRecorder;
+import io.skerry.metadata.rules.version.VersionRetention;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.FileType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Records who changes the data of a file, and keeps the previous content as a version when a new
+/// save starts. A save consists of one writer's changes until the file is next opened for writing.
+final class SaveTracker {
+  /// A writer that keeps a file open starts a new save if it overwrites data after such a pause.
+  private static final long IDLE_NANOS = Duration.ofMinutes(1).toNanos();
+
+  private SaveTracker() {}
+
+  /// @param overlay the changes of `command`
+  static void apply(Overlay overlay, Caller caller, Command command) {
+    List<Inode> files = new ArrayList<>();
+    for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
+      if (row.orElse(null) instanceof Inode file
+          && file.type() == FileType.REGULAR
+          && VersionRetention.policy(overlay, file.namespace()).isEnabled()) {
+        files.add(file);
+      }
+    }
+    for (Inode file : files) {
+      Optional<Inode> previous =
+          overlay.isNew(file) ? Optional.empty() : overlay.before(file.key());
+      if (previous.isEmpty() || previous.get().version() != file.version()) {
+        LastWrite write = new LastWrite(caller.uid(), file.times().ctimeNanos(), session(command));
+        Inode written = file.withExtras(file.extras().withLastWrite(write));
+        overlay.put(written);
+        previous
+            .filter(old -> old.links() > 0 && file.links() > 0 && startsSave(command, old, written))
+            .ifPresent(
+                old ->
+                    new VersionRecorder(overlay, old.namespace(), write.nanos())
+                        .keep(old, VersionName.of(old)));
+      }
+    }
+  }
+
+  private static boolean startsSave(Command command, Inode previous, Inode written) {
+    LastWrite last = previous.extras().lastWrite();
+    LastWrite next = written.extras().lastWrite();
+    if (last.session() == 0
+        || next.session() == 0
+        || last.uid() != next.uid()
+        || written.size() == 0
+        || (command instanceof CommitFile it && it.writeMode() == CommitFile.WriteMode.REPLACE)) {
+      return true;
+    }
+    return !written.extendsVersion(previous.version())
+        && (last.session() != next.session() || next.nanos() - last.nanos() >= IDLE_NANOS);
+  }
+
+  /// Returns the session that has the file open, or 0 if the command is a complete save.
+  private static long session(Command command) {
+    return switch (command) {
+      case CommitFile it -> it.session();
+      case CreateFile it when it.initialData() instanceof CreateFile.Content data -> data.session();
+      case Truncate it when it.target().openProof().isForWrite() -> it.session();
+      case PunchHole it when it.target().openProof().isForWrite() -> it.session();
+      case CloneRange it when it.target().openProof().isForWrite() -> it.session();
+      default -> 0;
+    };
+  }
+}

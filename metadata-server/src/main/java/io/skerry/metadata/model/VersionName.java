@@ -1,0 +1,25 @@
+package io.skerry.metadata.model;
+
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
+
+/// A name in a live or deleted directory under which file versions are listed.
+public record VersionName(InodeId directory, Name name) {
+  public static VersionName of(Dentry entry) {
+    return new VersionName(entry.parent(), entry.name());
+  }
+
+  /// Returns the primary link of a linked file.
+  public static VersionName of(Inode file) {
+    return new VersionName(new InodeId(file.parent()), new Name(file.extras().name()));
+  }
+
+  public RowKey<Dentry> dentryKey(int namespace) {
+    return Dentry.key(namespace, directory, name);
+  }
+
+  /// Returns the range of this name's versions, newest first.
+  public RowRange<RestorePointIndex> versions(int namespace) {
+    return RestorePointIndex.versions(namespace, directory, name);
+  }
+}

@@ -1,0 +1,72 @@
+package io.skerry.metadata.rpc.fs;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.fs.PurgeVersions;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
+import io.skerry.metadata.query.ListVersions;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.Responses;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.proto.rpc.ListVersionsReply;
+import io.skerry.proto.rpc.ListVersionsRequest;
+import io.skerry.proto.rpc.PurgeVersionsReply;
+import io.skerry.proto.rpc.PurgeVersionsRequest;
+import io.skerry.proto.rpc.VersionEntry;
+import io.skerry.proto.rpc.VersionServiceGrpc;
+
+/// gRPC handlers that list and purge file versions.
+public final class VersionHandlers implements BindableService {
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final FileCalls files;
+
+  public VersionHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.files = new FileCalls(shared);
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(VersionServiceGrpc.getServiceDescriptor())
+        .unary(VersionServiceGrpc.getListVersionsMethod(), this::list)
+        .async(VersionServiceGrpc.getPurgeVersionsMethod(), this::purge)
+        .build();
+  }
+
+  private ListVersionsReply list(ListVersionsRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    ListVersions query = new ListVersions(resolved.caller(), resolved.target());
+    ListVersionsReply.Builder reply = ListVersionsReply.newBuilder();
+    for (ListVersions.Entry found : calls.scan(resolved.location().replica(), query::execute)) {
+      Inode file = found.file();
+      LastWrite write = LastWrite.of(file);
+      reply.addEntries(
+          VersionEntry.newBuilder()
+              .setGeneration(found.generation())
+              .setAttributes(Replies.attributes(file, resolver.snapshot()))
+              .setAuthor(resolver.snapshot().userName(write.uid()))
+              .setWrittenNanos(write.nanos())
+              .setPermissionsChanged(
+                  !file.ownership().equals(found.latest().ownership())
+                      || file.extras().acl() != found.latest().extras().acl()));
+    }
+    return reply.build();
+  }
+
+  private void purge(PurgeVersionsRequest request, Responses.PendingCall<PurgeVersionsReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    files.submit(
+        resolved,
+        request.getId(),
+        new PurgeVersions(resolved.caller(), resolved.target()),
+        call,
+        (applied, _) -> PurgeVersionsReply.newBuilder().setDeleted((int) applied.id()).build());
+  }
+}

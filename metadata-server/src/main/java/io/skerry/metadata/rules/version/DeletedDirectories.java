@@ -1,0 +1,82 @@
+package io.skerry.metadata.rules.version;
+
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
+import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.InodeId;
+import java.util.Optional;
+
+/// Maintains [DeletedDirectory] rows, so that paths into deleted trees still lead to versions.
+public record DeletedDirectories(Overlay state, int namespace) {
+  /// Maximum number of deleted directories with the same path whose versions are kept.
+  static final int MAX_PER_NAME = 16;
+
+  /// Records a directory that is about to lose its name, if there can be versions below it.
+  void record(Dentry entry, Inode directory, boolean versionsPending) {
+    if (directory.children() > 0 || hasHistory(directory.id())) {
+      state
+          .scan(DeletedDentry.of(namespace, entry.parent().value(), entry.name()), MAX_PER_NAME)
+          .stream()
+          .skip(MAX_PER_NAME - 1)
+          .forEach(this::discard);
+      insert(new DeletedDirectory(directory, versionsPending));
+    }
+  }
+
+  /// Queues the versions in a directory that is about to lose its name for deletion.
+  void discard(Inode directory) {
+    if (hasHistory(directory.id())) {
+      insert(new DeletedDirectory(directory, false).discarded());
+    }
+  }
+
+  /// Queues the versions below a deleted directory for deletion.
+  void discard(DeletedDentry entry) {
+    DeletedDirectory row = state.get(entry.childKey()).orElseThrow();
+    delete(row);
+    insert(row.discarded());
+  }
+
+  /// Removes the row of a directory, if it has one.
+  public void remove(InodeId id) {
+    Optional<DeletedDirectory> row = state.get(DeletedDirectory.key(namespace, id));
+    if (row.isPresent()) {
+      delete(row.get());
+      prune(row.get().last().parent());
+    }
+  }
+
+  /// Removes the rows of a directory and its ancestors that no longer lead to any version.
+  public void prune(long directory) {
+    for (long next = directory; next != DeletedDirectory.DISCARDED; ) {
+      InodeId id = new InodeId(next);
+      Optional<DeletedDirectory> row = state.get(DeletedDirectory.key(namespace, id));
+      if (row.isEmpty() || state.get(Inode.key(namespace, id)).isPresent() || hasHistory(id)) {
+        return;
+      }
+      delete(row.get());
+      next = row.get().last().parent();
+    }
+  }
+
+  private boolean hasHistory(InodeId id) {
+    return !state.scan(RestorePointIndex.versions(namespace, id), 1).isEmpty()
+        || !state.scan(DeletedDentry.of(namespace, id.value()), 1).isEmpty();
+  }
+
+  private void insert(DeletedDirectory row) {
+    state.put(row);
+    state.put(row.dentry());
+    new Acls(state, namespace).retain(row.last().extras().acl());
+  }
+
+  private void delete(DeletedDirectory row) {
+    state.delete(row.key());
+    state.delete(row.dentry().key());
+    new Acls(state, namespace).release(row.last().extras().acl());
+  }
+}

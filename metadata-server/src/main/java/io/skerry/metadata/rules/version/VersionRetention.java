@@ -1,0 +1,191 @@
+package io.skerry.metadata.rules.version;
+
+import io.skerry.metadata.model.DeletedDentry;
+import io.skerry.metadata.model.DeletedDirectory;
+import io.skerry.metadata.model.FileVersion;
+import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.VersionPolicy;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/// Removes file versions from the history of names. A version is deleted with its last name.
+public final class VersionRetention {
+  /// A name can also have a version of its current content, which the policy does not count.
+  public static final int MAX_PER_NAME = VersionPolicy.MAX_COUNT + 1;
+
+  /// A command that has changed this many rows starts on no further name or directory.
+  public static final int MAX_ROWS = 2_000;
+
+  private static final int PAGE = 256;
+
+  private final Overlay state;
+  private final int namespace;
+  private final DeletedDirectories directories;
+
+  /// The directories that have lost versions since the last [#prune].
+  private final Set<InodeId> affected = new TreeSet<>();
+
+  /// The number of versions and deleted directories that a purge removed, and had to leave.
+  public record Purged(long removed, long denied) {}
+
+  public VersionRetention(Overlay state, int namespace) {
+    this.state = state;
+    this.namespace = namespace;
+    this.directories = new DeletedDirectories(state, namespace);
+  }
+
+  public static VersionPolicy policy(StateReader state, int namespace) {
+    return state
+        .get(Namespace.key(namespace))
+        .map(Namespace::versions)
+        .orElse(VersionPolicy.DISABLED);
+  }
+
+  /// Removes the versions of a name that exceed the policy's count.
+  public void trim(VersionName name) {
+    boolean hasCurrent =
+        state
+            .get(name.dentryKey(namespace))
+            .flatMap(entry -> state.get(entry.childKey()))
+            .flatMap(file -> versionOf(state, file))
+            .filter(version -> version.names().contains(name))
+            .isPresent();
+    trim(name, policy(state, namespace).count() + (hasCurrent ? 1 : 0), 2 * MAX_PER_NAME);
+  }
+
+  /// Removes up to `excess` versions that follow the newest `kept`. An exact bound stops the scan
+  /// before the tombstones of earlier removals.
+  void trim(VersionName name, int kept, int excess) {
+    List<RestorePointIndex> entries = state.scan(name.versions(namespace), kept + excess);
+    for (RestorePointIndex entry :
+        entries.subList(Math.min(kept, entries.size()), entries.size())) {
+      FileVersion version = (FileVersion) state.get(entry.target()).orElseThrow();
+      List<VersionName> former = version.names().subList(0, version.names().indexOf(name));
+      removeNames(version, it -> it.equals(name) || (former.contains(it) && isVacant(it)));
+    }
+    prune();
+  }
+
+  /// Returns the version that has the same content as `file`, which exists after a rename.
+  static Optional<FileVersion> versionOf(Overlay state, Inode file) {
+    return state.scan(FileVersion.of(file.namespace(), file.id()), 1).stream()
+        .filter(it -> RestorePoints.inodeOf(state, it).version() == file.version())
+        .findFirst();
+  }
+
+  /// Deletes the versions with these generations, where they still exist.
+  public void delete(List<Long> generations) {
+    for (long generation : generations) {
+      RestorePoints.version(state, namespace, generation)
+          .ifPresent(it -> removeNames(it, _ -> true));
+    }
+    prune();
+  }
+
+  /// Deletes the versions of a path that the caller may remove, and discards the caller's deleted
+  /// directories at that path. Versions that another existing file shares remain in its history.
+  public Purged purge(Caller caller, PathHistory path) {
+    HistoryPermissions permissions = new HistoryPermissions(state, caller);
+    long found = 0;
+    long removed = 0;
+    for (VersionName name : path.names()) {
+      if (state.size() >= MAX_ROWS || !permissions.canSearch(namespace, name.directory())) {
+        continue;
+      }
+      Inode directory = permissions.present(namespace, name.directory()).orElseThrow();
+      for (FileVersion version :
+          RestorePoints.versions(state, name.versions(namespace), MAX_PER_NAME)) {
+        found++;
+        if (canRemove(caller, directory, RestorePoints.inodeOf(state, version))) {
+          removeNames(version, it -> it.equals(name) || isVacant(it));
+          removed++;
+        }
+      }
+      for (DeletedDentry entry :
+          state.scanAll(DeletedDentry.of(namespace, name.directory().value(), name.name()))) {
+        found++;
+        if (Permissions.isOwnerOrSuperuser(
+            caller, state.get(entry.childKey()).orElseThrow().last())) {
+          directories.discard(entry);
+          affected.add(name.directory());
+          removed++;
+        }
+      }
+    }
+    prune();
+    return new Purged(removed, found - removed);
+  }
+
+  private boolean canRemove(Caller caller, Inode directory, Inode file) {
+    try {
+      Permissions.requireRemovable(state, caller, directory, file);
+      return true;
+    } catch (RejectedException e) {
+      return false;
+    }
+  }
+
+  /// Deletes a bounded number of the versions in discarded directories.
+  public void purgeDiscarded() {
+    for (DeletedDentry next :
+        state.scan(DeletedDentry.of(namespace, DeletedDirectory.DISCARDED), PAGE)) {
+      InodeId id = next.child();
+      List<DeletedDentry> children = state.scan(DeletedDentry.of(namespace, id.value()), PAGE);
+      children.forEach(directories::discard);
+      List<FileVersion> versions =
+          RestorePoints.versions(state, RestorePointIndex.versions(namespace, id), PAGE);
+      for (FileVersion version : new LinkedHashSet<>(versions)) {
+        // A file that was moved out of the directory keeps its history, even once it is deleted.
+        boolean movedOut = !version.names().getLast().directory().equals(id);
+        removeNames(version, it -> it.directory().equals(id) || (!movedOut && isVacant(it)));
+      }
+      if (children.size() < PAGE && versions.size() < PAGE) {
+        directories.remove(id);
+      }
+      if (state.size() >= MAX_ROWS) {
+        break;
+      }
+    }
+    prune();
+  }
+
+  private boolean isVacant(VersionName name) {
+    return state.get(name.dentryKey(namespace)).isEmpty();
+  }
+
+  private void removeNames(FileVersion version, Predicate<VersionName> removed) {
+    setNames(version, version.names().stream().filter(removed.negate()).toList());
+  }
+
+  /// Replaces the names of a version. A `trim` must follow.
+  void setNames(FileVersion version, List<VersionName> names) {
+    version.names().stream()
+        .filter(it -> !names.contains(it))
+        .forEach(it -> affected.add(it.directory()));
+    if (names.isEmpty()) {
+      RestorePoints.delete(state, version);
+    } else if (!names.equals(version.names())) {
+      RestorePoints.update(state, version.withNames(names));
+    }
+  }
+
+  private void prune() {
+    affected.forEach(it -> directories.prune(it.value()));
+    affected.clear();
+  }
+}

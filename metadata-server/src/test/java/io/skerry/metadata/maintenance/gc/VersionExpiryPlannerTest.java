@@ -1,0 +1,65 @@
+package io.skerry.metadata.maintenance.gc;
+
+import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.metadata.command.MetadataFixture;
+import io.skerry.metadata.command.VersionFixture;
+import io.skerry.proto.types.NamespaceUpdate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// Tests the enforcement of the version policy and the history limit.
+final class VersionExpiryPlannerTest {
+  private final MetadataFixture fixture = new MetadataFixture();
+  private final VersionFixture files = new VersionFixture(fixture);
+  private final VersionExpiryPlanner planner = new VersionExpiryPlanner(NAMESPACE);
+
+  private void enforce(Optional<Instant> now) {
+    for (int step = 0; step < 5; step++) {
+      planner.next(fixture.store(), now).map(fixture::runOk).ifPresent(planner::completed);
+    }
+  }
+
+  @Test
+  void loweringTheCountTrimsFilesThatAreNotWrittenAgain() {
+    files.save("a", 1, 2, 3, 4);
+    files.save("b", 5, 6);
+    enforce(Optional.empty());
+    assertEquals(4, files.count());
+
+    files.set(NamespaceUpdate.builder().versions(1));
+    enforce(Optional.empty());
+    assertEquals(2, files.count());
+    files.assertHistory(ALICE, "a", 4, 3);
+
+    files.set(NamespaceUpdate.builder().versions(0));
+    enforce(Optional.empty());
+    assertEquals(0, files.count());
+  }
+
+  @Test
+  void ageCountsFromTheReplacementAndNeedsATrustedClock() {
+    files.set(NamespaceUpdate.builder().versionsMaxAge(Duration.ofSeconds(60)));
+    files.save("f", 1, 2);
+    Instant between = Instant.ofEpochSecond(0, fixture.tick());
+    files.save("f", 3);
+    enforce(Optional.empty());
+    files.assertHistory(ALICE, "f", 3, 2, 1);
+    enforce(Optional.of(between.plusSeconds(60)));
+    files.assertHistory(ALICE, "f", 3, 2);
+  }
+
+  @Test
+  void evictionWaitsForReclamationAndStopsAtTheLimit() {
+    files.save("f", 100, 101, 102, 103);
+    files.set(NamespaceUpdate.builder().historyMaxBytes(250));
+    enforce(Optional.empty());
+    files.settle();
+    enforce(Optional.empty());
+    files.assertHistory(ALICE, "f", 103, 102, 101);
+  }
+}
