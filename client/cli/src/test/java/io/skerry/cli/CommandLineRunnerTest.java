@@ -111,7 +111,7 @@ class CommandLineRunnerTest {
   @CsvSource({
     "ls -z, Unknown option: '-z'",
     "nothing, unknown command: nothing",
-    "put onlyone, SOURCE... TARGET",
+    "put onlyone, missing TARGET",
     "stat, PATH",
     "ls relative/path, not a cluster path",
     "mv /demo/a, missing TARGET",
