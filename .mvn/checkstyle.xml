@@ -51,4 +51,9 @@
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="JavadocPackage"/>
   </module>
+  <!-- One exhaustive switch each, with a line per table. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="Row(En|De)coder\.java"/>
+    <property name="checks" value="MethodLength"/>
+  </module>
 </module>
