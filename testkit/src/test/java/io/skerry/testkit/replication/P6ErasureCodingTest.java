@@ -10,6 +10,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeEntry;
+import io.skerry.client.admin.KeyStatus;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -30,7 +31,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6: erasure-coded data survives the loss of any two nodes and is rebuilt without affecting
-/// readers. Combines compression, key rotation, clones and permanent node loss in one namespace.
+/// readers. Combines compression, key rotation, clones, snapshots and permanent node loss in one
+/// namespace.
 class P6ErasureCodingTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);
@@ -42,6 +44,7 @@ class P6ErasureCodingTest {
   /// Two chunks.
   private static final int LARGE = (17 << 20) + 4_711;
 
+  private static final String SNAPSHOT = "/demo/.snapshots/before";
   private static final String CHUNKS = "skerry_storage_chunks ";
 
   @TempDir Path directory;
@@ -60,6 +63,7 @@ class P6ErasureCodingTest {
         Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
       enableErasureCoding(admin);
+      writeSnapshot(alice);
       write(alice, "/demo/large", Contents.of(1, LARGE));
       write(alice, "/demo/text", Contents.compressible(2, 5 << 20));
       write(alice, "/demo/small", Contents.of(3, 300_000));
@@ -71,17 +75,17 @@ class P6ErasureCodingTest {
             .atMost(TIMEOUT)
             .pollInterval(POLL)
             .until(
-                () -> StatusPages.metric(cluster, "w1", "skerry_worker_chunks_encoded_total") >= 3);
+                () -> StatusPages.metric(cluster, "w1", "skerry_worker_chunks_encoded_total") >= 4);
         assertReadable(alice);
-        // Three chunks with six shards each, and one with three replicas.
-        awaitChunks(cluster, 3 * 6 + 3);
+        // Four chunks with six shards each, and two with three replicas.
+        awaitChunks(cluster, 4 * 6 + 2 * 3);
         assertReaderKeepsVersion(alice, reader);
       }
       assertListedLocationsMatchReaders(alice);
 
       cluster.kill("s1");
       assertReadable(alice);
-      admin.cluster().keys().rotate("demo");
+      rotateKey(admin);
       cluster.kill("s2");
       assertReadable(alice);
       awaitDown(admin, "s1");
@@ -93,8 +97,7 @@ class P6ErasureCodingTest {
       try (Skerry fresh = cluster.connect("alice")) {
         assertReadable(fresh);
       }
-      cluster.restart("s3");
-      cluster.restart("s4");
+      List.of("s3", "s4").forEach(cluster::restart);
       assertCorruptShardIsRebuilt(cluster, admin);
       assertDeleteFreesAllChunks(cluster, alice);
       assertMissingShardIsReported(cluster, admin);
@@ -110,6 +113,29 @@ class P6ErasureCodingTest {
                 .erasureCoding(new ErasureScheme(4, 2))
                 .erasureCodingAfter(Duration.ofSeconds(1))
                 .build());
+  }
+
+  /// Leaves a replicated and an erasure-coded file that only a snapshot references.
+  private void writeSnapshot(Skerry alice) throws IOException {
+    List<Integer> sizes = List.of(300_000, 5 << 20);
+    for (int size : sizes) {
+      Contents.write(alice.files(), "/demo/old" + size, Contents.of(size, size));
+    }
+    alice.files().snapshots().create("demo", "before");
+    for (int size : sizes) {
+      alice.files().delete("/demo/old" + size);
+      written.put(SNAPSHOT + "/old" + size, Contents.of(size, size));
+    }
+  }
+
+  /// Returns once the previous key is destroyed.
+  private static void rotateKey(Skerry admin) throws IOException {
+    admin.cluster().keys().rotate("demo");
+    KeyStatus rotated = new KeyStatus("demo", 2, 0, 100, /* erased= */ false);
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(POLL)
+        .until(() -> admin.cluster().keys().list().contains(rotated));
   }
 
   private void assertReaderKeepsVersion(Skerry alice, FileReader reader) throws IOException {
@@ -172,8 +198,11 @@ class P6ErasureCodingTest {
 
   private void assertDeleteFreesAllChunks(LocalCluster cluster, Skerry alice) throws Exception {
     for (String file : written.keySet()) {
-      alice.files().delete(file);
+      if (!file.startsWith(SNAPSHOT)) {
+        alice.files().delete(file);
+      }
     }
+    alice.files().snapshots().delete("demo", "before");
     awaitChunks(cluster, 0);
   }
 

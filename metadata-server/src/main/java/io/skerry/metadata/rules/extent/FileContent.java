@@ -18,8 +18,8 @@ public final class FileContent {
   /// in steps.
   public static final int MAX_EXTENTS = 10_000;
 
-  /// Maximum number of extents that one commit may overwrite, which yields a log entry of several
-  /// megabytes. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
+  /// Maximum number of extents that one commit may overwrite, which yields a log entry of up to 32
+  /// MiB. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
   public static final int MAX_OVERWRITTEN = 100_000;
 
   /// Maximum number of extents that one command may copy or move. Each changes two rows.
