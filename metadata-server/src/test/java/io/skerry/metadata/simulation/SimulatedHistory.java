@@ -1,6 +1,7 @@
 package io.skerry.metadata.simulation;
 
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.Command;
@@ -9,6 +10,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.command.gc.ReclaimHistory;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
@@ -32,7 +34,9 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceUpdate;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,7 +48,8 @@ import java.util.function.Function;
 
 /// Creates, deletes and reclaims snapshots and file versions in random order. Its commands share
 /// batches with user commands, and are lost with them when the leader crashes. Every restore point
-/// must equal a full copy of the model taken when it was created.
+/// must equal a full copy of the model taken when it was created. In half of the runs, the
+/// namespace policy creates and evicts the versions instead.
 final class SimulatedHistory {
   private static final int MAX_SNAPSHOTS = 4;
   private static final int MAX_VERSIONS = 30;
@@ -58,6 +63,10 @@ final class SimulatedHistory {
   /// The root of each snapshot and the file of each version, by generation.
   private final Map<Long, ModelNode> copies = new TreeMap<>();
 
+  /// The data of each version that the policy created, by generation.
+  private final Map<Long, long[]> contents = new TreeMap<>();
+
+  private boolean policy;
   private Optional<ReclaimHistory.Start> position = Optional.empty();
 
   /// Creates a snapshot if the node is the root, otherwise a version. Outcome: the generation.
@@ -81,7 +90,9 @@ final class SimulatedHistory {
   private record Delete(RestorePoint point) implements Command {
     @Override
     public Outcome execute(Overlay state) {
-      RestorePoints.delete(state, point);
+      if (state.get(point.key()).isPresent()) { // the policy may have evicted it
+        RestorePoints.delete(state, point);
+      }
       return Outcome.done();
     }
   }
@@ -95,6 +106,25 @@ final class SimulatedHistory {
     this.compaction = compaction;
   }
 
+  void enableVersionPolicy() {
+    policy = true;
+    fixture.runOk(
+        NamespaceUpdates.of(MetadataFixture.ADMIN, "demo", NamespaceUpdate.builder().versions(3)));
+  }
+
+  /// Copies the data of new versions from the model. Must be called after a command is committed
+  /// and before the model executes it.
+  void recordVersions() {
+    for (FileVersion version : policy ? store.all(FileVersion.class) : List.<FileVersion>of()) {
+      if (!contents.containsKey(version.generation())) {
+        ModelNode node = model.nodes.get(version.inode().value());
+        if (node != null && node.version == RestorePoints.inodeOf(store, version).version()) {
+          contents.put(version.generation(), node.bytes.clone());
+        }
+      }
+    }
+  }
+
   /// Inserts commands at random positions among those of the users.
   void addCommands(List<Submission> submissions) {
     List<Command> commands = new ArrayList<>();
@@ -105,6 +135,7 @@ final class SimulatedHistory {
     if (random.nextInt(3) == 0) {
       maybeDelete(store.all(FileVersion.class), MAX_VERSIONS)
           .or(() -> pick(new ModelSnapshot(model).of(FileType.REGULAR)).map(Create::new))
+          .filter(command -> !policy || command instanceof Delete)
           .ifPresent(commands::add);
     }
     if (random.nextInt(3) == 0) {
@@ -122,7 +153,7 @@ final class SimulatedHistory {
       return Optional.empty();
     }
     RestorePoint point = pick(points).orElseThrow();
-    check(point.generation());
+    check(point);
     return Optional.of(new Delete(point));
   }
 
@@ -150,13 +181,30 @@ final class SimulatedHistory {
   }
 
   void check() {
-    copies.keySet().forEach(this::check);
+    // Only snapshots must all exist: deleting a file permanently also deletes its versions.
+    assertEquals(
+        copies.values().stream().filter(ModelNode::isDirectory).count(),
+        store.all(Snapshot.class).size());
+    points().forEach(this::check);
     DiffCheck.checkRandomPair(store, new Random(store.appliedIndex()));
   }
 
-  private void check(long generation) {
-    new TreeCheck(new GenerationReader(store, NAMESPACE, generation), compaction)
-        .assertMatches(Objects.requireNonNull(copies.get(generation)));
+  private List<RestorePoint> points() {
+    List<RestorePoint> points = new ArrayList<>(store.all(Snapshot.class));
+    points.addAll(store.all(FileVersion.class));
+    return points;
+  }
+
+  private void check(RestorePoint point) {
+    TreeCheck past = new TreeCheck(new GenerationReader(store, point), compaction);
+    if (policy && point instanceof FileVersion version) {
+      assertArrayEquals(
+          contents.get(point.generation()),
+          past.bytes(RestorePoints.inodeOf(store, version)),
+          point::toString);
+    } else {
+      past.assertMatches(Objects.requireNonNull(copies.get(point.generation())));
+    }
   }
 
   /// Deletes all files and then all restore points, and asserts that nothing remains. There must be
@@ -176,10 +224,12 @@ final class SimulatedHistory {
       run.accept(new PurgeStep(fixture.tick(), 500, PurgeStep.Start.BEGINNING));
     }
     assertEquals(List.of(), store.all(Extent.class));
-    while (!copies.isEmpty()) {
-      check();
-      long generation = pick(List.copyOf(copies.keySet())).orElseThrow();
-      run.accept(new Delete(RestorePoints.find(store, NAMESPACE, generation).orElseThrow()));
+    check();
+    List<RestorePoint> points = points();
+    Collections.shuffle(points, random);
+    for (RestorePoint point : points) {
+      check(point);
+      run.accept(new Delete(point));
       reclaimStep().ifPresent(run);
     }
     while (!store.all(DeletedRestorePoint.class).isEmpty()) {

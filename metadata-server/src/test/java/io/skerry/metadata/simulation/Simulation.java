@@ -114,6 +114,9 @@ final class Simulation {
     model.sessions.inlineBytes = random.nextInt(4) == 0 ? 0 : random.nextInt(1_500);
     fixture.setInlineThreshold(model.sessions.inlineBytes);
     setTrashEnabled(random.nextInt(3) != 0);
+    if (seed % 2 == 0) {
+      history.enableVersionPolicy();
+    }
     commands = new RandomCommands(random, model, fixture);
     // The fixture has already committed its setup, so initialize the followers from its rows.
     List<Change> start = new ArrayList<>();
@@ -285,6 +288,7 @@ final class Simulation {
   private void compare(Submission submission, Outcome actual) {
     NamespaceCommand command = (NamespaceCommand) submission.command();
     Client client = client(submission.caller());
+    history.recordVersions();
     client.pending.remove(submission);
     if (ModelTree.errorOf(actual).equals(Optional.of(ErrorCode.RETRY)) && keys.hasRotated()) {
       // The key was wrapped before a rotation. A real server would retry with a new one.
@@ -381,6 +385,7 @@ final class Simulation {
     Batch batch = new Batch(fixture.store(), leases);
     Outcome outcome = batch.execute(new Submission(Caller.SERVICE, Optional.empty(), command));
     commit(batch);
+    history.recordVersions();
     return outcome;
   }
 

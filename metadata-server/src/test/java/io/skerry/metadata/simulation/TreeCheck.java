@@ -44,15 +44,7 @@ record TreeCheck(StateReader store, SimulatedCompaction compaction) {
       assertEquals(node.parents.size(), inode.links(), inode::toString);
     }
     if (node.type == FileType.REGULAR) {
-      assertEquals(node.bytes.length, inode.size());
-      ModelNode actual = new ModelNode(node.id, node.type);
-      actual.bytes = new long[node.bytes.length];
-      for (Extent extent : store.scan(Extent.of(MetadataFixture.NAMESPACE, inode.id()), 1 << 20)) {
-        for (int i = 0; i < extent.length(); i++) {
-          actual.bytes[(int) extent.offset() + i] = compaction.original(extent, i);
-        }
-      }
-      assertArrayEquals(node.bytes, actual.bytes);
+      assertArrayEquals(node.bytes, bytes(inode));
     }
     List<Dentry> entries = store.scan(Dentry.of(MetadataFixture.NAMESPACE, inode.id()), 1 << 20);
     assertEquals(List.copyOf(node.children.keySet()), entries.stream().map(Dentry::name).toList());
@@ -63,6 +55,17 @@ record TreeCheck(StateReader store, SimulatedCompaction compaction) {
         node.children.values().stream().map(child -> child.id).toList(),
         entries.stream().map(entry -> entry.child().value()).toList());
     node.children.values().forEach(this::assertMatches);
+  }
+
+  /// Returns a file's data in the encoding of the model.
+  long[] bytes(Inode file) {
+    long[] bytes = new long[Math.toIntExact(file.size())];
+    for (Extent extent : store.scanAll(Extent.of(file.namespace(), file.id()))) {
+      for (int i = 0; i < extent.length(); i++) {
+        bytes[(int) extent.offset() + i] = compaction.original(extent, i);
+      }
+    }
+    return bytes;
   }
 
   private void assertAclsAndAttributesMatch(ModelNode node, Inode inode) {
