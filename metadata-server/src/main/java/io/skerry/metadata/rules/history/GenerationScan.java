@@ -50,12 +50,12 @@ final class GenerationScan<R extends Row> {
       if (key == null || !inBounds.test(key)) {
         break;
       }
-      if (key.equals(liveKey)) {
+      if (liveKey != null && key.equals(liveKey)) {
         live.advance();
       } else {
         value = Optional.empty();
       }
-      if (key.equals(historyKey)) {
+      if (historyKey != null && key.equals(historyKey)) {
         history.skipThrough(HistoryRow.key(key, point.generation() - 1));
         value =
             history
