@@ -16,6 +16,14 @@ public interface FileVersions {
   /// @throws SkerryException NOT_FOUND if there is neither a file nor a version; IS_A_DIRECTORY
   List<VersionStatus> list(String path) throws SkerryException;
 
+  /// Returns the files in a directory that have a visible version, including deleted ones, and the
+  /// deleted subdirectories that the caller may list, in name order. The result is fetched in
+  /// pages, so it need not reflect one point in time.
+  ///
+  /// @param path an existing or deleted directory
+  /// @throws SkerryException NOT_FOUND; NOT_A_DIRECTORY; PERMISSION_DENIED
+  List<VersionedName> listDirectory(String path) throws SkerryException;
+
   /// Opens a version for reading. The caller must close the reader.
   ///
   /// @param id a [VersionStatus#id]

@@ -56,6 +56,7 @@ final class HistoryRows {
         .setNamespace(r.namespace())
         .setInode(r.inode().value())
         .setGeneration(r.generation())
+        .setAuthor(r.author())
         .addAllNames(r.names().stream().map(HistoryRows::encodeName).toList())
         .addAllAncestors(r.ancestors().stream().map(HistoryRows::encodeAccess).toList())
         .setCreatedNanos(r.createdNanos())
@@ -153,7 +154,8 @@ final class HistoryRows {
             .map(it -> new VersionName(new InodeId(it.getDirectory()), new Name(it.getName())))
             .toList(),
         r.getCreatedNanos(),
-        r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList());
+        r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList(),
+        r.getAuthor());
   }
 
   static Row index(RestorePointIndexRow r) {

@@ -9,13 +9,15 @@ import java.util.stream.Stream;
 /// @param names the names whose history includes it, in the order in which the file had them
 /// @param createdNanos when the content became history
 /// @param ancestors the distinct permissions of the directories that restricted access at that time
+/// @param author the uid that wrote the content; retention counts each author separately
 public record FileVersion(
     int namespace,
     InodeId inode,
     long generation,
     List<VersionName> names,
     long createdNanos,
-    List<AccessControl> ancestors)
+    List<AccessControl> ancestors,
+    int author)
     implements RestorePoint {
   public FileVersion {
     ancestors = List.copyOf(ancestors);
@@ -23,7 +25,7 @@ public record FileVersion(
   }
 
   public FileVersion withNames(List<VersionName> changed) {
-    return new FileVersion(namespace, inode, generation, changed, createdNanos, ancestors);
+    return new FileVersion(namespace, inode, generation, changed, createdNanos, ancestors, author);
   }
 
   public static RowKey<FileVersion> key(int namespace, InodeId inode, long generation) {
@@ -49,7 +51,12 @@ public record FileVersion(
   public List<RestorePointIndex> indexRows() {
     return Stream.concat(
             Stream.of(RestorePointIndex.version(namespace, generation)),
-            names.stream().map(name -> RestorePointIndex.versionName(this, name)))
+            names.stream()
+                .flatMap(
+                    name ->
+                        Stream.of(
+                            RestorePointIndex.versionName(this, name),
+                            RestorePointIndex.versionAuthor(this, name))))
         .map(index -> new RestorePointIndex(index, key()))
         .toList();
   }

@@ -13,6 +13,7 @@ public record RestorePointIndex(
   private static final int SNAPSHOT_VIEW = 2;
   private static final int VERSION_GENERATION = 3;
   private static final int VERSION_NAME = 4;
+  private static final int VERSION_AUTHOR = 5;
 
   public static RowKey<RestorePointIndex> snapshotName(int namespace, Name name) {
     return prefix(namespace, SNAPSHOT_NAME).raw(name.utf8()).key(Table.RESTORE_POINT_INDEX);
@@ -38,22 +39,53 @@ public record RestorePointIndex(
     return prefix(namespace, VERSION_GENERATION).range(Table.RESTORE_POINT_INDEX);
   }
 
-  /// Returns the range of a namespace's file versions, once for each of their names.
-  public static RowRange<RestorePointIndex> versionNames(int namespace) {
-    return prefix(namespace, VERSION_NAME).range(Table.RESTORE_POINT_INDEX);
+  public static RowKey<RestorePointIndex> versionAuthor(FileVersion version, VersionName name) {
+    return new KeyBytes()
+        .raw(byAuthor(version.namespace(), name, version.author()).prefix())
+        .int64(~version.generation())
+        .key(Table.RESTORE_POINT_INDEX);
   }
 
-  /// Returns the name of an entry of [#versionNames].
+  /// Returns the range of a namespace's file versions by name, then author, then newest first.
+  public static RowRange<RestorePointIndex> byAuthor(int namespace) {
+    return prefix(namespace, VERSION_AUTHOR).range(Table.RESTORE_POINT_INDEX);
+  }
+
+  public static RowRange<RestorePointIndex> byAuthor(int namespace, VersionName name) {
+    return prefix(namespace, VERSION_AUTHOR)
+        .int64(name.directory().value())
+        .raw(name.name().utf8())
+        .int8(0)
+        .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  public static RowRange<RestorePointIndex> byAuthor(int namespace, VersionName name, int author) {
+    return new KeyBytes()
+        .raw(byAuthor(namespace, name).prefix())
+        .int32(author)
+        .range(Table.RESTORE_POINT_INDEX);
+  }
+
+  /// Returns the uid in an entry of [#byAuthor].
+  public int toAuthor() {
+    return (int)
+        KeyBytes.read(key.bytes(), key.bytes().length - Long.BYTES - Integer.BYTES, Integer.BYTES);
+  }
+
+  /// Returns the name in a [#versionName] or [#versionAuthor] entry.
   public VersionName toVersionName() {
     byte[] bytes = key.bytes();
     int start = Integer.BYTES + 1 + Long.BYTES;
-    int length = bytes.length - start - 1 - Long.BYTES;
+    int length = 0;
+    while (bytes[start + length] != 0) {
+      length++;
+    }
     return new VersionName(
         new InodeId(KeyBytes.read(bytes, start - Long.BYTES, Long.BYTES)),
         new Name(new String(bytes, start, length, StandardCharsets.UTF_8)));
   }
 
-  /// Returns the part of [#versionNames] that lies in one directory.
+  /// Returns the range of the file versions in one directory, by name.
   public static RowRange<RestorePointIndex> versions(int namespace, InodeId directory) {
     return prefix(namespace, VERSION_NAME)
         .int64(directory.value())

@@ -1,5 +1,6 @@
 package io.skerry.metadata.model;
 
+import io.skerry.proto.types.Name;
 import java.util.Arrays;
 
 /// A contiguous range of rows in one table, from a start key to the end of a prefix.
@@ -22,6 +23,13 @@ public record RowRange<R extends Row>(Table table, byte[] prefix, byte[] from) {
   public RowRange<R> after(RowKey<R> key) {
     byte[] next = Arrays.copyOf(key.bytes(), key.bytes().length + 1);
     return new RowRange<>(table, prefix, next);
+  }
+
+  /// Skips the rows up to and including a name. In each key, the prefix must be followed by a name
+  /// that ends with the key or with NUL.
+  public RowRange<R> afterName(Name name) {
+    return new RowRange<>(
+        table, prefix, new KeyBytes().raw(prefix).raw(name.utf8()).int8(1).build());
   }
 
   public boolean contains(byte[] key) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
@@ -17,7 +18,9 @@ import io.skerry.proto.types.FileType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Lists the current content and the versions of a path that the caller may read, newest first.
 public record ListVersions(Caller caller, FileTarget target) {
@@ -40,15 +43,15 @@ public record ListVersions(Caller caller, FileTarget target) {
       entries.add(new Entry(0, current.get(), current.get()));
     }
     HistoryPermissions permissions = new HistoryPermissions(state, caller);
+    int count = VersionRetention.policy(state, target.namespace()).count();
+    Map<Integer, Integer> perAuthor = new TreeMap<>();
     path.names().stream()
-        .map(name -> name.versions(target.namespace()))
-        .flatMap(
-            range -> RestorePoints.versions(state, range, VersionRetention.MAX_PER_NAME).stream())
+        .flatMap(name -> RestorePoints.versions(state, target.namespace(), name))
         .distinct()
         .sorted(Comparator.comparingLong(FileVersion::generation).reversed())
         .flatMap(version -> readable(state, permissions, version).stream())
         .filter(entry -> current.filter(it -> hasSameContent(it, entry.file())).isEmpty())
-        .limit(VersionRetention.policy(state, target.namespace()).count())
+        .filter(it -> perAuthor.merge(LastWrite.of(it.file()).uid(), 1, Integer::sum) <= count)
         .forEachOrdered(entries::add);
     if (entries.isEmpty()) {
       if (path.current().isPresent()) {
@@ -59,7 +62,7 @@ public record ListVersions(Caller caller, FileTarget target) {
     return entries;
   }
 
-  private static Optional<Entry> readable(
+  static Optional<Entry> readable(
       StateReader state, HistoryPermissions permissions, FileVersion version) {
     Inode file = RestorePoints.inodeOf(state, version);
     return permissions

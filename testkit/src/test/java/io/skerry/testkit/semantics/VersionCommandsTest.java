@@ -76,6 +76,7 @@ final class VersionCommandsTest {
         succeed("version diff /drafts/f " + first).lines().toList());
     assertFails("version cat /drafts/f 1-1", "No such version");
     assertFails("version list /drafts/missing", "No such file");
+    assertFails("version list /drafts/missing", "run skerry version list /drafts");
     assertFails("--as admin namespace set drafts versions=1", "--force");
 
     succeed("chmod 600 /drafts/f");
@@ -112,6 +113,10 @@ final class VersionCommandsTest {
       }
       files.setMode(path, 0640);
       files.deleteTree("/ledgers/d");
+      assertTrue(succeed("version list /ledgers").endsWith("(deleted)"));
+      assertTrue(succeed("version list /ledgers/d/").contains("e/"));
+      JsonNode names = new ObjectMapper().readTree(succeed("version list --json /ledgers/d/e"));
+      assertEquals(List.of("f"), names.findValuesAsText("name"));
       assertEquals(
           List.of(5L, 300_000L),
           files.versions().list(path).stream().map(VersionStatus::size).toList());

@@ -1,23 +1,33 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Operands;
+import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
+import io.skerry.client.FileSystem;
 import io.skerry.client.FileVersions;
 import io.skerry.client.VersionStatus;
+import io.skerry.client.VersionedName;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Lists the versions of a file.
+/// Lists the versions of a file, or the names in a directory that have versions.
 @Command(
     name = "list",
-    header = "List the versions of a file, newest first.",
-    description = "Shows who wrote each content and when. The first is the current one, if any.",
+    header = "List the versions of a file, or the files that have versions.",
+    description =
+        "Shows who wrote each content and when, newest first. For an existing or deleted"
+            + " directory, lists the files with versions, including deleted ones, and the"
+            + " deleted subdirectories. If a path has been both, a final / selects the directory.",
     footer = {
       "  skerry version list /demo/notes.txt",
+      "  skerry version list /demo",
       "  skerry version list --json /demo/deleted.txt"
     })
 public final class VersionList extends VersionSubcommand {
@@ -25,8 +35,45 @@ public final class VersionList extends VersionSubcommand {
   private boolean json;
 
   @Override
+  void execute(FileSystem files, RemotePath path) throws IOException {
+    if (path.trailingSlash()) {
+      printNames(
+          files
+              .versions()
+              .listDirectory(Operands.resolve(files, path.withTrailingSlash(false)).path()));
+    } else {
+      super.execute(files, path);
+    }
+  }
+
+  @Override
   void run(FileVersions versions, String path) throws IOException {
-    List<VersionStatus> history = versions.list(path);
+    try {
+      printVersions(versions.list(path));
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.IS_A_DIRECTORY && e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      printNames(versions.listDirectory(path));
+    }
+  }
+
+  private void printNames(List<VersionedName> names) {
+    if (json) {
+      terminal().json(names.stream().map(VersionList::json).toList());
+      return;
+    }
+    Table table = new Table("CHANGED", "NAME", "");
+    for (VersionedName entry : names) {
+      table.row(
+          TrashList.TIME.format(entry.time()),
+          entry.name() + (entry.directory() ? "/" : ""),
+          entry.deleted() ? "(deleted)" : "");
+    }
+    table.print(terminal());
+  }
+
+  private void printVersions(List<VersionStatus> history) {
     if (json) {
       terminal().json(history.stream().map(VersionList::json).toList());
       return;
@@ -50,5 +97,13 @@ public final class VersionList extends VersionSubcommand {
         "author", version.author(),
         "size", version.size(),
         "current", version.current());
+  }
+
+  private static Map<String, Object> json(VersionedName entry) {
+    return Json.object(
+        "name", entry.name(),
+        "type", entry.directory() ? "directory" : "file",
+        "deleted", entry.deleted(),
+        "time", entry.time().toString());
   }
 }

@@ -1,7 +1,11 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
+import io.skerry.cli.config.RemotePath;
+import io.skerry.client.FileSystem;
 import io.skerry.client.FileVersions;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -9,15 +13,30 @@ import picocli.CommandLine.Parameters;
 /// A command on the history of one path. The path is never a pattern, because a deleted file could
 /// not be told from one.
 abstract class VersionSubcommand extends PathCommand {
-  @Parameters(index = "0", paramLabel = "PATH", description = "An existing or deleted file.")
+  @Parameters(index = "0", paramLabel = "PATH", description = "An existing or deleted path.")
   private String operand = "";
 
   @Override
   public Integer call() {
     return connect(
-        List.of(operand),
-        List.of(),
-        (files, paths) -> run(files.versions(), Operands.resolve(files, paths.getFirst()).path()));
+        List.of(operand), List.of(), (files, paths) -> runWithHint(files, paths.getFirst()));
+  }
+
+  private void runWithHint(FileSystem files, RemotePath path) throws IOException {
+    try {
+      execute(files, path);
+    } catch (SkerryException e) {
+      String message = String.valueOf(e.getMessage());
+      if (path.names().size() < 2 || !message.endsWith(ErrorCode.NOT_FOUND.text())) {
+        throw e;
+      }
+      String hint = "; to find deleted and renamed files, run skerry version list " + path.parent();
+      throw new SkerryException(e.errorCode(), e.path(), message + hint, e);
+    }
+  }
+
+  void execute(FileSystem files, RemotePath path) throws IOException {
+    run(files.versions(), Operands.resolve(files, path).path());
   }
 
   abstract void run(FileVersions versions, String path) throws IOException;

@@ -59,7 +59,7 @@ public record Rename(
       versions.keep(pair.other().orElseThrow(), to);
     } else {
       replaced = move(state, pair);
-      versions.afterRename(moved, from, to);
+      versions.afterRename(caller, moved, from, to);
     }
     return Outcome.done(moved.id().value(), replaced);
   }

@@ -17,6 +17,7 @@ import io.skerry.proto.types.VersionPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -115,19 +116,20 @@ final class VersionExpiryPlanner {
   /// Looks for names with too many versions after the count has been lowered.
   private void sweep(StateReader state, VersionPolicy policy) {
     if (policy.count() < count) {
-      unswept = Optional.of(RestorePointIndex.versionNames(namespace));
+      unswept = Optional.of(RestorePointIndex.byAuthor(namespace));
     }
     count = policy.count();
     if (unswept.isEmpty() || count == 0 || !overfull.isEmpty()) {
       return;
     }
     List<RestorePointIndex> page = state.scan(unswept.get(), SWEEP_PAGE);
-    List<VersionName> names = page.stream().map(RestorePointIndex::toVersionName).toList();
-    IntStream.range(count, names.size())
-        .filter(i -> names.get(i).equals(names.get(i - count)))
-        .mapToObj(names::get)
+    // A name is queued once per author, because each trim is bounded.
+    var runs = page.stream().map(it -> Map.entry(it.toVersionName(), it.toAuthor())).toList();
+    IntStream.range(count, runs.size())
+        .filter(i -> runs.get(i).equals(runs.get(i - count)))
+        .mapToObj(runs::get)
         .distinct()
-        .forEach(overfull::add);
+        .forEach(run -> overfull.add(run.getKey()));
     // Pages overlap, so that each run of more than `count` entries lies within one of them.
     unswept =
         unswept

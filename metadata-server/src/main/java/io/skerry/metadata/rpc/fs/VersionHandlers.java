@@ -5,22 +5,31 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.fs.PurgeVersions;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LastWrite;
+import io.skerry.metadata.query.ListVersionedNames;
 import io.skerry.metadata.query.ListVersions;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.proto.rpc.ListVersionedNamesReply;
+import io.skerry.proto.rpc.ListVersionedNamesRequest;
 import io.skerry.proto.rpc.ListVersionsReply;
 import io.skerry.proto.rpc.ListVersionsRequest;
 import io.skerry.proto.rpc.PurgeVersionsReply;
 import io.skerry.proto.rpc.PurgeVersionsRequest;
 import io.skerry.proto.rpc.VersionEntry;
 import io.skerry.proto.rpc.VersionServiceGrpc;
+import io.skerry.proto.types.Name;
+import java.util.Optional;
 
 /// gRPC handlers that list and purge file versions.
 public final class VersionHandlers implements BindableService {
+  /// The names and versions examined for one page.
+  private static final int PAGE_BUDGET = 2_000;
+
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final FileCalls files;
@@ -35,6 +44,7 @@ public final class VersionHandlers implements BindableService {
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(VersionServiceGrpc.getServiceDescriptor())
         .unary(VersionServiceGrpc.getListVersionsMethod(), this::list)
+        .unary(VersionServiceGrpc.getListVersionedNamesMethod(), this::listNames)
         .async(VersionServiceGrpc.getPurgeVersionsMethod(), this::purge)
         .build();
   }
@@ -58,6 +68,25 @@ public final class VersionHandlers implements BindableService {
                       || file.extras().acl() != found.latest().extras().acl()));
     }
     return reply.build();
+  }
+
+  private ListVersionedNamesReply listNames(ListVersionedNamesRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    Optional<Name> after =
+        Optional.of(request.getAfter()).filter(it -> !it.isEmpty()).map(RequestMapper::name);
+    var query = new ListVersionedNames(resolved.caller(), resolved.target(), after, PAGE_BUDGET);
+    ListVersionedNames.Page page = calls.scan(resolved.location().replica(), query::execute);
+    ListVersionedNamesReply.Builder reply = ListVersionedNamesReply.newBuilder();
+    for (ListVersionedNames.Entry entry : page.entries()) {
+      reply
+          .addEntriesBuilder()
+          .setName(entry.name().value())
+          .setDirectory(entry.directory())
+          .setDeleted(entry.deleted())
+          .setChangedNanos(entry.changedNanos());
+    }
+    return reply.setNext(page.next().map(Name::value).orElse("")).build();
   }
 
   private void purge(PurgeVersionsRequest request, Responses.PendingCall<PurgeVersionsReply> call) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RowKey;
@@ -20,6 +21,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Finds, creates and deletes snapshots and file versions, each in constant time. Callers check
 /// permissions, limits and the uniqueness of names. A deleted restore point disappears from all
@@ -80,6 +82,12 @@ public final class RestorePoints {
         .toList();
   }
 
+  /// Returns all versions listed under a name, newest first, reading each on demand.
+  public static Stream<FileVersion> versions(StateReader state, int namespace, VersionName name) {
+    return state.scanAll(name.versions(namespace)).stream()
+        .map(entry -> (FileVersion) state.get(entry.target()).orElseThrow());
+  }
+
   /// Returns a file as it was at one of its versions.
   public static Inode inodeOf(StateReader state, FileVersion version) {
     return new GenerationReader(state.forHistory(), version)
@@ -126,7 +134,8 @@ public final class RestorePoints {
             generation,
             names,
             nowNanos,
-            HistoryPermissions.ancestors(state.forHistory(), file, names.getLast().directory()));
+            HistoryPermissions.ancestors(state.forHistory(), file, names.getLast().directory()),
+            LastWrite.of(file).uid());
     insert(state, version);
     return version;
   }

@@ -27,7 +27,8 @@ public final class Trash {
   public long remove(Caller caller, Dentry entry, Inode child) {
     boolean last = child.isDirectory() || child.links() == 1;
     boolean trashed = last && isEnabled(child.namespace());
-    new VersionRecorder(state, child.namespace(), nowNanos).beforeRemoval(entry, child, trashed);
+    new VersionRecorder(state, child.namespace(), nowNanos)
+        .beforeRemoval(caller, entry, child, trashed);
     if (!trashed) {
       removePermanently(entry, child);
       return 0;

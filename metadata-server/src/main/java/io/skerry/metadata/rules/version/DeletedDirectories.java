@@ -12,15 +12,14 @@ import java.util.Optional;
 
 /// Maintains [DeletedDirectory] rows, so that paths into deleted trees still lead to versions.
 public record DeletedDirectories(Overlay state, int namespace) {
-  /// Maximum number of deleted directories with the same path whose versions are kept.
+  /// Maximum number of deleted directories with the same path and owner whose versions are kept.
   static final int MAX_PER_NAME = 16;
 
   /// Records a directory that is about to lose its name, if there can be versions below it.
   void record(Dentry entry, Inode directory, boolean versionsPending) {
     if (directory.children() > 0 || hasHistory(directory.id())) {
-      state
-          .scan(DeletedDentry.of(namespace, entry.parent().value(), entry.name()), MAX_PER_NAME)
-          .stream()
+      state.scanAll(DeletedDentry.of(namespace, entry.parent().value(), entry.name())).stream()
+          .filter(it -> owner(it) == directory.ownership().uid())
           .skip(MAX_PER_NAME - 1)
           .forEach(this::discard);
       insert(new DeletedDirectory(directory, versionsPending));
@@ -61,6 +60,10 @@ public record DeletedDirectories(Overlay state, int namespace) {
       delete(row.get());
       next = row.get().last().parent();
     }
+  }
+
+  private int owner(DeletedDentry entry) {
+    return state.get(entry.childKey()).orElseThrow().last().ownership().uid();
   }
 
   private boolean hasHistory(InodeId id) {

@@ -16,8 +16,10 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// The names under which the versions of a path are listed. There are several if directories on the
@@ -41,21 +43,34 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
         throw e;
       }
     }
+    List<Name> parent = target.names().subList(0, target.names().size() - 1);
+    directories(state, caller, new FileTarget(namespace, target.base(), parent))
+        .forEach(it -> names.add(new VersionName(it, target.names().getLast())));
+    return new PathHistory(namespace, current, List.copyOf(names));
+  }
+
+  /// Returns the existing and deleted directories at a path that the caller may search.
+  public static List<InodeId> directories(StateReader state, Caller caller, FileTarget target) {
+    int namespace = target.namespace();
+    PathWalk walk = new PathWalk(state, caller);
     HistoryPermissions permissions = new HistoryPermissions(state, caller);
     List<InodeId> directories = List.of(target.base());
-    for (Name name : target.names().subList(0, target.names().size() - 1)) {
+    for (Name name : target.names()) {
+      Map<Integer, Integer> perOwner = new TreeMap<>();
       directories =
           directories.stream()
               .flatMap(
                   it -> children(state, walk, new FileTarget(namespace, it, List.of(name), true)))
               .filter(it -> permissions.canSearch(namespace, it))
-              .limit(DeletedDirectories.MAX_PER_NAME + 1)
+              .flatMap(it -> permissions.present(namespace, it).stream())
+              .filter(
+                  it ->
+                      perOwner.merge(it.ownership().uid(), 1, Integer::sum)
+                          <= DeletedDirectories.MAX_PER_NAME + 1)
+              .map(Inode::id)
               .toList();
     }
-    directories.stream()
-        .filter(it -> permissions.canSearch(namespace, it))
-        .forEach(it -> names.add(new VersionName(it, target.names().getLast())));
-    return new PathHistory(namespace, current, List.copyOf(names));
+    return directories.stream().filter(it -> permissions.canSearch(namespace, it)).toList();
   }
 
   /// Returns the directories that a single name refers or referred to.

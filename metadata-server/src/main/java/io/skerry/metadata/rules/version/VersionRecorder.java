@@ -5,12 +5,14 @@ import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.FileType;
@@ -56,7 +58,7 @@ public final class VersionRecorder {
   }
 
   /// Preserves a file or tree that a user is about to delete or replace.
-  public void beforeRemoval(Dentry entry, Inode child, boolean trashed) {
+  public void beforeRemoval(Caller caller, Dentry entry, Inode child, boolean trashed) {
     if (!policy.isEnabled()) {
       return;
     }
@@ -68,7 +70,8 @@ public final class VersionRecorder {
     VersionName name = VersionName.of(entry);
     if (child.links() > 1 && name.equals(VersionName.of(child))) {
       for (LinkName next : state.scan(LinkName.of(namespace, child.id()), 1)) {
-        share(name, new VersionName(next.parent(), next.name())); // the next primary link
+        // The history continues under the next primary link.
+        share(caller, child, name, new VersionName(next.parent(), next.name()));
       }
     }
     keep(child, name);
@@ -79,9 +82,18 @@ public final class VersionRecorder {
       throws RejectedException {
     if (hasVersions()) {
       FileTarget unfollowed = new FileTarget(namespace, target.base(), target.names());
-      var _ = retention.purge(caller, PathHistory.resolve(state, caller, unfollowed));
-      if (child.isDirectory()) {
+      PathHistory path = PathHistory.resolve(state, caller, unfollowed);
+      if (retention.purge(caller, path).removed() >= VersionRetention.MAX_REMOVED) {
+        throw RejectedException.invalid(
+            "Too many versions to delete at once; run skerry version purge first");
+      }
+      if (!child.isDirectory()) {
+        return;
+      }
+      if (Permissions.isOwnerOrSuperuser(caller, child) || retention.canRemoveAll(caller, child)) {
         directories.discard(child);
+      } else {
+        directories.record(entry, child, false);
       }
     }
   }
@@ -119,7 +131,7 @@ public final class VersionRecorder {
   }
 
   /// Lets the history of a file follow it to its new name.
-  public void afterRename(Inode file, VersionName from, VersionName to) {
+  public void afterRename(Caller caller, Inode file, VersionName from, VersionName to) {
     if (!policy.isEnabled() || file.type() != FileType.REGULAR) {
       return;
     }
@@ -127,7 +139,7 @@ public final class VersionRecorder {
         || (hasHistory(from)
             && !(EditorNames.isDraftOf(from.name(), to.name()) && hasHistory(to)))) {
       boolean _ = create(file, from);
-      share(from, to);
+      share(caller, file, from, to);
       retention.trim(from);
     }
   }
@@ -136,10 +148,9 @@ public final class VersionRecorder {
     return hasVersions() && !state.scan(name.versions(namespace), 1).isEmpty();
   }
 
-  private void share(VersionName from, VersionName to) {
+  private void share(Caller caller, Inode file, VersionName from, VersionName to) {
     if (!EditorNames.isTemporary(to.name())) {
-      for (FileVersion version :
-          RestorePoints.versions(state, from.versions(namespace), VersionRetention.MAX_PER_NAME)) {
+      for (FileVersion version : retention.movable(caller, file, from, to)) {
         retention.setNames(version, withName(version.names(), to));
       }
       retention.trim(to);
@@ -171,7 +182,7 @@ public final class VersionRecorder {
   /// Adds the content that a file had before this command to the history of a name.
   public void keep(Inode file, VersionName name) {
     if (create(file, name)) {
-      retention.trim(name, policy.count(), 1);
+      retention.trim(name, LastWrite.of(file).uid(), policy.count());
     }
   }
 

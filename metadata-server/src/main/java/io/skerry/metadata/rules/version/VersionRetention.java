@@ -18,15 +18,23 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
-/// Removes file versions from the history of names. A version is deleted with its last name.
+/// Removes file versions from the history of names. A version is deleted with its last name. The
+/// policy's count applies to each author, so that no user's saves displace those of another.
 public final class VersionRetention {
-  /// A name can also have a version of its current content, which the policy does not count.
-  public static final int MAX_PER_NAME = VersionPolicy.MAX_COUNT + 1;
+  /// The versions that one command moves to a name. It covers a full history by one author and the
+  /// version of the current content, which the policy does not count.
+  private static final int MAX_SHARED = VersionPolicy.MAX_COUNT + 1;
+
+  /// The versions that one trim or purge removes.
+  static final int MAX_REMOVED = 2 * MAX_SHARED;
 
   /// A command that has changed this many rows starts on no further name or directory.
   public static final int MAX_ROWS = 2_000;
@@ -58,22 +66,33 @@ public final class VersionRetention {
 
   /// Removes the versions of a name that exceed the policy's count.
   public void trim(VersionName name) {
-    boolean hasCurrent =
+    Optional<Integer> currentAuthor =
         state
             .get(name.dentryKey(namespace))
             .flatMap(entry -> state.get(entry.childKey()))
             .flatMap(file -> versionOf(state, file))
             .filter(version -> version.names().contains(name))
-            .isPresent();
-    trim(name, policy(state, namespace).count() + (hasCurrent ? 1 : 0), 2 * MAX_PER_NAME);
+            .map(FileVersion::author);
+    int count = policy(state, namespace).count();
+    Map<Integer, Integer> seen = new TreeMap<>();
+    currentAuthor.ifPresent(author -> seen.put(author, -1));
+    evict(
+        name,
+        state.scanAll(RestorePointIndex.byAuthor(namespace, name)).stream()
+            .filter(it -> seen.merge(it.toAuthor(), 1, Integer::sum) > count)
+            .limit(MAX_REMOVED)
+            .toList());
   }
 
-  /// Removes up to `excess` versions that follow the newest `kept`. An exact bound stops the scan
+  /// Removes the version that follows an author's newest `kept`. An exact bound stops the scan
   /// before the tombstones of earlier removals.
-  void trim(VersionName name, int kept, int excess) {
-    List<RestorePointIndex> entries = state.scan(name.versions(namespace), kept + excess);
-    for (RestorePointIndex entry :
-        entries.subList(Math.min(kept, entries.size()), entries.size())) {
+  void trim(VersionName name, int author, int kept) {
+    var range = RestorePointIndex.byAuthor(namespace, name, author);
+    evict(name, state.scan(range, kept + 1).stream().skip(kept).toList());
+  }
+
+  private void evict(VersionName name, List<RestorePointIndex> entries) {
+    for (RestorePointIndex entry : entries) {
       FileVersion version = (FileVersion) state.get(entry.target()).orElseThrow();
       List<VersionName> former = version.names().subList(0, version.names().indexOf(name));
       removeNames(version, it -> it.equals(name) || (former.contains(it) && isVacant(it)));
@@ -107,12 +126,18 @@ public final class VersionRetention {
       if (state.size() >= MAX_ROWS || !permissions.canSearch(namespace, name.directory())) {
         continue;
       }
-      Inode directory = permissions.present(namespace, name.directory()).orElseThrow();
-      for (FileVersion version :
-          RestorePoints.versions(state, name.versions(namespace), MAX_PER_NAME)) {
+      Predicate<FileVersion> removable = removable(caller, name);
+      for (FileVersion version : RestorePoints.versions(state, namespace, name).toList()) {
         found++;
-        if (canRemove(caller, directory, RestorePoints.inodeOf(state, version))) {
-          removeNames(version, it -> it.equals(name) || isVacant(it));
+        if (removed < MAX_REMOVED && removable.test(version)) {
+          // Permission at a former name does not extend to where the file was moved.
+          List<VersionName> former = version.names().subList(0, version.names().indexOf(name));
+          removeNames(
+              version,
+              it ->
+                  it.equals(name)
+                      || (isVacant(it)
+                          && (former.contains(it) || removable(caller, it).test(version))));
           removed++;
         }
       }
@@ -129,6 +154,37 @@ public final class VersionRetention {
     }
     prune();
     return new Purged(removed, found - removed);
+  }
+
+  /// Returns the versions that may follow a file to another name. It omits those that the caller
+  /// could purge only there, and those that would displace versions that the caller cannot purge.
+  List<FileVersion> movable(Caller caller, Inode file, VersionName from, VersionName to) {
+    Set<Integer> protectedAuthors =
+        RestorePoints.versions(state, namespace, to)
+            .filter(removable(caller, to).negate())
+            .filter(it -> it.author() != caller.uid() && !it.inode().equals(file.id()))
+            .map(FileVersion::author)
+            .collect(Collectors.toCollection(TreeSet::new));
+    return RestorePoints.versions(state, namespace, from)
+        .filter(removable(caller, from).or(it -> it.inode().equals(file.id())))
+        .filter(it -> !protectedAuthors.contains(it.author()))
+        .limit(MAX_SHARED)
+        .toList();
+  }
+
+  /// Returns a test for the versions of a name that the caller may purge.
+  private Predicate<FileVersion> removable(Caller caller, VersionName name) {
+    Optional<Inode> directory =
+        new HistoryPermissions(state, caller).present(namespace, name.directory());
+    if (directory.isEmpty() || canRemoveAll(caller, directory.get())) {
+      return _ -> true;
+    }
+    return it -> canRemove(caller, directory.get(), RestorePoints.inodeOf(state, it));
+  }
+
+  /// Returns whether the caller may remove the entries of a directory regardless of their owners.
+  boolean canRemoveAll(Caller caller, Inode directory) {
+    return canRemove(caller, directory, directory);
   }
 
   private boolean canRemove(Caller caller, Inode directory, Inode file) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.maintenance.gc;
 
 import static io.skerry.metadata.command.MetadataFixture.ALICE;
+import static io.skerry.metadata.command.MetadataFixture.BOB;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -61,5 +62,17 @@ final class VersionExpiryPlannerTest {
     files.settle();
     enforce(Optional.empty());
     files.assertHistory(ALICE, "f", 103, 102, 101);
+  }
+
+  @Test
+  void theCountAppliesToEachAuthor() {
+    files.save("f", 1, 2);
+    for (int size = 3; size <= 5; size++) {
+      files.save(BOB, "f", size);
+    }
+    files.set(NamespaceUpdate.builder().versions(1));
+    enforce(Optional.empty());
+    files.assertHistory(ALICE, "f", 5, 4, 2);
+    assertEquals(2, files.count());
   }
 }

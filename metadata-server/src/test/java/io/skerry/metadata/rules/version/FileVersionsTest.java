@@ -6,26 +6,33 @@ import static io.skerry.metadata.command.MetadataFixture.BOB;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.VersionFixture;
 import io.skerry.metadata.command.fs.CloneRange;
+import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.PurgeVersions;
+import io.skerry.metadata.command.fs.Rename;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LastWrite;
+import io.skerry.metadata.query.ListVersionedNames;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceUpdate;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -180,6 +187,111 @@ final class FileVersionsTest {
     makeDirectories();
     files.assertHistory(BOB, "d/e/f");
     files.assertHistory(ALICE, "d/e/f", 2, 1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void savesDoNotEvictAnotherUsersVersions(boolean deleted) {
+    files.set(NamespaceUpdate.builder().versions(3));
+    fixture.mkdir(ALICE, "s", 01777);
+    files.save("s/t", 1, 2);
+    if (deleted) {
+      files.delete("s/t", false);
+    }
+    for (int size = 3; size <= 9; size++) {
+      files.save(BOB, "s/t", size);
+    }
+    files.save("s/t", 10, 11);
+    files.assertHistory(ALICE, "s/t", 11, 10, 9, 8, 7, 2, 1);
+    assertEquals(6, files.count());
+  }
+
+  @Test
+  void renamesNeitherCarryOffNorDisplaceProtectedVersions() {
+    files.set(NamespaceUpdate.builder().versions(2));
+    fixture.mkdir(ADMIN, "s", 01777);
+    fixture.mkdir(BOB, "b", 0777);
+    files.save("s/t", 1, 2);
+    files.delete("s/t", false);
+    files.save(BOB, "b/t", 3);
+    files.save("b/t", 4, 5);
+    files.save(BOB, "b/t", 6);
+    var mode = Rename.RenameMode.REPLACE;
+    files.run(BOB, new Rename(fixture.tick(), BOB, at("b/t"), at("s/t"), mode));
+    files.run(BOB, new Rename(fixture.tick(), BOB, at("s/t"), at("b/u"), mode));
+    files.run(BOB, new PurgeVersions(BOB, at("b/u")));
+    files.assertHistory(ALICE, "s/t", 2, 1);
+  }
+
+  @Test
+  void purgingAFormerNameSparesADirectoryThatTheCallerCannotWrite() {
+    makeDirectories();
+    fixture.mkdir(ADMIN, "s", 0777);
+    files.save("s/f", 1, 2);
+    files.move("s/f", "d/f");
+    files.delete("d/f", false);
+    files.run(BOB, new PurgeVersions(BOB, at("s/f")));
+    files.assertHistory(ALICE, "d/f", 2, 1);
+  }
+
+  @Test
+  void removingAndRecreatingADirectoryKeepsAnotherOwnersVersions() {
+    fixture.mkdir(ADMIN, "s", 0777);
+    fixture.mkdir(ALICE, "s/d", 0755);
+    files.save("s/d/f", 1, 2);
+    files.delete("s/d/f", false);
+    files.run(BOB, new DeleteTree(fixture.tick(), BOB, at("s/d"), true));
+    for (int i = 0; i < 20; i++) {
+      fixture.mkdir(BOB, "s/d", 0755);
+      files.save(BOB, "s/d/g", 3);
+      files.run(BOB, new DeleteTree(fixture.tick(), BOB, at("s/d"), false));
+    }
+    fixture.mkdir(BOB, "s/d", 0755);
+    files.settle();
+    files.assertHistory(ALICE, "s/d/f", 2, 1);
+    assertEquals(2 + DeletedDirectories.MAX_PER_NAME, files.count());
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 3_600})
+  void directoryListsTheNamesWithReadableHistory(int trashSeconds) throws RejectedException {
+    trash.setRetention(trashSeconds);
+    makeDirectories();
+    files.save("d/e/f", 1);
+    files.save("d/r", 1);
+    files.move("d/r", "d/x8");
+    files.save("d/x8", 2);
+    files.delete("d/x8", false);
+    files.save("d/x", 1, 2);
+    files.save("d/private", 1, 2);
+    trash.chmod(ALICE, "d/private", 0600);
+    trash.chmod(ALICE, "d/e", 0711);
+    assertEquals(List.of("x", "-x8"), names(BOB, "d"));
+    assertEquals(
+        ErrorCode.PERMISSION_DENIED,
+        assertThrows(RejectedException.class, () -> names(BOB, "d/e")).code());
+    files.delete("d", false);
+    files.settle();
+    assertEquals(List.of("-d/"), names(BOB, ""));
+    assertEquals(List.of("-x", "-x8"), names(BOB, "d"));
+    assertEquals(List.of("-f"), names(ALICE, "d/e"));
+    makeDirectories();
+    files.save("d/x", 3, 4);
+    assertEquals(List.of("-e/", "-private", "x", "-x8"), names(ALICE, "d"));
+  }
+
+  /// Lists a directory with one name per page. Deleted names start with a minus sign.
+  private List<String> names(Caller caller, String path) throws RejectedException {
+    List<String> names = new ArrayList<>();
+    Optional<Name> after = Optional.empty();
+    do {
+      var page = new ListVersionedNames(caller, at(path), after, 1).execute(fixture.store());
+      for (var entry : page.entries()) {
+        names.add((entry.deleted() ? "-" : "") + entry.name() + (entry.directory() ? "/" : ""));
+      }
+      after = page.next();
+    } while (after.isPresent());
+    return names;
   }
 
   private void makeDirectories() {

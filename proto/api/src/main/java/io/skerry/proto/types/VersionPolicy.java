@@ -2,7 +2,7 @@ package io.skerry.proto.types;
 
 /// The retention of a namespace's file versions.
 ///
-/// @param count earlier versions kept per path, at most [#MAX_COUNT]; 0 disables versions
+/// @param count earlier versions kept per path and author, at most [#MAX_COUNT]; 0 disables them
 /// @param maxAgeSeconds how long content is kept after it is replaced or deleted; 0 for no limit
 public record VersionPolicy(int count, long maxAgeSeconds) {
   public static final VersionPolicy DISABLED = new VersionPolicy(0, 0);

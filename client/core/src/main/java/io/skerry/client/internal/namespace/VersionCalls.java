@@ -8,8 +8,11 @@ import io.skerry.client.FileVersions;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.StagedFile;
 import io.skerry.client.VersionStatus;
+import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.ListVersionedNamesReply;
+import io.skerry.proto.rpc.ListVersionedNamesRequest;
 import io.skerry.proto.rpc.ListVersionsRequest;
 import io.skerry.proto.rpc.PurgeVersionsRequest;
 import io.skerry.proto.rpc.VersionEntry;
@@ -38,6 +41,28 @@ public final class VersionCalls implements FileVersions {
   public List<VersionStatus> list(String path) throws SkerryException {
     RemotePath file = RemotePath.parseInNamespace(path);
     return entries(file).stream().map(entry -> version(file, entry)).toList();
+  }
+
+  @Override
+  public List<VersionedName> listDirectory(String path) throws SkerryException {
+    RemotePath directory = RemotePath.parseInNamespace(path);
+    var request =
+        ListVersionedNamesRequest.newBuilder().setFile(directory.reference(LinkPolicy.FOLLOW));
+    List<VersionedName> names = new ArrayList<>();
+    do {
+      ListVersionedNamesReply page =
+          calls.query(directory, VersionServiceGrpc.getListVersionedNamesMethod(), request.build());
+      for (var entry : page.getEntriesList()) {
+        names.add(
+            new VersionedName(
+                entry.getName(),
+                entry.getDirectory(),
+                entry.getDeleted(),
+                FileStatusMapper.instant(entry.getChangedNanos())));
+      }
+      request.setAfter(page.getNext());
+    } while (!request.getAfter().isEmpty());
+    return List.copyOf(names);
   }
 
   private List<VersionEntry> entries(RemotePath file) throws SkerryException {
