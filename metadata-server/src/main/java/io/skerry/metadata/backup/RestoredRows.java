@@ -48,6 +48,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
@@ -95,14 +96,9 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case HistoryRow r ->
           Optional.of(
               new HistoryRow(r.original(), r.generation(), r.value().flatMap(this::transform)));
-      case RestorePoint _,
-          RestorePointIndex _,
-          DeletedRestorePoint _,
-          DeletedDirectory _,
-          DeletedDentry _,
-          HistoryIndex _,
-          Tombstone _ ->
+      case RestorePoint _, RestorePointIndex _, DeletedRestorePoint _, DeletedDirectory _ ->
           Optional.of(row);
+      case DeletedDentry _, HistoryIndex _, Successor _, Tombstone _ -> Optional.of(row);
       case Counter r ->
           r.kind() == Counter.Kind.RETAINED_BYTES
               ? Optional.empty()

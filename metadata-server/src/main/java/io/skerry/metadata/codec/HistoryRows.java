@@ -16,6 +16,7 @@ import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.proto.stored.AccessControlRow;
@@ -27,6 +28,7 @@ import io.skerry.proto.stored.HistoryEntryRow;
 import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.SnapshotRow;
+import io.skerry.proto.stored.SuccessorRow;
 import io.skerry.proto.stored.VersionNameRow;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -67,6 +69,20 @@ final class HistoryRows {
     return DeletedDirectoryRow.newBuilder()
         .setLast((InodeRow) RowEncoder.message(r.last()))
         .setVersionsPending(r.versionsPending())
+        .build();
+  }
+
+  static MessageLite message(Successor r) {
+    return SuccessorRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setOrigin(encodeName(r.origin()))
+        .setLocation(encodeName(r.location()))
+        .setGeneration(r.generation())
+        .setInode(r.holder().id().value())
+        .setDirectory(r.holder().isDirectory())
+        .setAccess(encodeAccess(r.holder().access()))
+        .setDeleted(r.holder().deleted())
+        .setIndex(r.isIndex())
         .build();
   }
 
@@ -135,6 +151,24 @@ final class HistoryRows {
         .build();
   }
 
+  private static VersionName decodeName(VersionNameRow r) {
+    return new VersionName(new InodeId(r.getDirectory()), new Name(r.getName()));
+  }
+
+  static Row successor(SuccessorRow r) {
+    return new Successor(
+        r.getNamespace(),
+        decodeName(r.getOrigin()),
+        decodeName(r.getLocation()),
+        r.getGeneration(),
+        new Successor.Holder(
+            new InodeId(r.getInode()),
+            r.getDirectory(),
+            decodeAccess(r.getAccess()),
+            r.getDeleted()),
+        r.getIndex());
+  }
+
   static Row directory(DeletedDirectoryRow r) {
     Inode last = RowDecoder.inode(r.getLast());
     return new DeletedDirectory(last, r.getVersionsPending());
@@ -150,9 +184,7 @@ final class HistoryRows {
         r.getNamespace(),
         new InodeId(r.getInode()),
         r.getGeneration(),
-        r.getNamesList().stream()
-            .map(it -> new VersionName(new InodeId(it.getDirectory()), new Name(it.getName())))
-            .toList(),
+        r.getNamesList().stream().map(HistoryRows::decodeName).toList(),
         r.getCreatedNanos(),
         r.getAncestorsList().stream().map(HistoryRows::decodeAccess).toList(),
         r.getAuthor());

@@ -82,6 +82,7 @@ import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
 import io.skerry.proto.stored.SnapshotRow;
 import io.skerry.proto.stored.StagedInodeRow;
+import io.skerry.proto.stored.SuccessorRow;
 import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
@@ -159,6 +160,7 @@ final class RowDecoder {
       case DELETED_RESTORE_POINT -> HistoryRows.deleted(DeletedRestorePointRow.parseFrom(body));
       case HISTORY -> HistoryRows.history(HistoryEntryRow.parseFrom(body));
       case HISTORY_INDEX -> HistoryRows.index(HistoryEntryRow.parseFrom(body));
+      case SUCCESSOR -> HistoryRows.successor(SuccessorRow.parseFrom(body));
       case TOMBSTONE -> new Tombstone(inode(InodeRow.parseFrom(body)));
       case MAP_VERSION -> new MapVersion(MapVersionRow.parseFrom(body).getVersion());
     };

@@ -53,6 +53,7 @@ import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
@@ -144,6 +145,7 @@ final class RowEncoder {
       case DeletedRestorePoint r -> HistoryRows.message(r);
       case HistoryRow r -> HistoryRows.message(r);
       case HistoryIndex r -> HistoryRows.message(r);
+      case Successor r -> HistoryRows.message(r);
       case Tombstone r -> inode(r.last());
       case User r -> user(r);
       case UserGroup r -> UserGroupRow.newBuilder().setName(r.name()).setGid(r.gid()).build();

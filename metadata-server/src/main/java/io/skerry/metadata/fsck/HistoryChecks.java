@@ -15,10 +15,12 @@ import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,7 @@ final class HistoryChecks {
         new TableScan<DeletedDirectory>(
             RowRange.all(Table.DELETED_DIRECTORY), this::checkDeletedDirectory),
         new TableScan<DeletedDentry>(RowRange.all(Table.DELETED_DENTRY), this::checkDeletedDentry),
+        new TableScan<Successor>(RowRange.all(Table.SUCCESSOR), this::checkSuccessor),
         new TableScan<Tombstone>(RowRange.all(Table.TOMBSTONE), this::checkTombstone));
   }
 
@@ -140,6 +143,14 @@ final class HistoryChecks {
         context.get(row.childKey()).filter(it -> it.dentry().equals(row)).isPresent(),
         row.key().toString(),
         "has no matching deleted directory");
+  }
+
+  private void checkSuccessor(Successor row) {
+    context.require(
+        exists(row.counterpart())
+            && SuccessorTracker.hasHistory(context.state(), row.namespace(), row.origin()),
+        row.key().toString(),
+        "is not indexed, or succeeds a name that has no history");
   }
 
   private void checkTombstone(Tombstone row) {

@@ -15,6 +15,10 @@ public record DeletedDirectory(Inode last, boolean versionsPending) implements R
     return new KeyBytes().inode(namespace, id).key(Table.DELETED_DIRECTORY);
   }
 
+  public static RowRange<DeletedDirectory> of(int namespace) {
+    return new KeyBytes().int32(namespace).range(Table.DELETED_DIRECTORY);
+  }
+
   @Override
   public RowKey<DeletedDirectory> key() {
     return key(last.namespace(), last.id());

@@ -45,6 +45,7 @@ public sealed interface Row
         DeletedDentry,
         HistoryRow,
         HistoryIndex,
+        Successor,
         Tombstone,
         RevokedToken,
         Secret,

@@ -1,5 +1,6 @@
 package io.skerry.metadata.codec;
 
+import io.skerry.metadata.model.AccessControl;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.ActiveMasterKey;
@@ -55,6 +56,7 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
@@ -396,6 +398,14 @@ public final class SampleRows {
           new HistoryRow(EXTENT.key(), 5, Optional.empty()),
           new HistoryIndex(EXTENT.key(), 5),
           new Tombstone(INODE),
+          new Successor(
+              3,
+              new VersionName(InodeId.ROOT, new Name("a")),
+              new VersionName(INODE.id(), new Name("b")),
+              7,
+              new Successor.Holder(
+                  INODE.id(), true, new AccessControl(INODE.ownership(), List.of()), true),
+              true),
           CHUNK_ROW.withReferences(9, 4),
           new QuotaScan(3, new InodeId(44), Optional.of(new Name("a"))),
           new StagedInode(

@@ -27,6 +27,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -77,7 +78,12 @@ final class RandomVersionsTest {
     fixture.runOk(new ExpireTrash(fixture.tick(), NAMESPACE, Long.MAX_VALUE, 1_000));
     files.settle();
     for (var type :
-        List.of(FileVersion.class, DeletedDirectory.class, HistoryRow.class, Chunk.class)) {
+        List.of(
+            FileVersion.class,
+            DeletedDirectory.class,
+            Successor.class,
+            HistoryRow.class,
+            Chunk.class)) {
       assertEquals(List.of(), fixture.store().all(type));
     }
   }

@@ -242,6 +242,7 @@ final class SimulatedHistory {
             Table.HISTORY,
             Table.HISTORY_INDEX,
             Table.TOMBSTONE,
+            Table.SUCCESSOR,
             Table.RESTORE_POINT_INDEX)) {
       assertEquals(List.of(), store.scanAll(RowRange.all(table)), table::name);
     }

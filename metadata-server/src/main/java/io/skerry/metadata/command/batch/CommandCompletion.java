@@ -3,6 +3,7 @@ package io.skerry.metadata.command.batch;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
+import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -20,6 +21,7 @@ final class CommandCompletion {
     DentryChanges entries = DentryChanges.apply(overlay, before);
     SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
+    SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
     overlay.runDeferred();
     return entries;
   }

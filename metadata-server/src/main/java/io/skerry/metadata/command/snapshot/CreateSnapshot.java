@@ -17,7 +17,11 @@ public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name n
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = SnapshotRules.requireOwner(state, caller, namespace);
     SnapshotRules.requireAvailable(state, namespace, name);
-    SnapshotRules.requireCapacity(state, row, 0);
+    SnapshotRules.requireSlot(state, row, 0);
+    // A restore starts with a snapshot, and must be possible after ransomware has filled history.
+    if (!caller.superuser()) {
+      SnapshotRules.requireSpace(state, row);
+    }
     Snapshot snapshot =
         RestorePoints.createSnapshot(state, namespace, name, caller.principal(), nowNanos);
     return Outcome.done(snapshot.generation(), nowNanos, snapshot.lastInode());

@@ -80,6 +80,13 @@ final class SnapshotRules {
   /// @param replaced the number of snapshots that the same command deletes
   static void requireCapacity(StateReader state, Namespace namespace, int replaced)
       throws RejectedException {
+    requireSlot(state, namespace, replaced);
+    requireSpace(state, namespace);
+  }
+
+  /// Like [#requireCapacity], but ignores the limits on the size of history.
+  static void requireSlot(StateReader state, Namespace namespace, int replaced)
+      throws RejectedException {
     RestorePoints.requireSupported(state);
     long snapshots = state.counter(Counter.Kind.SNAPSHOTS, namespace.id());
     if (snapshots - replaced >= MAX_SNAPSHOTS) {
@@ -87,6 +94,10 @@ final class SnapshotRules {
           ErrorCode.QUOTA_EXCEEDED,
           "The limit of " + MAX_SNAPSHOTS + " snapshots is reached; delete a snapshot first");
     }
+  }
+
+  static void requireSpace(StateReader state, Namespace namespace) throws RejectedException {
+    long snapshots = state.counter(Counter.Kind.SNAPSHOTS, namespace.id());
     long bytes = state.counter(Counter.Kind.HISTORY_BYTES, namespace.id());
     long rows = state.counter(Counter.Kind.HISTORY_ROWS, namespace.id());
     HistoryPolicy policy = namespace.history();
@@ -101,7 +112,8 @@ final class SnapshotRules {
               || state.counter(Counter.Kind.DELETED_RESTORE_POINTS, namespace.id()) > 0;
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
-          "History exceeds the limit %s; %sdelete snapshots or raise the limit"
+          ("History exceeds the limit %s; %sdelete snapshots or raise the limit."
+                  + " An administrator can still create and restore snapshots")
               .formatted(excess, reclaiming ? "wait until space is reclaimed, " : ""));
     }
   }

@@ -6,7 +6,9 @@ import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.Tombstone;
+import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
@@ -43,6 +45,9 @@ final class HistoryTables {
     state.delete(row.key());
     state.delete(row.indexRow().key());
     state.add(Counter.Kind.HISTORY_ROWS, row.namespace(), -1);
+    if (row.original().table() == Table.DENTRY) {
+      SuccessorTracker.release(state, row.namespace(), VersionName.of(row.original()));
+    }
   }
 
   /// Deletes a row and drops the references of its value.

@@ -142,14 +142,15 @@ public final class RestorePoints {
 
   /// Stores a changed copy of an existing restore point and updates its index entries.
   public static void update(Overlay state, RestorePoint changed) {
-    remove(state, changed);
+    RestorePoint stored = remove(state, changed);
     insert(state, changed);
+    releaseSuccessors(state, stored);
   }
 
   /// Deletes an existing restore point.
   public static void delete(Overlay state, RestorePoint point) {
     int namespace = point.namespace();
-    remove(state, point);
+    releaseSuccessors(state, remove(state, point));
     state.put(new DeletedRestorePoint(namespace, point.generation()));
     state.add(Counter.Kind.DELETED_RESTORE_POINTS, namespace, 1);
     if (point.generation() == state.counter(Counter.Kind.NEWEST_SNAPSHOT, namespace)) {
@@ -170,11 +171,18 @@ public final class RestorePoints {
     state.add(counter(point), point.namespace(), 1);
   }
 
-  private static void remove(Overlay state, RestorePoint point) {
+  private static RestorePoint remove(Overlay state, RestorePoint point) {
     RestorePoint stored = (RestorePoint) state.get(point.key()).orElseThrow();
     state.delete(stored.key());
     stored.indexRows().forEach(entry -> state.delete(entry.key()));
     state.add(counter(stored), stored.namespace(), -1);
+    return stored;
+  }
+
+  private static void releaseSuccessors(Overlay state, RestorePoint removed) {
+    if (removed instanceof FileVersion version) {
+      version.names().forEach(it -> SuccessorTracker.release(state, version.namespace(), it));
+    }
   }
 
   private static Counter.Kind counter(RestorePoint point) {

@@ -3,16 +3,18 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.AccessControl;
 import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 
 /// Decides who may read snapshots and file versions. The caller needs permission both at the time
 /// of the restore point and now, so revoking access to a file also revokes access to its history.
@@ -29,6 +30,9 @@ import java.util.function.Predicate;
 /// present paths. A deleted inode has the permissions and location in its [Tombstone]. If a deleted
 /// ancestor has neither that nor a [DeletedDirectory], only the inode's owner and administrators
 /// have access.
+///
+/// Saving by rename changes the inode, so the caller also needs permission on the inode's
+/// successors. Other users' successors do not restrict its owner.
 ///
 /// An instance caches ancestors and serves one request in one namespace. Not thread-safe.
 public final class HistoryPermissions {
@@ -43,6 +47,8 @@ public final class HistoryPermissions {
   private final StateReader state;
   private final Caller caller;
   private final Map<Long, PathAccess> paths = new TreeMap<>();
+  private final Map<Long, SuccessorSearch> searches = new TreeMap<>();
+  private final Map<Long, Set<InodeId>> searchable = new TreeMap<>();
   private int steps;
 
   /// The present path to a directory, including the directory itself.
@@ -82,7 +88,14 @@ public final class HistoryPermissions {
             .filter(version -> isAllowed(version, inode, bits))
             .isPresent();
       }
-      default -> bits == 0 || isAllowedNow(inode.namespace(), new InodeId(id.number()), bits);
+      default ->
+          bits == 0
+              || state
+                  .forHistory()
+                  .get(RestorePointIndex.snapshotView(inode.namespace(), id.view()))
+                  .flatMap(entry -> state.forHistory().get(entry.target()))
+                  .filter(snapshot -> isAllowedSince(snapshot, inode, bits))
+                  .isPresent();
     };
   }
 
@@ -97,28 +110,84 @@ public final class HistoryPermissions {
             .allMatch(
                 it -> Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
         && isAllowedNow(version.namespace(), version.inode(), bits)
-        && isAllowedByName(version, then, bits);
+        && (caller.superuser() || successorsAllow(version, version.inode(), version.names(), bits));
   }
 
-  /// Saving by rename changes the inode, so the files that last had the version's names govern it
-  /// too. One suffices for the owner, whom another user's file at a former name must not lock out.
-  private boolean isAllowedByName(FileVersion version, Inode then, int bits) {
-    int namespace = version.namespace();
-    Predicate<VersionName> allowed =
-        name -> isAllowedNow(namespace, lastFileAt(namespace, name), bits);
-    return Permissions.isOwnerOrSuperuser(caller, then)
-        ? version.names().stream().anyMatch(allowed)
-        : version.names().stream().allMatch(allowed);
-  }
-
-  private InodeId lastFileAt(int namespace, VersionName name) {
-    StateReader live = state.forHistory();
-    Optional<Dentry> entry = live.get(name.dentryKey(namespace));
-    if (entry.isPresent() && entry.get().type() == FileType.REGULAR) {
-      return entry.get().child();
+  /// Checks the present permissions of an inode in a snapshot and those of its successors.
+  ///
+  /// @param then the inode in the snapshot, with or without a view
+  private boolean isAllowedSince(RestorePoint snapshot, Inode then, int bits) {
+    if (caller.superuser()) {
+      return true;
     }
-    RestorePointIndex newest = live.scan(name.versions(namespace), 1).getFirst();
-    return ((FileVersion) live.get(newest.target()).orElseThrow()).inode();
+    InodeId id = new InodeId(then.id().number());
+    List<VersionName> names = new ArrayList<>();
+    if (!then.extras().name().isEmpty()) {
+      InodeId parent = new InodeId(new InodeId(then.parent()).number());
+      names.add(new VersionName(parent, new Name(then.extras().name())));
+    }
+    if (!then.isDirectory() && then.links() > 1) {
+      search(snapshot).links(id, MAX_LINKS_TRIED).forEach(names::add);
+    }
+    return isAllowedNow(then.namespace(), id, bits) && successorsAllow(snapshot, id, names, bits);
+  }
+
+  private SuccessorSearch search(RestorePoint point) {
+    return searches.computeIfAbsent(
+        point.generation(), it -> new SuccessorSearch(state.forHistory(), point.namespace(), it));
+  }
+
+  private boolean successorsAllow(
+      RestorePoint point, InodeId id, List<VersionName> names, int bits) {
+    Inode original = present(point.namespace(), id).orElseThrow();
+    boolean owner = Permissions.isOwnerOrSuperuser(caller, original);
+    return names.stream()
+        .allMatch(
+            name ->
+                allows(search(point).find(name, original.type()), id, owner, bits)
+                    && (owner || canSearchSuccessors(point, name.directory())));
+  }
+
+  /// Checks the successors of a directory and of its ancestors.
+  private boolean canSearchSuccessors(RestorePoint point, InodeId directory) {
+    Set<InodeId> known = searchable.computeIfAbsent(point.generation(), _ -> new LinkedHashSet<>());
+    Set<InodeId> chain = new LinkedHashSet<>();
+    InodeId id = directory;
+    while (!known.contains(id) && chain.size() < MAX_STEPS && chain.add(id)) {
+      Optional<Inode> ancestor = search(point).named(id);
+      if (ancestor.isPresent()) {
+        VersionName name = VersionName.of(ancestor.get());
+        boolean owner = Permissions.isOwnerOrSuperuser(caller, ancestor.get());
+        if (!allows(search(point).find(name, FileType.DIRECTORY), id, owner, Permissions.EXECUTE)) {
+          return false;
+        }
+        id = name.directory();
+      }
+    }
+    known.addAll(chain);
+    return true;
+  }
+
+  /// @param id the original inode, which is checked separately
+  /// @param owner whether the caller owns it
+  private boolean allows(SuccessorSearch.Result found, InodeId id, boolean owner, int bits) {
+    return (owner || found.complete())
+        && found.linked().stream()
+            .filter(it -> !it.id().equals(id) && (!owner || it.ownership().uid() == caller.uid()))
+            .allMatch(it -> grants(it, bits) && canReach(it))
+        && found.deleted().stream()
+            .filter(
+                it -> !it.holder().id().equals(id) && (!owner || it.holder().uid() == caller.uid()))
+            .allMatch(it -> deletedSuccessorAllows(it, bits));
+  }
+
+  private boolean deletedSuccessorAllows(Successor row, int bits) {
+    steps = 0;
+    PathAccess path = path(row.namespace(), row.location().directory().value());
+    AccessControl last = row.holder().access();
+    return Permissions.grants(caller, last.ownership(), last.acl(), bits)
+        && path.searchable()
+        && (path.complete() || row.holder().uid() == caller.uid());
   }
 
   /// Returns whether the whole path of a live or deleted directory is known and searchable.

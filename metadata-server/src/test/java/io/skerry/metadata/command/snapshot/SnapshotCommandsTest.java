@@ -209,6 +209,16 @@ class SnapshotCommandsTest {
   }
 
   @Test
+  void administratorsAreExemptFromTheHistoryLimit() {
+    fixture.createFile(ALICE, "file", 0644);
+    set(NamespaceUpdate.builder().historyMaxRows(1));
+    fixture.runOk(create(ALICE, "a"));
+    fixture.runOk(new DeleteTree(fixture.tick(), ALICE, MetadataFixture.at("file")));
+    fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, create(ALICE, "b"));
+    fixture.runOk(create(ADMIN, "b"));
+  }
+
+  @Test
   void historyLimitRefusesNewSnapshotsAndKeepsOldOnes() {
     fixture.createFile(ALICE, "file", 0644);
     set(NamespaceUpdate.builder().snapshotsDaily(1).historyMaxRows(1));

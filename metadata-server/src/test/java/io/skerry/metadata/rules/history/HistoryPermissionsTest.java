@@ -20,6 +20,7 @@ import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.query.ReadExtendedAttributes;
@@ -189,6 +190,101 @@ class HistoryPermissionsTest {
             false);
     fixture.runOk(new SetAttributes(1, ADMIN, at(FILE), change));
     assertDenied(ALICE);
+  }
+
+  private void replace(String style, String path) {
+    switch (style) {
+      case "rename" -> {
+        fixture.createFile(ALICE, "/draft", 0644);
+        fixture.runOk(rename("/draft", path));
+      }
+      case "backup" -> {
+        fixture.runOk(rename(path, path + "~"));
+        fixture.createFile(ALICE, path, 0644);
+        trash.remove(ALICE, path + "~");
+      }
+      case "delete" -> {
+        trash.remove(ALICE, path);
+        fixture.createFile(ALICE, path, 0644);
+      }
+      default -> {
+        trash.setRetention(style.equals("trashedTree") ? 3_600 : 0);
+        trash.remove(ALICE, "/a");
+        purge();
+        fixture.mkdir(ALICE, "/a", 0755);
+        fixture.mkdir(ALICE, "/a/b", 0755);
+        fixture.createFile(ALICE, path, 0644);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rename", "backup", "delete", "tree", "trashedTree"})
+  void successorsGovernHistory(String style) throws RejectedException {
+    preserve();
+    replace(style, FILE);
+    replace(style, FILE);
+    for (String path : List.of(FILE, "/a/b", "/a")) {
+      assertAllowed(BOB);
+      trash.chmod(ALICE, path, 0700);
+      assertDenied(BOB);
+      trash.chmod(ALICE, path, 0755);
+      fixture.runOk(rename(path, "/private/moved"));
+      assertDenied(BOB);
+      fixture.runOk(rename("/private/moved", path));
+    }
+    fixture.runOk(rename(FILE, "/g"));
+    replace("backup", "/g");
+    replace("rename", "/g");
+    assertAllowed(BOB);
+    trash.chmod(ALICE, "/g", 0600);
+    assertDenied(BOB);
+    trash.remove(ALICE, "/g");
+    purge();
+    fixture.createFile(ALICE, FILE, 0644);
+    assertDenied(BOB);
+    assertAllowed(ALICE);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"rename", "tree", "trashedTree"})
+  void deletingTheTreeOfASuccessorDoesNotUndoARevocation(String style) throws RejectedException {
+    preserve();
+    replace(style, FILE);
+    trash.chmod(ALICE, FILE, 0600);
+    trash.remove(ALICE, "/a");
+    assertDenied(BOB);
+    purge();
+    assertDenied(BOB);
+    assertAllowed(ALICE);
+  }
+
+  @Test
+  void anotherUsersFileNeitherGrantsAccessNorLocksOutTheOwner() throws RejectedException {
+    trash.chmod(ALICE, "/a/b", 01777);
+    preserve();
+    replace("rename", FILE);
+    trash.chmod(ALICE, FILE, 0600);
+    trash.remove(ALICE, FILE);
+    fixture.createFile(BOB, FILE, 0600);
+    assertDenied(BOB);
+    assertAllowed(ALICE);
+    trash.remove(BOB, FILE);
+    assertDenied(BOB);
+    assertAllowed(ALICE);
+  }
+
+  @Test
+  void theSuccessorsOfARotatedFileAreBounded() throws RejectedException {
+    preserve();
+    for (int i = 0; i < 2 * Successor.MAX_PER_ORIGIN; i++) {
+      fixture.runOk(rename(FILE, FILE + i));
+      fixture.createFile(ALICE, FILE, 0644);
+    }
+    assertEquals(2 * (Successor.MAX_PER_ORIGIN - 1), fixture.store().all(Successor.class).size());
+    assertAllowed(BOB);
+    fixture.runOk(rename(FILE, "/private/f"));
+    assertDenied(BOB);
   }
 
   private void setAclOfBob(String path, int permissions) {

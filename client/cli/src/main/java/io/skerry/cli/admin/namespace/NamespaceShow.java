@@ -56,8 +56,11 @@ public final class NamespaceShow extends AdminCommand {
               + (found.transcodeBytes() == 0 ? "" : remaining));
     }
     printLine(
-        "history:        %s, %d rows"
-            .formatted(Quantity.formatBytes(found.historyBytes()), found.historyRows()));
+        "history:        %s%s, %d metadata rows"
+            .formatted(
+                Quantity.formatBytes(found.historyBytes()),
+                found.historyBytes() < 1024 ? " bytes" : "",
+                found.historyRows()));
     int toleratedFailures = found.minReplicas() - 1;
     printLine(
         toleratedFailures < 1
