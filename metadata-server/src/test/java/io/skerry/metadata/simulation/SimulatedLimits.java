@@ -94,7 +94,7 @@ final class SimulatedLimits {
           .findFirst()
           .ifPresent(this::checkLinkLimit);
     }
-    if (lockSession == 0 && random.nextInt(3_000) == 0) {
+    if (lockSession == 0 && random.nextInt(1_500) == 0) {
       // Random lock commands also target the first file.
       files().stream().findFirst().ifPresent(this::exhaustLocks);
     } else if (lockSession != 0 && random.nextInt(30) == 0) {
