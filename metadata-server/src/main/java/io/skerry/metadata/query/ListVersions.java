@@ -38,7 +38,7 @@ public record ListVersions(Caller caller, FileTarget target) {
     }
     List<Entry> entries = new ArrayList<>();
     Optional<Inode> current = path.current().filter(it -> it.type() == FileType.REGULAR);
-    if (current.isPresent()) {
+    if (current.isPresent() && !isHidden(state, path, current.get())) {
       Permissions.require(state, caller, current.get(), Permissions.READ);
       entries.add(new Entry(0, current.get(), current.get()));
     }
@@ -56,10 +56,21 @@ public record ListVersions(Caller caller, FileTarget target) {
     if (entries.isEmpty()) {
       if (path.current().isPresent()) {
         FileTypeChecks.requireRegular(path.current().get());
+        throw new RejectedException(ErrorCode.PERMISSION_DENIED);
       }
       throw new RejectedException(ErrorCode.NOT_FOUND);
     }
     return entries;
+  }
+
+  /// In a sticky directory, an unreadable file that took over a name must not block the history of
+  /// earlier files, because their owners cannot remove it.
+  private boolean isHidden(StateReader state, PathHistory path, Inode current) {
+    return !Permissions.isAllowed(state, caller, current, Permissions.READ)
+        && state
+            .get(Inode.key(path.namespace(), path.names().getFirst().directory()))
+            .filter(it -> (it.ownership().mode() & Permissions.STICKY) != 0)
+            .isPresent();
   }
 
   static Optional<Entry> readable(

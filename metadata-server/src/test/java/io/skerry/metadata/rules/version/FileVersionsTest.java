@@ -207,6 +207,21 @@ final class FileVersionsTest {
   }
 
   @Test
+  void usersOfAStickyDirectoryEachSeeTheirPrivateHistory() {
+    files.set(NamespaceUpdate.builder().versions(2));
+    fixture.mkdir(ADMIN, "s", 01777);
+    files.save("s/t", 1, 2);
+    trash.chmod(ALICE, "s/t", 0600);
+    files.delete("s/t", false);
+    for (int size = 3; size <= 7; size++) {
+      files.save(BOB, "s/t", size);
+    }
+    trash.chmod(BOB, "s/t", 0600);
+    files.assertHistory(ALICE, "s/t", 2, 1);
+    files.assertHistory(BOB, "s/t", 7, 6, 5);
+  }
+
+  @Test
   void renamesNeitherCarryOffNorDisplaceProtectedVersions() {
     files.set(NamespaceUpdate.builder().versions(2));
     fixture.mkdir(ADMIN, "s", 01777);
