@@ -112,6 +112,7 @@
     <version.protobuf>4.36.2</version.protobuf>
     <version.rocksdb>11.8.1</version.rocksdb>
     <version.slf4j>2.0.20</version.slf4j>
+    <version.sqlite>3.54.1.0</version.sqlite>
     <version.snakeyaml>2.5</version.snakeyaml>
     <version.zstd>1.6.0-1</version.zstd>
   </properties>
@@ -172,6 +173,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-transfer</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-sync</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -271,6 +277,11 @@
         <groupId>net.java.dev.jna</groupId>
         <artifactId>jna</artifactId>
         <version>${version.jna}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial</groupId>
+        <artifactId>sqlite-jdbc</artifactId>
+        <version>${version.sqlite}</version>
       </dependency>
       <dependency>
         <!-- For ignore rules and text differences, which need neither of the excluded libraries. -->

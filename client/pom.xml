@@ -20,6 +20,7 @@
   <modules>
     <module>core</module>
     <module>transfer</module>
+    <module>sync</module>
     <module>fuse</module>
     <module>localcluster</module>
     <module>cli</module>

@@ -1,0 +1,45 @@
+package io.skerry.sync.endpoint;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/// A 256-bit identifier of content, usually a SHA-256 hash, as four big-endian words.
+public record Digest(long first, long second, long third, long fourth) {
+  /// The length of [#toBytes].
+  public static final int BYTES = 32;
+
+  /// Returns the SHA-256 hash of `bytes`.
+  public static Digest of(byte[] bytes) {
+    return read(ByteBuffer.wrap(sha256().digest(bytes)));
+  }
+
+  /// Consumes [#BYTES] bytes of a buffer.
+  public static Digest read(ByteBuffer buffer) {
+    return new Digest(buffer.getLong(), buffer.getLong(), buffer.getLong(), buffer.getLong());
+  }
+
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /// Returns the encoding that [#read] accepts.
+  public byte[] toBytes() {
+    return ByteBuffer.allocate(BYTES)
+        .putLong(first)
+        .putLong(second)
+        .putLong(third)
+        .putLong(fourth)
+        .array();
+  }
+
+  @Override
+  public String toString() {
+    return HexFormat.of().formatHex(toBytes());
+  }
+}

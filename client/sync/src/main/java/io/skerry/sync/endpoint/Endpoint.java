@@ -1,0 +1,71 @@
+package io.skerry.sync.endpoint;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// A tree that can be synchronized. Thread-safe. Paths are as in [TreePath], names are compared
+/// exactly, and symbolic links below the root are never followed, in any component.
+///
+/// Any call may throw [OfflineException]. Other errors of a call with a path affect only that path;
+/// their messages are shown to the user.
+public interface Endpoint extends Closeable {
+  /// Paths that may have changed. Hints only direct the scan; they are never replayed.
+  ///
+  /// @param paths each stands for its whole subtree; the root requests a full scan
+  /// @param cursor the argument for the next call of [Endpoint#changes], possibly after a restart
+  /// @param rolledBack whether the endpoint has returned to an earlier state
+  record Hints(Set<String> paths, String cursor, boolean rolledBack) {}
+
+  /// Checks that the root is still in place and returns its identity. The identity changes when the
+  /// root is replaced or restored from a backup, which makes the engine discard the base.
+  ///
+  /// @throws IOException if the root is missing or inaccessible
+  String identity() throws IOException;
+
+  /// Returns whether content is cheap to read and layouts are those of [Chunker].
+  boolean isHashing();
+
+  /// Returns hints for all changes between `cursor` and this call, including the engine's own. Does
+  /// not wait for new changes.
+  ///
+  /// @param cursor from earlier hints; if it is empty or has expired, the hint is the root
+  Hints changes(String cursor) throws IOException;
+
+  /// Starts calling `onChange`, on any thread and until the endpoint is closed, when [#changes] has
+  /// something new or the endpoint's availability changes. Works while offline.
+  void watch(Runnable onChange);
+
+  /// Returns an entry below the root; ABSENT also if an ancestor is missing or not a directory.
+  Entry stat(String path) throws IOException;
+
+  /// Returns all entries of a directory by name, never a partial listing.
+  ///
+  /// @throws StaleEntryException if the path is not a directory
+  Map<String, Entry> list(String directory) throws IOException;
+
+  /// Opens a file.
+  ///
+  /// @throws StaleEntryException unless it has the same version as `expected`
+  Source open(String path, Entry expected) throws IOException;
+
+  /// Starts or resumes a file of any size that will replace `expected`.
+  ///
+  /// @param tag identifies the content; data of an earlier sink with this path and tag is kept
+  Sink create(String path, Entry expected, Attributes attributes, String tag) throws IOException;
+
+  /// Applies independent operations in any order.
+  ///
+  /// @return one outcome per operation, in input order
+  List<Outcome> apply(List<Operation> operations);
+
+  /// Makes all completed changes durable, and also the files that have been read. A power failure
+  /// before this call may undo a change, but never leaves a name with partial content.
+  void flush() throws IOException;
+
+  /// Durably saves content outside the tree, where the user can recover it for a limited time.
+  /// Called on the local endpoint for both inputs of a merge.
+  void retain(String path, byte[] content) throws IOException;
+}

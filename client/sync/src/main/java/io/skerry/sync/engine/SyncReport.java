@@ -1,0 +1,35 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.plan.Problem;
+import java.util.List;
+
+/// The result of a pass.
+///
+/// @param uploaded changes made to the remote side
+/// @param downloaded changes made to the local side
+/// @param conflicts number of conflicts that this pass found and did not merge
+/// @param merged number of files merged
+/// @param problems every path on which the sides still differ, including those of earlier passes
+public record SyncReport(
+    Totals uploaded, Totals downloaded, long conflicts, long merged, List<Problem> problems) {
+  /// The changes to one side.
+  ///
+  /// @param files files and links written
+  /// @param bytes file content transferred; in a dry run, an upper bound
+  /// @param directories directories created
+  /// @param moved entries renamed
+  /// @param deleted entries removed
+  /// @param attributes entries of which only the attributes changed
+  public record Totals(
+      long files, long bytes, long directories, long moved, long deleted, long attributes) {
+    /// Returns the number of changes of all kinds.
+    public long changes() {
+      return files + directories + moved + deleted + attributes;
+    }
+  }
+
+  /// Returns whether both sides agree durably, apart from changes that the direction excludes.
+  public boolean isComplete() {
+    return problems.stream().allMatch(problem -> problem.kind() == Problem.Kind.OTHER_DIRECTION);
+  }
+}
