@@ -50,6 +50,7 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
@@ -126,7 +127,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
           Optional.of(row);
       case FeedBatch _, FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _, LinkName _ ->
           Optional.of(row);
-      case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _ ->
+      case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);
       case RevokedToken _, StagedInode _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->
           Optional.of(row);

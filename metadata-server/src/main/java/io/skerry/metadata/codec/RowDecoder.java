@@ -84,6 +84,7 @@ import io.skerry.proto.stored.SnapshotRow;
 import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.stored.SuccessorRow;
 import io.skerry.proto.stored.SweepRow;
+import io.skerry.proto.stored.SyncJobRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
 import io.skerry.proto.stored.UserGroupRow;
@@ -142,6 +143,7 @@ final class RowDecoder {
       case QUOTA_SCAN -> QuotaRows.quotaScan(QuotaScanRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
+      case SYNC_JOB -> SyncJobRows.job(SyncJobRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));

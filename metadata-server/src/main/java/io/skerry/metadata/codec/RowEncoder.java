@@ -55,6 +55,7 @@ import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
@@ -134,6 +135,7 @@ final class RowEncoder {
       case QuotaScan r -> QuotaRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
+      case SyncJob r -> SyncJobRows.message(r);
       case JobPause r -> jobPause(r);
       case StagedInode r -> StagedRows.message(r);
       case TrashedInode r -> FeedRows.message(r);

@@ -7,6 +7,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.types.Role;
@@ -33,7 +34,8 @@ final class RootChecks {
         new TableScan<Namespace>(Namespace.all(), this::checkNamespace),
         new TableScan<RetiredKey>(RetiredKey.all(), this::checkRetiredKey),
         new TableScan<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
-        new TableScan<User>(User.all(), this::checkUser));
+        new TableScan<User>(User.all(), this::checkUser),
+        new TableScan<SyncJob>(SyncJob.all(), this::checkSyncJob));
   }
 
   private void checkIdCounter(Counter.Kind kind, int id, String subject) {
@@ -78,6 +80,13 @@ final class RootChecks {
         context.get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),
         "has retired key version " + row.version() + " but does not exist");
+  }
+
+  private void checkSyncJob(SyncJob row) {
+    context.require(
+        context.get(User.key(row.user())).isPresent(),
+        "sync job " + row.id(),
+        "belongs to user " + row.user() + ", who does not exist");
   }
 
   private void checkUser(User row) {

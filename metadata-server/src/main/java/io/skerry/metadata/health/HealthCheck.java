@@ -73,7 +73,8 @@ public final class HealthCheck {
       long missingReplicas,
       long inconsistent,
       List<String> activities,
-      List<String> warnings) {
+      List<String> warnings,
+      SyncJobCounts syncJobs) {
     public Report {
       problems = List.copyOf(problems);
       activities = List.copyOf(activities);
@@ -126,6 +127,7 @@ public final class HealthCheck {
         missingReplicas.stream().filter(it -> !repair.isRebalancing(it)).count(), problems);
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
+    SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
     return new Report(
         writable ? status : Status.FAILED,
         problems,
@@ -133,6 +135,7 @@ public final class HealthCheck {
         inconsistent,
         Stream.of(
                 pauses.activities().stream(),
+                syncJobs.note().stream(),
                 progress.describe().filter(it -> !problems.isEmpty()).stream(),
                 repair.describeRebalance().stream(),
                 repair.describeBlockingWriters().stream(),
@@ -140,7 +143,8 @@ public final class HealthCheck {
                 backgroundActivities(snapshot, retention, compaction))
             .flatMap(lines -> lines)
             .toList(),
-        warnings(snapshot));
+        warnings(snapshot),
+        syncJobs);
   }
 
   private Stream<String> backgroundActivities(

@@ -51,6 +51,7 @@ public sealed interface Row
         Secret,
         Session,
         Sweep,
+        SyncJob,
         Token,
         StagedInode,
         TrashedInode,

@@ -59,7 +59,8 @@ public enum Table {
   SUCCESSOR(54),
   DELETED_DIRECTORY(58),
   DELETED_DENTRY(59),
-  STAGED(60);
+  STAGED(60),
+  SYNC_JOB(61);
 
   private static final List<Table> ALL = List.of(values());
 

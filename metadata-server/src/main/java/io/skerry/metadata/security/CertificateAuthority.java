@@ -54,7 +54,7 @@ public final class CertificateAuthority {
   static final Duration SERVER_VALIDITY = Duration.ofDays(365);
 
   /// Shorter than for servers, because users change more often.
-  static final Duration USER_VALIDITY = Duration.ofDays(90);
+  public static final Duration USER_VALIDITY = Duration.ofDays(90);
 
   /// The CA uses RSA because short-lived clients verify certificates before the JIT has warmed up.
   /// An RSA signature then takes a few milliseconds, and P-256 several hundred (ADR 0023).

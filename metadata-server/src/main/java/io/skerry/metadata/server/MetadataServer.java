@@ -62,6 +62,7 @@ import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.fs.VersionHandlers;
 import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
+import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.rpc.node.MembershipHandlers;
 import io.skerry.metadata.rpc.worker.TaskHandlers;
@@ -237,6 +238,7 @@ public final class MetadataServer implements AutoCloseable {
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
         new AccessTokenHandlers(shared, clusterView.servers()).bindService(),
+        new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared)).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),
         new MembershipHandlers(shared, leader).bindService());

@@ -66,6 +66,14 @@ final class Metrics implements AutoCloseable {
         "skerry_replicas_missing",
         "Missing replicas that await repair. NaN except on the root group leader.",
         () -> gauges.value(HealthCheck.Report::missingReplicas));
+    metrics.gauge(
+        "skerry_sync_jobs_reported",
+        "Sync jobs that have reported to the cluster. NaN except on the root group leader.",
+        () -> gauges.value(report -> report.syncJobs().total()));
+    metrics.gauge(
+        "skerry_sync_jobs_overdue",
+        "Sync jobs without a recent success. NaN except on the root group leader.",
+        () -> gauges.value(report -> report.syncJobs().overdue()));
   }
 
   private static double severity(HealthCheck.Report report) {

@@ -58,6 +58,7 @@ import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
@@ -257,6 +258,23 @@ public final class SampleRows {
           new RetiredKey(3, 1, new byte[0]),
           new MetadataGroup(2, List.of("h:1"), List.of("m1")),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
+          new SyncJob(
+              "alice",
+              "j1",
+              new SyncJob.Status(
+                  "docs",
+                  "laptop",
+                  "/home/docs",
+                  SyncJob.State.ATTENTION,
+                  60_000,
+                  1,
+                  2,
+                  3,
+                  4,
+                  "full"),
+              5,
+              7,
+              OptionalLong.of(6)),
           new ActiveMasterKey(2, "3f2a9c01d4e5", 1_700_000_000_000L),
           new Session(77, "user/alice", 12, 1_700_000_000_000L),
           new Session(78, "user/bob", 1, 1_700_000_000_001L, true, 3, List.of()),

@@ -43,6 +43,7 @@ import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.proto.rpc.SyncJobServiceGrpc;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.rpc.VersionServiceGrpc;
@@ -85,6 +86,7 @@ final class RandomCallsTest {
           FeedServiceGrpc.getServiceDescriptor(),
           ClusterServiceGrpc.getServiceDescriptor(),
           AccessTokenServiceGrpc.getServiceDescriptor(),
+          SyncJobServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),
           TaskServiceGrpc.getServiceDescriptor(),
           SnapshotServiceGrpc.getServiceDescriptor(),

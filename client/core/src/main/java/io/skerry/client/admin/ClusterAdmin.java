@@ -22,6 +22,9 @@ public interface ClusterAdmin {
   /// Returns the key management API.
   Keys keys();
 
+  /// Returns the record of sync jobs.
+  SyncJobs syncJobs();
+
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
   /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
   /// first 100,000 may then be repeated.
@@ -202,6 +205,15 @@ public interface ClusterAdmin {
 
   /// Returns the account that the caller is authenticated as.
   UserAccount whoAmI() throws SkerryException;
+
+  /// Issues a new 90-day certificate for the caller's identity and key. Any user may call this;
+  /// `IdentityRenewer` does so when needed and stores the result.
+  ///
+  /// @return the certificate, as PEM
+  /// @throws SkerryException UNAUTHENTICATED if the current certificate has expired or was revoked;
+  ///   ROLE_REFUSED if it is short-lived, as for an access token; NOT_PERMITTED if it is less than
+  ///   a day old
+  String renewCertificate() throws SkerryException;
 
   /// Returns the format levels of the cluster and its servers.
   UpgradeStatus upgradeStatus() throws SkerryException;

@@ -5,6 +5,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,8 +15,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
 /// Revokes all current certificates, join tokens and access tokens of a user. The account and its
-/// files remain, and the user can rejoin with a new token. Outcome: the revocation time in
-/// milliseconds.
+/// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
+/// Outcome: the revocation time in milliseconds.
 public record RevokeUser(long nowMillis, Caller caller, String name) implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -36,6 +37,7 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     for (AccessToken token : state.scanAll(AccessToken.of(user.uid(), ""))) {
       state.delete(token.key());
     }
+    state.scanAll(SyncJob.of(name)).forEach(job -> state.delete(job.key()));
     return Outcome.done(revokedAtMillis);
   }
 }

@@ -1,5 +1,5 @@
-/// Commands that manage users, user groups, impersonation, join tokens and access tokens in the
-/// root group.
+/// Commands that manage users, user groups, impersonation, join tokens, access tokens and sync job
+/// records in the root group.
 @NullMarked
 package io.skerry.metadata.command.identity;
 

@@ -29,6 +29,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.JoinTokenIssuer;
+import io.skerry.metadata.rpc.identity.UserCertificates;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateGroupRequest;
@@ -69,6 +70,7 @@ public final class ClusterHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final JoinTokenIssuer tokens;
+  private final UserCertificates certificates;
   private final ClusterStatus status;
   private final NodeCalls nodes;
   private final JobCalls jobs;
@@ -87,6 +89,7 @@ public final class ClusterHandlers implements BindableService {
     this.mutations = shared.mutations();
     this.status = status;
     this.tokens = new JoinTokenIssuer(shared, status.servers());
+    this.certificates = new UserCertificates(shared);
     this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
     this.jobs = new JobCalls(resolver, mutations);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
@@ -101,6 +104,7 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getListUsersMethod(), query(ClusterReplies::users))
         .unary(ClusterServiceGrpc.getListGroupsMethod(), query(ClusterReplies::groups))
         .unary(ClusterServiceGrpc.getWhoAmIMethod(), query(this::whoAmI))
+        .unary(ClusterServiceGrpc.getRenewCertificateMethod(), _ -> certificates.renew())
         .unary(ClusterServiceGrpc.getListServersMethod(), _ -> listServers())
         .unary(ClusterServiceGrpc.getCreateNamespaceMethod(), this::createNamespace)
         .unary(ClusterServiceGrpc.getUpdateNamespaceMethod(), this::updateNamespace)

@@ -26,7 +26,7 @@ public final class ServerCertificates {
 
   /// Renewed certificates are backdated so that a revocation that is timestamped but not yet
   /// committed covers them too.
-  private static final Duration BACKDATE = Duration.ofMinutes(10);
+  static final Duration BACKDATE = Duration.ofMinutes(10);
 
   private final GroupCalls calls;
   private final KeyRing keys;

@@ -14,8 +14,11 @@ public final class FormatLevel {
   /// Snapshots and file versions.
   public static final int HISTORY = 2;
 
+  /// Status reports of sync jobs.
+  public static final int SYNC_JOBS = 3;
+
   /// The highest level of this version.
-  public static final int NEWEST = HISTORY;
+  public static final int NEWEST = SYNC_JOBS;
 
   /// A level without features, for testing upgrades. No release will use this number.
   public static final int SYNTHETIC = 1_000;

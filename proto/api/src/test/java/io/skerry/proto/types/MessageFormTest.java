@@ -23,6 +23,7 @@ import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
+import io.skerry.proto.rpc.SyncJobServiceOuterClass;
 import io.skerry.proto.rpc.TaskServiceOuterClass;
 import io.skerry.proto.rpc.TrashServiceOuterClass;
 import io.skerry.proto.rpc.VersionServiceOuterClass;
@@ -49,6 +50,7 @@ final class MessageFormTest {
   private static final List<FileDescriptor> FILES =
       List.of(
           AccessTokenServiceOuterClass.getDescriptor(),
+          SyncJobServiceOuterClass.getDescriptor(),
           AttributeServiceOuterClass.getDescriptor(),
           BackupServiceOuterClass.getDescriptor(),
           CallServiceOuterClass.getDescriptor(),

@@ -3,6 +3,7 @@ package io.skerry.transport.security;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
+import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,11 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param notBefore start of the validity period
 /// @param notAfter end of the validity period
 /// @param token the access token for which the certificate was issued, if any
+/// @param key the public key, whose possession the handshake proved
 public record PeerCertificate(
     Optional<PeerIdentity> identity,
     Instant notBefore,
     Instant notAfter,
-    Optional<PresentedToken> token) {
+    Optional<PresentedToken> token,
+    PublicKey key) {
   /// The caller's certificate. Set in every server call that passed {@link
   /// AuthorizationInterceptor}.
   public static final Context.Key<PeerCertificate> CURRENT = Context.key("skerry-certificate");
@@ -56,7 +59,8 @@ public record PeerCertificate(
                 PeerIdentity.of(leaf),
                 leaf.getNotBefore().toInstant(),
                 leaf.getNotAfter().toInstant(),
-                PeerIdentity.token(leaf)));
+                PeerIdentity.token(leaf),
+                leaf.getPublicKey()));
       }
       return Optional.empty();
     } catch (SSLPeerUnverifiedException e) {

@@ -1,11 +1,13 @@
 package io.skerry.transport.security;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Map;
@@ -49,7 +51,8 @@ class RevocationsTest {
         Optional.of(identity),
         before,
         Instant.MAX,
-        token.map(id -> new PresentedToken(id, TokenScope.FULL)));
+        token.map(id -> new PresentedToken(id, TokenScope.FULL)),
+        assertDoesNotThrow(() -> KeyPairGenerator.getInstance("EC")).generateKeyPair().getPublic());
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NodeRevocation;
+import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
@@ -43,6 +44,7 @@ import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.rpc.RenewCertificateRequest;
 import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
@@ -81,6 +83,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public Keys keys() {
     return keys;
+  }
+
+  @Override
+  public SyncJobs syncJobs() {
+    return new SyncJobCalls(calls);
   }
 
   @Override
@@ -405,6 +412,15 @@ public final class AdminCalls implements ClusterAdmin {
         calls.queryCluster(
             ClusterServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
     return ClusterMapper.user(reply.getUser());
+  }
+
+  @Override
+  public String renewCertificate() throws SkerryException {
+    return calls
+        .queryCluster(
+            ClusterServiceGrpc.getRenewCertificateMethod(),
+            RenewCertificateRequest.getDefaultInstance())
+        .getCertificate();
   }
 
   @Override

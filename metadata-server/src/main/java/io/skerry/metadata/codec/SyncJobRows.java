@@ -1,0 +1,56 @@
+package io.skerry.metadata.codec;
+
+import com.google.protobuf.MessageLite;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.SyncJob;
+import io.skerry.proto.stored.SyncJobRow;
+import java.util.OptionalLong;
+
+/// Converts sync job rows to and from protobuf.
+final class SyncJobRows {
+  private SyncJobRows() {}
+
+  static MessageLite message(SyncJob r) {
+    SyncJob.Status status = r.status();
+    SyncJobRow.Builder row =
+        SyncJobRow.newBuilder()
+            .setUser(r.user())
+            .setId(r.id())
+            .setName(status.name())
+            .setDevice(status.device())
+            .setPath(status.path())
+            .setState(status.state().name())
+            .setIntervalMillis(status.intervalMillis())
+            .setPendingFiles(status.pendingFiles())
+            .setPendingBytes(status.pendingBytes())
+            .setErrors(status.errors())
+            .setConflicts(status.conflicts())
+            .setMessage(status.message())
+            .setFirstReportMillis(r.firstReportMillis())
+            .setLastReportMillis(r.lastReportMillis());
+    r.lastSuccessMillis().ifPresent(row::setLastSuccessMillis);
+    return row.build();
+  }
+
+  static Row job(SyncJobRow r) {
+    return new SyncJob(
+        r.getUser(),
+        r.getId(),
+        new SyncJob.Status(
+            r.getName(),
+            r.getDevice(),
+            r.getPath(),
+            SyncJob.State.valueOf(r.getState()),
+            r.getIntervalMillis(),
+            r.getPendingFiles(),
+            r.getPendingBytes(),
+            r.getErrors(),
+            r.getConflicts(),
+            r.getMessage()),
+        r.getFirstReportMillis(),
+        r.getLastReportMillis(),
+        r.hasLastSuccessMillis()
+            ? OptionalLong.of(r.getLastSuccessMillis())
+            : OptionalLong.empty());
+  }
+}

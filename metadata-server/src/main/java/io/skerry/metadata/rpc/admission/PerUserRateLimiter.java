@@ -1,0 +1,31 @@
+package io.skerry.metadata.rpc.admission;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/// A token bucket for each user, implemented with the generic cell rate algorithm. Thread-safe.
+public final class PerUserRateLimiter {
+  private final int burst;
+  private final long refillNanos;
+  private final Map<String, Long> fullAtNanos = new HashMap<>();
+
+  /// @param refill the time in which a bucket gains one token
+  public PerUserRateLimiter(int burst, Duration refill) {
+    this.burst = burst;
+    this.refillNanos = refill.toNanos();
+  }
+
+  /// Takes a token if there is one.
+  ///
+  /// @param user an existing user; buckets are never removed
+  /// @param nowNanos a monotonic time
+  public synchronized boolean tryAcquire(String user, long nowNanos) {
+    long untilFull = Math.max(0, fullAtNanos.getOrDefault(user, nowNanos) - nowNanos) + refillNanos;
+    if (untilFull > burst * refillNanos) {
+      return false;
+    }
+    fullAtNanos.put(user, nowNanos + untilFull);
+    return true;
+  }
+}

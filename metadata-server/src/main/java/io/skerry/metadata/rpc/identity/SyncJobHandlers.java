@@ -1,0 +1,167 @@
+package io.skerry.metadata.rpc.identity;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.command.identity.RemoveSyncJob;
+import io.skerry.metadata.command.identity.ReportSyncJob;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.admission.PerUserRateLimiter;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.ListSyncJobsReply;
+import io.skerry.proto.rpc.ListSyncJobsRequest;
+import io.skerry.proto.rpc.RemoveSyncJobReply;
+import io.skerry.proto.rpc.RemoveSyncJobRequest;
+import io.skerry.proto.rpc.ReportSyncJobReply;
+import io.skerry.proto.rpc.SyncJobInfo;
+import io.skerry.proto.rpc.SyncJobReport;
+import io.skerry.proto.rpc.SyncJobServiceGrpc;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.TokenScope;
+import io.skerry.transport.security.Impersonation;
+import io.skerry.transport.security.PeerCertificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+/// gRPC handlers for the status reports of sync jobs.
+public final class SyncJobHandlers implements BindableService {
+  /// Keeps a response below 1 MiB.
+  private static final int PAGE_SIZE = 50;
+
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+  private final PerUserRateLimiter reports = new PerUserRateLimiter(300, Duration.ofMillis(500));
+
+  public SyncJobHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(SyncJobServiceGrpc.getServiceDescriptor())
+        .unary(SyncJobServiceGrpc.getReportSyncJobMethod(), it -> report(it.getReport()))
+        .unary(SyncJobServiceGrpc.getListSyncJobsMethod(), this::list)
+        .unary(SyncJobServiceGrpc.getRemoveSyncJobMethod(), this::remove)
+        .build();
+  }
+
+  private ReportSyncJobReply report(SyncJobReport report) {
+    BlockingPolicy.requireBlockingThread(); // a later restart would count the report twice
+    GroupReplica root = resolver.root();
+    Caller caller = caller();
+    String user = RequestResolver.identity().name();
+    if (!reports.tryAcquire(user, System.nanoTime())) {
+      throw new RpcException(
+          ErrorCode.QUOTA_EXCEEDED, user + " reports sync jobs too often; retry later");
+    }
+    SyncJob.Status status =
+        new SyncJob.Status(
+            report.getName(),
+            report.getDevice(),
+            report.getPath(),
+            state(report.getState()),
+            report.getIntervalMillis(),
+            report.getPendingFiles(),
+            report.getPendingBytes(),
+            report.getErrors(),
+            report.getConflicts(),
+            report.getMessage());
+    OptionalLong age =
+        report.hasSuccessAgeMillis()
+            ? OptionalLong.of(report.getSuccessAgeMillis())
+            : OptionalLong.empty();
+    mutations.submitWithoutSession(
+        root,
+        caller,
+        new ReportSyncJob(mutations.nowMillis(), user, report.getJobId(), status, age));
+    return ReportSyncJobReply.getDefaultInstance();
+  }
+
+  private ListSyncJobsReply list(ListSyncJobsRequest request) {
+    GroupReplica root = resolver.root();
+    String user = RequestResolver.identity().name();
+    RowRange<SyncJob> range =
+        caller().superuser()
+            ? SyncJob.all().after(SyncJob.key(request.getAfterUser(), request.getAfterJobId()))
+            : SyncJob.of(user).after(SyncJob.key(user, request.getAfterJobId()));
+    List<SyncJob> page = calls.read(root, view -> view.scan(range, PAGE_SIZE));
+    long now = mutations.nowMillis();
+    return ListSyncJobsReply.newBuilder()
+        .addAllJobs(page.stream().map(job -> info(job, now)).toList())
+        .setMore(page.size() == PAGE_SIZE)
+        .build();
+  }
+
+  private RemoveSyncJobReply remove(RemoveSyncJobRequest request) {
+    GroupReplica root = resolver.root();
+    Caller caller = caller();
+    String user =
+        request.getUser().isEmpty() ? RequestResolver.identity().name() : request.getUser();
+    mutations.submit(
+        root, caller, request.getId(), new RemoveSyncJob(caller, user, request.getJobId()));
+    Audit.record(caller.principal(), "RemoveSyncJob " + user + ' ' + request.getJobId(), "done");
+    return RemoveSyncJobReply.getDefaultInstance();
+  }
+
+  /// Requires the user's full authority, because records name paths in any namespace.
+  private Caller caller() {
+    Caller caller = resolver.caller();
+    boolean scoped =
+        PeerCertificate.CURRENT
+            .get()
+            .token()
+            .filter(token -> !token.scope().equals(TokenScope.FULL))
+            .isPresent();
+    if (scoped || Impersonation.CLAIM.get() != null) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED,
+          "restricted access tokens and impersonating callers cannot access sync job records");
+    }
+    return caller;
+  }
+
+  private static SyncJob.State state(String name) {
+    try {
+      return SyncJob.State.valueOf(name);
+    } catch (IllegalArgumentException e) {
+      throw RpcException.invalid("unknown sync job state");
+    }
+  }
+
+  private static SyncJobInfo info(SyncJob job, long now) {
+    SyncJob.Status status = job.status();
+    SyncJobReport.Builder report =
+        SyncJobReport.newBuilder()
+            .setJobId(job.id())
+            .setName(status.name())
+            .setDevice(status.device())
+            .setPath(status.path())
+            .setState(status.state().name())
+            .setIntervalMillis(status.intervalMillis())
+            .setPendingFiles(status.pendingFiles())
+            .setPendingBytes(status.pendingBytes())
+            .setErrors(status.errors())
+            .setConflicts(status.conflicts())
+            .setMessage(status.message());
+    job.lastSuccessMillis().ifPresent(at -> report.setSuccessAgeMillis(Math.max(0, now - at)));
+    return SyncJobInfo.newBuilder()
+        .setUser(job.user())
+        .setReport(report)
+        .setReportAgeMillis(Math.max(0, now - job.lastReportMillis()))
+        .setOverdue(job.isOverdue(now))
+        .build();
+  }
+}
