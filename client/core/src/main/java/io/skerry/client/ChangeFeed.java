@@ -17,6 +17,28 @@ import java.util.List;
 /// Events in directories that the caller may not list are omitted. They are not replayed when
 /// permission is granted later; list the directory instead.
 public interface ChangeFeed extends Closeable {
+  /// Identifies a watched inode. Sequence numbers are comparable between feeds with equal roots.
+  ///
+  /// @param cluster the cluster ID
+  /// @param incarnation changes when the cluster is restored from a backup
+  /// @param namespace the namespace ID
+  record Root(String cluster, long incarnation, int namespace, long inode) {}
+
+  /// Returns what the path referred to when the feed was opened, according to the leader.
+  Root root();
+
+  /// Returns the caller's IDs and groups, which select the visible events, as of the last response.
+  PosixUser user();
+
+  /// Returns false if events were omitted because, when they happened, the caller could not list
+  /// the watched directory itself. No event may announce that access has returned.
+  boolean isComplete();
+
+  /// Continues after the event with this sequence number. Sends no request. To read all changes up
+  /// to now, open a feed, note its [#sequence], seek back, and call [#next] with a zero timeout
+  /// until that sequence is reached again.
+  void seek(long sequence);
+
   /// Waits for the next events.
   ///
   /// @param timeout maximum time to wait

@@ -19,6 +19,8 @@ import java.util.Optional;
 /// @param xattrs extended attributes to set; others are kept. The arrays are not copied.
 /// @param acl the complete access ACL; empty for none
 /// @param defaultAcl the complete default ACL of a directory; empty for none
+/// @param inherit whether the parent's default ACL and setgid bit apply after all, as in an
+///   ordinary creation. Valid only for a new entry without explicit ACLs.
 public record EntryAttributes(
     int mode,
     Optional<Instant> atime,
@@ -27,7 +29,8 @@ public record EntryAttributes(
     Optional<String> group,
     Map<String, byte[]> xattrs,
     List<AclEntry> acl,
-    List<AclEntry> defaultAcl) {
+    List<AclEntry> defaultAcl,
+    boolean inherit) {
   public EntryAttributes {
     xattrs = Map.copyOf(xattrs);
     acl = List.copyOf(acl);
@@ -44,31 +47,42 @@ public record EntryAttributes(
         Optional.empty(),
         Map.of(),
         List.of(),
-        List.of());
+        List.of(),
+        false);
   }
 
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
-    return new EntryAttributes(newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl);
+    return new EntryAttributes(
+        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit);
   }
 
   /// Returns a copy with other timestamps.
   public EntryAttributes withTimes(Optional<Instant> newAtime, Optional<Instant> newMtime) {
-    return new EntryAttributes(mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl);
+    return new EntryAttributes(
+        mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl, inherit);
   }
 
   /// Returns a copy with another owner and group.
   public EntryAttributes withOwners(Optional<String> newOwner, Optional<String> newGroup) {
-    return new EntryAttributes(mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl);
+    return new EntryAttributes(
+        mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl, inherit);
   }
 
   /// Returns a copy with other extended attributes.
   public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
-    return new EntryAttributes(mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl);
+    return new EntryAttributes(
+        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit);
   }
 
   /// Returns a copy with other ACLs.
   public EntryAttributes withAcls(List<AclEntry> newAcl, List<AclEntry> newDefaultAcl) {
-    return new EntryAttributes(mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl);
+    return new EntryAttributes(
+        mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl, inherit);
+  }
+
+  /// Returns a copy with [#inherit] set.
+  public EntryAttributes inheriting() {
+    return new EntryAttributes(mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true);
   }
 }

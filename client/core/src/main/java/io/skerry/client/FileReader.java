@@ -63,7 +63,17 @@ public interface FileReader extends Closeable {
   }
 
   /// Like [#stream()], starting at byte offset `from`.
-  InputStream stream(long from);
+  default InputStream stream(long from) {
+    return stream(from, Long.MAX_VALUE);
+  }
+
+  /// Like [#stream(long)], but ends after at most `length` bytes and does not read ahead past them.
+  InputStream stream(long from, long length);
+
+  /// Returns the whole file as consecutive runs, each as long as possible, so that clones have
+  /// equal runs. Compaction changes the runs but not the version. Takes one request for each page
+  /// of extents that is not already loaded.
+  List<DataRun> runs() throws SkerryException;
 
   /// Returns the current storage locations of a byte range. Takes one request for each page of
   /// extents that is not already loaded.

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// A file that is written sequentially and receives its name only when it is complete. Until then
 /// it is private to its creator and absent from listings and change feeds, but counts in quotas.
@@ -70,7 +71,16 @@ public interface StagedFile extends Closeable {
   ///   PERMISSION_DENIED; NOT_PERMITTED if `mtime` is set and the caller is neither the owner nor
   ///   an administrator; FILE_TOO_LARGE if the inode ID would change while the file is locked or
   ///   has more than 1,000 links
-  FileStatus replace(FileStatus expected, Optional<Instant> mtime) throws SkerryException;
+  default FileStatus replace(FileStatus expected, Optional<Instant> mtime) throws SkerryException {
+    return replace(expected, mtime, OptionalInt.empty());
+  }
+
+  /// Like [#replace(FileStatus, Optional)], and sets the permission bits in the same atomic step.
+  ///
+  /// @param mode if present, the caller needs no write permission, but the call fails with
+  ///   NOT_PERMITTED unless the caller is the owner or an administrator
+  FileStatus replace(FileStatus expected, Optional<Instant> mtime, OptionalInt mode)
+      throws SkerryException;
 
   /// Closes and deletes the file, unless it has been published or resumed by another writer.
   void discard() throws SkerryException;

@@ -150,6 +150,16 @@ final class FeedAccessFilter {
       }
     }
 
+    /// Returns whether the batch involves the watched directory while the caller could not list it.
+    boolean hidesRoot() {
+      for (int i = 0; i < listable.length; i++) {
+        if (listable[i] == Access.NONE && batch.directories().get(i).inode().equals(root)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
     /// Checks both past and current permissions, given the result for the path so far.
     private Access checkAccess(Access pathAccess, Directory directory, int bits) {
       if (caller.superuser() || pathAccess == Access.NONE) {

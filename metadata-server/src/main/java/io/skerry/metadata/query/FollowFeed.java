@@ -51,7 +51,8 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   ///
   /// @param last sequence number of the last event scanned, from which to resume
   /// @param lag number of events not yet scanned
-  public record Page(List<VisibleEvent> events, long last, long lag) {}
+  /// @param incomplete whether the caller could not list the watched directory during some event
+  public record Page(List<VisibleEvent> events, long last, long lag, boolean incomplete) {}
 
   /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if
   ///   the watched inode was deleted and all events have been delivered
@@ -88,7 +89,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     if (!rootExists && builder.events.isEmpty() && last == bounds.last()) {
       throw new RejectedException(ErrorCode.STALE, "The watched file or directory was deleted");
     }
-    return new Page(List.copyOf(builder.events), last, bounds.last() - last);
+    return new Page(List.copyOf(builder.events), last, bounds.last() - last, builder.incomplete);
   }
 
   /// Collects events until a limit is reached.
@@ -97,6 +98,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     private final int maxEvents;
     private long characters;
     private boolean ended;
+    private boolean incomplete;
 
     PageBuilder(int maxEvents) {
       this.maxEvents = maxEvents;
@@ -131,6 +133,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   private long scanBatch(
       FeedAccessFilter.BatchView view, FeedBatch batch, long from, PageBuilder builder)
       throws RejectedException {
+    builder.incomplete |= view.hidesRoot();
     long number = from;
     while (number < batch.last() && !builder.isFull()) {
       Event event = batch.events().get((int) (number + 1 - batch.first()));

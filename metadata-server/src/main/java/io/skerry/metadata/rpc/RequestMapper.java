@@ -56,6 +56,14 @@ public final class RequestMapper {
       }
     }
     FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
+    if (file.getBoundaryInode() != 0) {
+      if (Integer.toUnsignedLong(file.getBoundaryDepth()) > names.size()) {
+        throw RpcException.invalid("the boundary is deeper than the path");
+      }
+      target =
+          target.beneath(
+              new FileTarget.Boundary(file.getBoundaryDepth(), inode(file.getBoundaryInode())));
+    }
     if (file.getExpectedInode() == 0 && file.getExpectedParent() == 0 && !file.hasPrecondition()) {
       return target;
     }

@@ -7,6 +7,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.fs.CloseForWrite;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.EmptyTrash;
+import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.command.fs.PurgeVersions;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.command.fs.ReleaseLocks;
@@ -149,6 +150,7 @@ final class Replicas {
     return administration
         || submission.request().isEmpty()
         || command instanceof Unlink
+        || command instanceof FencedRemoval
         || command instanceof RemoveDirectory
         || command instanceof DeleteTree
         || command instanceof EmptyTrash

@@ -152,7 +152,8 @@ class StagedFilesTest {
     Outcome replace(Inode expected, OptionalLong mtime) {
       var condition = new Precondition(expected.id(), expected.version(), OptionalLong.empty());
       return submit(
-          new ReplaceWithStagedFile(fixture.tick(), caller, target, at(path), condition, mtime));
+          new ReplaceWithStagedFile(
+              fixture.tick(), caller, target, at(path), condition, mtime, OptionalInt.empty()));
     }
 
     Outcome replace() {
@@ -339,7 +340,8 @@ class StagedFilesTest {
             new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 0),
             new Acl.Entry(Acl.Tag.MASK, 0, 6),
             new Acl.Entry(Acl.Tag.OTHER, 0, 0)),
-        List.of());
+        List.of(),
+        /* inherit= */ false);
   }
 
   @ParameterizedTest

@@ -45,7 +45,8 @@ class CreateAllTest {
         Optional.empty(),
         Map.of("user.a", new byte[] {7}),
         List.of(),
-        List.of());
+        List.of(),
+        /* inherit= */ false);
   }
 
   private static List<String> describe(List<CreateOutcome> outcomes) {

@@ -48,7 +48,8 @@ class StagedFileTest {
             Optional.empty(),
             Map.of("user.a", new byte[1]),
             List.of(),
-            List.of());
+            List.of(),
+            /* inherit= */ false);
     try (Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       files.createDirectory("/demo/staged-feed", 0755);

@@ -33,4 +33,14 @@ public final class PinnedPath {
   public static String inDirectory(String path, long directory) throws SkerryException {
     return RemotePath.parse(path).expectingDirectory(directory).text();
   }
+
+  /// Confines a path to a directory tree. Operations on the result follow no symbolic link below
+  /// `root`, in any component, and fail with STALE if `root` has been moved or replaced. Reads
+  /// bypass the metadata cache and go to the leader.
+  ///
+  /// @param path `root` or a path below it, which may be pinned or conditional
+  /// @throws SkerryException INVALID_ARGUMENT if the path is not within `root`
+  public static String beneath(String path, String root, long rootInode) throws SkerryException {
+    return RemotePath.parse(path).beneath(RemotePath.parse(root), rootInode).text();
+  }
 }

@@ -89,7 +89,8 @@ public final class ClusterStore implements Store {
         Optional.of(Integer.toUnsignedString(status.gid())),
         status.hasXattrs() ? files.attributes().getAll(path) : Map.of(),
         acls.access(),
-        acls.defaults());
+        acls.defaults(),
+        /* inherit= */ false);
   }
 
   static String pinned(Location location) throws SkerryException {

@@ -193,7 +193,8 @@ final class LocalEntry implements Entry {
         Optional.of(Integer.toUnsignedString(statx.getInt(GID))),
         xattrs,
         acl,
-        defaults);
+        defaults,
+        /* inherit= */ false);
   }
 
   private List<AclEntry> decodeAcl(byte @Nullable [] value) throws IOException {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.command.staging.StagingCommand;
@@ -66,6 +67,7 @@ record RequestDeduplicator(
   private static String name(Command command) {
     String kind = command.getClass().getSimpleName();
     return switch (command) {
+      case FencedRemoval it -> kind + ' ' + it.target().namespace();
       case NamespaceCommand it -> kind + ' ' + it.namespace();
       case StagingCommand it -> kind + ' ' + it.namespace();
       case AllocateChunks it -> kind + ' ' + it.namespace();

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.ExactAttributes;
+import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -51,6 +52,10 @@ public record PublishStagedFile(
     // The directory may have come under another quota since the file was staged.
     long quota = state.get(slot.directory().key()).orElseThrow().extras().quota();
     Inode linked = file.withLinks(1).withCtime(nowNanos).withExtras(file.extras().withQuota(quota));
+    if (attributes.inherit()) {
+      linked =
+          new Inodes(state, nowNanos).inherit(caller, slot.directory(), linked, attributes.mode());
+    }
     state.delete(staged.key());
     attributes.apply(state, caller, linked, nowNanos);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);

@@ -28,19 +28,22 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// Atomically makes a staged file's data the content of an existing file (ADR 0033). The file also
 /// takes the staged file's key, which fences writers that have it open. Outcome: inode ID, version.
 ///
 /// @param mtimeNanos empty uses the current time
+/// @param mode new permission bits, which require ownership instead of write permission
 public record ReplaceWithStagedFile(
     long nowNanos,
     Caller caller,
     StagedTarget staged,
     FileTarget target,
     Precondition expected,
-    OptionalLong mtimeNanos)
+    OptionalLong mtimeNanos,
+    OptionalInt mode)
     implements StagingCommand {
   /// Maximum number of old and new extents, together, for which the file keeps its inode ID.
   public static final int MAX_EXTENTS = 20_000;
@@ -60,8 +63,10 @@ public record ReplaceWithStagedFile(
     if (target.precondition().isPresent()) {
       target.precondition().get().check(file);
     }
-    Permissions.require(state, caller, file, Permissions.WRITE);
-    if (mtimeNanos.isPresent()) {
+    if (mode.isEmpty()) {
+      Permissions.require(state, caller, file, Permissions.WRITE);
+    }
+    if (mtimeNanos.isPresent() || mode.isPresent()) {
       Permissions.requireOwner(caller, file);
     }
     Inode data = staged.resolve(state);
@@ -76,10 +81,17 @@ public record ReplaceWithStagedFile(
                 .hasAtMostExtents(MAX_EXTENTS - extents.size());
     Inode replaced =
         (fits ? moveExtents(state, file, data, extents) : moveLinks(state, file, data))
-            .withOwnership(Permissions.afterWrite(caller, file.ownership()))
+            .withOwnership(ownership(file.ownership()))
             .withContent(data.size(), mtimeNanos.orElse(nowNanos), nowNanos);
     state.put(replaced);
     return Outcome.done(replaced.id().value(), replaced.version());
+  }
+
+  private Inode.Ownership ownership(Inode.Ownership old) {
+    return mode.isEmpty()
+        ? Permissions.afterWrite(caller, old)
+        : new Inode.Ownership(
+            old.uid(), old.gid(), Permissions.modeForChmod(caller, mode.getAsInt(), old.gid()));
   }
 
   /// Moves the staged extents and key into the file, and deletes the staged inode.

@@ -26,6 +26,9 @@ final class AttributeMapper {
   }
 
   ExactAttributes exact(EntryAttributesInfo message) {
+    if (message.getInherit() && message.getAclCount() + message.getDefaultAclCount() > 0) {
+      throw RpcException.invalid("an entry cannot both inherit and specify an ACL");
+    }
     Map<String, byte[]> xattrs = new TreeMap<>();
     for (ExtendedAttributeInfo xattr : message.getXattrsList()) {
       xattrs.put(xattr.getName(), xattr.getValue().toByteArray());
@@ -38,7 +41,8 @@ final class AttributeMapper {
         message.hasGroup() ? OptionalInt.of(names.gid(message.getGroup())) : OptionalInt.empty(),
         xattrs,
         acl(message.getAclList()),
-        acl(message.getDefaultAclList()));
+        acl(message.getDefaultAclList()),
+        message.getInherit());
   }
 
   List<Acl.Entry> acl(List<AclEntry> messages) {

@@ -90,6 +90,9 @@ final class BatchCalls {
     }
     ExactAttributes exact = attributes.exact(entry.getAttributes());
     if (entry.getKindCase() == BatchEntry.KindCase.KIND_NOT_SET) {
+      if (exact.inherit()) {
+        throw RpcException.invalid("only a new entry can inherit permissions");
+      }
       return new SetExactAttributes(scope.nowNanos(), caller, target, exact);
     }
     // An expected inode refers to the replaced entry, which is removed before the creation.
@@ -97,12 +100,14 @@ final class BatchCalls {
         entry.getReplace()
             ? target.expecting(Optional.empty(), target.expectedDirectory())
             : target;
-    return new CreateEntry(
-        scope.nowNanos(),
-        caller,
-        creation(scope, entry, vacant),
-        entry.getReplace() ? Optional.of(target) : Optional.empty(),
-        entry.hasExisting() ? Optional.empty() : Optional.of(exact));
+    Command create =
+        new CreateEntry(
+            scope.nowNanos(),
+            caller,
+            creation(scope, entry, vacant),
+            entry.getReplace() ? Optional.of(target) : Optional.empty(),
+            entry.hasExisting() ? Optional.empty() : Optional.of(exact));
+    return entry.getReplace() ? files.fenceIfConditional(scope.resolved(), target, create) : create;
   }
 
   private NamespaceCommand creation(Scope scope, BatchEntry entry, FileTarget target) {

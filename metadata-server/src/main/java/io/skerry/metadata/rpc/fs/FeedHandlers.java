@@ -93,7 +93,7 @@ public final class FeedHandlers implements BindableService {
       after = page.last();
       current.replica().feedWaiters().readerLag(page.lag() + page.events().size());
       long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
-      if (!page.events().isEmpty() || page.lag() > 0 || millis <= 0) {
+      if (!page.events().isEmpty() || page.lag() > 0 || page.incomplete() || millis <= 0) {
         return reply(current, start.root(), page);
       }
       await(current, after, millis);
@@ -164,6 +164,7 @@ public final class FeedHandlers implements BindableService {
   }
 
   private WatchReply reply(RequestResolver.Location location, InodeId root, FollowFeed.Page page) {
+    Caller caller = resolver.caller();
     WatchReply.Builder reply =
         WatchReply.newBuilder()
             .setRoot(root.value())
@@ -172,7 +173,13 @@ public final class FeedHandlers implements BindableService {
                     .setIncarnation(incarnation())
                     .setNamespace(location.namespace().id())
                     .setSequence(page.last()))
-            .setLag(page.lag());
+            .setLag(page.lag())
+            .setCluster(
+                resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping).cluster())
+            .setUid(caller.uid())
+            .setGid(caller.gid())
+            .addAllGroups(caller.groups())
+            .setIncomplete(page.incomplete());
     page.events().forEach(visible -> reply.addEvents(event(visible)));
     return reply.build();
   }

@@ -1,8 +1,10 @@
 package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
@@ -14,6 +16,7 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.MutationReply;
@@ -31,9 +34,11 @@ final class FileCalls {
   private final RequestResolver resolver;
   private final Mutations mutations;
   private final ReadHandles handles;
+  private final KeyRing keys;
 
   FileCalls(HandlerDependencies shared) {
     this.resolver = shared.resolver();
+    this.keys = shared.keys();
     this.mutations = shared.mutations();
     this.handles = shared.capabilities().readHandles();
   }
@@ -63,6 +68,14 @@ final class FileCalls {
               + RequestMapper.sanitize(other.getNamespace()));
     }
     return target(other, resolved.location(), resolved.caller());
+  }
+
+  /// A conditional removal must not discard data unnoticed, including data not yet committed.
+  Command fenceIfConditional(ResolvedFile resolved, FileTarget target, Command removal) {
+    Namespace namespace = resolved.location().namespace();
+    return target.precondition().isEmpty() || namespace.isErased()
+        ? removal
+        : new FencedRemoval(resolved.caller(), target, keys.newFileKey(namespace), removal);
   }
 
   /// Submits a command and responds with the inode's current attributes.

@@ -226,7 +226,11 @@ public final class NamespaceHandlers implements BindableService {
     Command command =
         new Unlink(
             mutations.nowNanos(), resolved.caller(), resolved.target(), precondition(request));
-    files.submitForIndex(resolved, request.getId(), command, call);
+    files.submitForIndex(
+        resolved,
+        request.getId(),
+        files.fenceIfConditional(resolved, resolved.target(), command),
+        call);
   }
 
   private void removeDirectory(

@@ -28,6 +28,7 @@ import io.skerry.proto.rpc.StageFileRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /// Implements the calls on staged files.
@@ -138,7 +139,10 @@ final class StagingCalls {
             RequestMapper.precondition(request.getExpected()),
             request.hasMtimeNanos()
                 ? OptionalLong.of(request.getMtimeNanos())
-                : OptionalLong.empty());
+                : OptionalLong.empty(),
+            request.hasMode()
+                ? OptionalInt.of(RequestMapper.mode(request.getMode()))
+                : OptionalInt.empty());
     files.submit(
         resolved,
         request.getId(),

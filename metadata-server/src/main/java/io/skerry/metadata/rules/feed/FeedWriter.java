@@ -73,7 +73,11 @@ final class FeedWriter {
   void added(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, String principal) {
     Inode inode = state.get(Inode.key(namespace, entry.child())).orElseThrow();
     Location old = from.map(entryBefore -> locationOf(state, entryBefore)).orElse(Location.NONE);
-    write(new Event(kind, locationOf(state, entry), old, subjectOf(inode), principal));
+    Location location = locationOf(state, entry);
+    if (kind == Kind.MOVED && !location.exists()) {
+      removed(state, from.orElseThrow(), principal); // the target is nested too deeply
+    }
+    write(new Event(kind, location, old, subjectOf(inode), principal));
   }
 
   /// Records a data or attribute change, once per link.

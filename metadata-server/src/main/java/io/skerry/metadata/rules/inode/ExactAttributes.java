@@ -23,6 +23,7 @@ import java.util.OptionalLong;
 ///
 /// @param mode overrides the corresponding entries of `acl`; ignored for a symbolic link
 /// @param xattrs extended attributes to set; others are kept
+/// @param inherit whether to keep the mode and ACLs that a new inode has derived from its parent
 public record ExactAttributes(
     int mode,
     OptionalLong atimeNanos,
@@ -31,7 +32,8 @@ public record ExactAttributes(
     OptionalInt gid,
     Map<String, byte[]> xattrs,
     List<Acl.Entry> acl,
-    List<Acl.Entry> defaultAcl) {
+    List<Acl.Entry> defaultAcl,
+    boolean inherit) {
   /// Returns attributes with these permission bits and no ACL.
   public static ExactAttributes ofMode(int mode) {
     return new ExactAttributes(
@@ -42,7 +44,8 @@ public record ExactAttributes(
         OptionalInt.empty(),
         Collections.emptyMap(),
         List.of(),
-        List.of());
+        List.of(),
+        /* inherit= */ false);
   }
 
   /// Stores and returns the inode with these attributes. Extended attributes need no write
@@ -78,10 +81,15 @@ public record ExactAttributes(
     Permissions.requireChown(caller, current, user, group);
     boolean link = inode.type() == FileType.SYMBOLIC_LINK;
     return new Inode.Ownership(
-        user, group, link ? current.mode() : Permissions.modeForChmod(caller, mode, group));
+        user,
+        group,
+        link || inherit ? current.mode() : Permissions.modeForChmod(caller, mode, group));
   }
 
   private Inode withAcls(Overlay state, Inode inode) throws RejectedException {
+    if (inherit) {
+      return inode;
+    }
     if (!acl.isEmpty() && inode.type() == FileType.SYMBOLIC_LINK) {
       throw new RejectedException(
           ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");

@@ -113,6 +113,17 @@ public final class Inodes {
     return file;
   }
 
+  /// Returns a file with the group, mode and ACL that it would get if created in `directory` now.
+  public Inode inherit(Caller caller, Inode directory, Inode file, int mode) {
+    Spec spec = Spec.plain(FileType.REGULAR, Mode.of(mode));
+    AclRules.Inherited permissions = initialPermissions(directory, spec);
+    Acls acls = new Acls(state, directory.namespace());
+    long acl = acls.acquire(permissions.entries());
+    acls.release(file.extras().acl());
+    return file.withOwnership(ownership(caller, directory, spec, permissions.mode()))
+        .withExtras(file.extras().withAcl(acl));
+  }
+
   /// Decrements the link count and deletes the inode when it reaches zero.
   public void unlink(Inode inode) {
     if (inode.isDirectory() || inode.links() == 1) {

@@ -16,6 +16,7 @@ import java.util.Optional;
 /// @param expected the inode that the last component must refer to
 /// @param expectedDirectory the directory that must contain the last component
 /// @param precondition the state that the last component must have
+/// @param boundary the directory below which no symbolic link is followed
 public record FileTarget(
     int namespace,
     InodeId base,
@@ -24,7 +25,11 @@ public record FileTarget(
     OpenProof openProof,
     Optional<InodeId> expected,
     Optional<InodeId> expectedDirectory,
-    Optional<Precondition> precondition) {
+    Optional<Precondition> precondition,
+    Optional<Boundary> boundary) {
+  /// The directory that the first `depth` components must lead to.
+  public record Boundary(int depth, InodeId directory) {}
+
   /// The evidence that a caller has a file open.
   public enum OpenProof {
     /// No evidence, so path permissions apply.
@@ -66,6 +71,7 @@ public record FileTarget(
         openProof,
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -83,7 +89,7 @@ public record FileTarget(
   /// follow a trailing symbolic link and has no precondition.
   public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
     return new FileTarget(
-        namespace, base, names, false, openProof, inode, directory, Optional.empty());
+        namespace, base, names, false, openProof, inode, directory, Optional.empty(), boundary);
   }
 
   /// Returns a copy with a precondition. It does not follow a trailing symbolic link.
@@ -96,12 +102,30 @@ public record FileTarget(
         openProof,
         expected,
         expectedDirectory,
-        Optional.of(condition));
+        Optional.of(condition),
+        boundary);
   }
 
-  /// Returns whether an expected inode, an expected directory or a precondition is set.
+  /// Returns a copy that cannot leave a directory.
+  public FileTarget beneath(Boundary limit) {
+    return new FileTarget(
+        namespace,
+        base,
+        names,
+        false,
+        openProof,
+        expected,
+        expectedDirectory,
+        precondition,
+        Optional.of(limit));
+  }
+
+  /// Returns whether an expected inode or directory, a precondition or a boundary is set.
   public boolean isPinned() {
-    return expected.isPresent() || expectedDirectory.isPresent() || precondition.isPresent();
+    return expected.isPresent()
+        || expectedDirectory.isPresent()
+        || precondition.isPresent()
+        || boundary.isPresent();
   }
 
   /// Returns whether both targets have the same base and parent path.

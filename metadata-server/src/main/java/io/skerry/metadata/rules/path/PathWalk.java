@@ -199,13 +199,16 @@ public final class PathWalk {
   private WalkResult walkComponents(FileTarget target, boolean followLast)
       throws RejectedException {
     List<Name> names = target.names();
+    Optional<FileTarget.Boundary> boundary = target.boundary();
     Inode current =
-        start(target, state.getForTraversal(Inode.key(target.namespace(), target.base())));
-    for (int i = 0; ; i++) {
+        boundary.isPresent()
+            ? walkTo(boundary.get(), target)
+            : start(target, state.getForTraversal(Inode.key(target.namespace(), target.base())));
+    for (int i = boundary.isPresent() ? boundary.get().depth() : 0; i < names.size(); i++) {
       Name name = names.get(i);
       Optional<Dentry> entry = entry(current, name);
       boolean last = i == names.size() - 1;
-      if (isLink(entry) && (followLast || !last)) {
+      if (isLink(entry) && boundary.isEmpty() && (followLast || !last)) {
         return new LinkWalk(state, this, names.subList(i + 1, names.size()))
             .resolve(current, entry.get(), followLast);
       }
@@ -215,6 +218,23 @@ public final class PathWalk {
       current =
           inodeForTraversal(entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
     }
+    return new WalkResult(current, Optional.empty(), Optional.empty());
+  }
+
+  private Inode walkTo(FileTarget.Boundary boundary, FileTarget target) throws RejectedException {
+    List<Name> names = target.names().subList(0, boundary.depth());
+    try {
+      Inode found =
+          lookUp(new FileTarget(target.namespace(), target.base(), names, /* follow= */ true));
+      if (found.id().equals(boundary.directory())) {
+        return found;
+      }
+    } catch (RejectedException e) {
+      if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.NOT_A_DIRECTORY) {
+        throw e;
+      }
+    }
+    throw stale("the root of the tree was moved or deleted");
   }
 
   static boolean isLink(Optional<Dentry> entry) {

@@ -43,7 +43,8 @@ class PreconditionTest {
         OptionalInt.empty(),
         Map.of("user.a", new byte[] {(byte) value}),
         List.of(),
-        List.of());
+        List.of(),
+        /* inherit= */ false);
   }
 
   private Unlink deleteIf(Inode seen) {

@@ -3,6 +3,7 @@ package io.skerry.client.internal.layout;
 import com.google.protobuf.ByteString;
 import io.skerry.client.ContentLocation;
 import io.skerry.client.ContentLocation.StorageNode;
+import io.skerry.client.DataRun;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
@@ -213,6 +214,20 @@ public record ExtentPage(
     long to = extent.isPresent() ? locationEnd(extent.get(), position) : holeEnd(position);
     List<StorageNode> nodes = extent.isPresent() ? storageNodes(extent.get(), position) : List.of();
     return new ContentLocation(position, Math.min(to, end) - position, nodes, extent.isEmpty());
+  }
+
+  /// Returns the run from `position` to the next extent boundary, or to `end` if that is sooner.
+  public DataRun run(long position, long end) {
+    return extentAt(position)
+        .map(
+            extent ->
+                new DataRun(
+                    Math.min(end, extent.offset() + extent.length()) - position,
+                    Optional.of(extent.located().chunk()),
+                    extent.chunkOffset() + (int) (position - extent.offset()),
+                    extent.chunkLength()))
+        .orElseGet(
+            () -> new DataRun(Math.min(end, holeEnd(position)) - position, Optional.empty(), 0, 0));
   }
 
   private static long locationEnd(LocatedExtent extent, long position) {

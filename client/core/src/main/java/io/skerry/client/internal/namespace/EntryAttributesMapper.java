@@ -19,7 +19,10 @@ public final class EntryAttributesMapper {
   /// @throws SkerryException OUT_OF_RANGE if a time cannot be stored
   public static EntryAttributesInfo message(RemotePath path, EntryAttributes attributes)
       throws SkerryException {
-    var message = EntryAttributesInfo.newBuilder().setMode(attributes.mode());
+    var message =
+        EntryAttributesInfo.newBuilder()
+            .setMode(attributes.mode())
+            .setInherit(attributes.inherit());
     if (attributes.atime().isPresent()) {
       message.setAtimeNanos(nanos(path, attributes.atime().get()));
     }

@@ -3,6 +3,7 @@ package io.skerry.client.internal.namespace;
 import io.skerry.client.ChangeEvent;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.PosixUser;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.ChangeFeedCursor;
@@ -29,7 +30,9 @@ public final class RemoteChangeFeed implements ChangeFeed {
 
   private final MetadataCalls calls;
   private final RemotePath path;
-  private final long root;
+  private final Root root;
+  private volatile PosixUser user;
+  private volatile boolean complete = true;
   private volatile Cursor cursor;
   private volatile long backlog;
   private @Nullable Thread reader;
@@ -43,6 +46,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     Page first =
         locate(cursor.isPresent() ? Optional.of(Cursor.parse(cursor.get())) : Optional.empty());
     this.root = first.root();
+    this.user = first.user();
     this.cursor = first.cursor();
     this.backlog = first.backlog();
   }
@@ -57,6 +61,10 @@ public final class RemoteChangeFeed implements ChangeFeed {
         Page page = poll((int) Math.min(remaining, MAX_WAIT_MILLIS));
         cursor = page.cursor();
         backlog = page.backlog();
+        user = page.user();
+        if (page.incomplete()) {
+          complete = false;
+        }
         if (!page.events().isEmpty() || (remaining == 0 && backlog == 0)) {
           return page.events();
         }
@@ -94,6 +102,27 @@ public final class RemoteChangeFeed implements ChangeFeed {
     if (closed) {
       throw new IllegalStateException("the feed is closed");
     }
+  }
+
+  @Override
+  public Root root() {
+    return root;
+  }
+
+  @Override
+  public PosixUser user() {
+    return user;
+  }
+
+  @Override
+  public boolean isComplete() {
+    return complete;
+  }
+
+  @Override
+  public void seek(long sequence) {
+    Cursor current = cursor;
+    cursor = current.at(sequence);
   }
 
   @Override
@@ -147,9 +176,14 @@ public final class RemoteChangeFeed implements ChangeFeed {
 
   /// A batch of events and the cursor after it.
   ///
-  /// @param root ID of the watched inode
   /// @param backlog number of events after the cursor
-  private record Page(long root, Cursor cursor, List<ChangeEvent> events, long backlog) {
+  private record Page(
+      Root root,
+      Cursor cursor,
+      List<ChangeEvent> events,
+      long backlog,
+      PosixUser user,
+      boolean incomplete) {
     Page {
       events = List.copyOf(events);
     }
@@ -166,9 +200,14 @@ public final class RemoteChangeFeed implements ChangeFeed {
       return now;
     }
     // Validate the cursor now rather than on the first poll.
-    send(request.setRoot(now.root()).setCursor(toProto(from.get())).setLimit(1).build());
+    send(request.setRoot(now.root().inode()).setCursor(toProto(from.get())).setLimit(1).build());
     return new Page(
-        now.root(), from.get(), List.of(), now.cursor().sequence() - from.get().sequence());
+        now.root(),
+        from.get(),
+        List.of(),
+        now.cursor().sequence() - from.get().sequence(),
+        now.user(),
+        false);
   }
 
   /// Long-polls for the events after a cursor.
@@ -177,7 +216,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
         send(
             WatchRequest.newBuilder()
                 .setFile(FileRef.newBuilder().setNamespace(path.namespace()))
-                .setRoot(root)
+                .setRoot(root.inode())
                 .setCursor(toProto(cursor))
                 .setWaitMillis(waitMillis)
                 .build()));
@@ -201,7 +240,13 @@ public final class RemoteChangeFeed implements ChangeFeed {
         new Cursor(position.getIncarnation(), position.getNamespace(), position.getSequence());
     List<ChangeEvent> events = new ArrayList<>(reply.getEventsCount());
     reply.getEventsList().forEach(event -> events.add(event(path.toString(), event, cursor)));
-    return new Page(reply.getRoot(), cursor, events, reply.getLag());
+    return new Page(
+        new Root(reply.getCluster(), cursor.incarnation(), cursor.namespace(), reply.getRoot()),
+        cursor,
+        events,
+        reply.getLag(),
+        new PosixUser(reply.getUid(), reply.getGid(), reply.getGroupsList()),
+        reply.getIncomplete());
   }
 
   private static ChangeEvent event(String watched, FeedEvent event, Cursor cursor) {

@@ -26,24 +26,43 @@ public record RemotePath(
   ///
   /// @param version for a conditional path, the expected data version
   /// @param ctimeNanos for a conditional path that covers attributes, the expected ctime
-  public record Pin(long inode, long directory, OptionalLong version, OptionalLong ctimeNanos) {
+  /// @param boundary if not 0, the directory below which no symbolic link is followed
+  /// @param depth the number of components that lead to `boundary`
+  public record Pin(
+      long inode,
+      long directory,
+      OptionalLong version,
+      OptionalLong ctimeNanos,
+      long boundary,
+      int depth) {
     static final Pin NONE = new Pin(0, 0);
 
     Pin(long inode, long directory) {
       this(inode, directory, OptionalLong.empty(), OptionalLong.empty());
     }
 
+    Pin(long inode, long directory, OptionalLong version, OptionalLong ctimeNanos) {
+      this(inode, directory, version, ctimeNanos, 0, 0);
+    }
+
+    Pin beneath(long newBoundary, int newDepth) {
+      return new Pin(inode, directory, version, ctimeNanos, newBoundary, newDepth);
+    }
+
     static Pin parse(String text) {
-      long[] values = Arrays.stream(text.split(",", 4)).mapToLong(Long::parseLong).toArray();
+      long[] values = Arrays.stream(text.split(",", 6)).mapToLong(Long::parseLong).toArray();
       return new Pin(
           values[0],
           values[1],
-          Arrays.stream(values).skip(2).findFirst(),
-          Arrays.stream(values).skip(3).findFirst());
+          Arrays.stream(values).skip(4).findFirst(),
+          Arrays.stream(values).skip(5).findFirst(),
+          values[2],
+          (int) values[3]);
     }
 
     String text() {
       StringBuilder text = new StringBuilder().append(inode).append(',').append(directory);
+      text.append(',').append(boundary).append(',').append(depth);
       version.ifPresent(value -> text.append(',').append(value));
       ctimeNanos.ifPresent(value -> text.append(',').append(value));
       return text.toString();
@@ -72,7 +91,9 @@ public record RemotePath(
       return parseNames(text);
     }
     try {
-      return parseNames(text.substring(0, pin)).with(Pin.parse(text.substring(pin + PIN.length())));
+      RemotePath plain = parseNames(text.substring(0, pin));
+      return new RemotePath(
+          plain.namespace, plain.names, plain.start, Pin.parse(text.substring(pin + PIN.length())));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
       throw invalidPath(printable(text.substring(0, pin)), "cannot append to a pinned path");
     }
@@ -154,6 +175,17 @@ public record RemotePath(
     return with(new Pin(inode, 0, OptionalLong.of(version), ctimeNanos));
   }
 
+  /// Returns this path, confined to an ancestor that must have the given inode ID.
+  public RemotePath beneath(RemotePath ancestor, long inode) throws SkerryException {
+    int depth = ancestor.names.size();
+    if (inode <= 0
+        || depth > names.size()
+        || !ancestor.equals(new RemotePath(namespace, names.subList(0, depth), start))) {
+      throw invalidPath(toString(), "not within " + ancestor);
+    }
+    return new RemotePath(namespace, names, start, pin.beneath(inode, depth));
+  }
+
   public boolean isConditional() {
     return pin.version().isPresent();
   }
@@ -163,7 +195,7 @@ public record RemotePath(
       throw invalidPath(
           toString(), "pinning requires a path below a namespace root and a positive inode ID");
     }
-    return new RemotePath(namespace, names, start, expected);
+    return new RemotePath(namespace, names, start, expected.beneath(pin.boundary(), pin.depth()));
   }
 
   public boolean isPinned() {
@@ -241,6 +273,8 @@ public record RemotePath(
             .addAllNames(names)
             .setExpectedInode(pin.inode())
             .setExpectedParent(pin.directory())
+            .setBoundaryInode(pin.boundary())
+            .setBoundaryDepth(pin.depth())
             .setFollow(links == LinkPolicy.FOLLOW && !isPinned());
     if (isConditional()) {
       var condition = file.getPreconditionBuilder().setInode(pin.inode());

@@ -2,6 +2,7 @@ package io.skerry.client.internal.read;
 
 import io.grpc.Deadline;
 import io.skerry.client.ContentLocation;
+import io.skerry.client.DataRun;
 import io.skerry.client.FileStatus;
 import io.skerry.client.ReadRange;
 import io.skerry.client.error.SkerryException;
@@ -142,7 +143,11 @@ public final class ContentReader {
 
   /// Returns a stream with read-ahead from an offset.
   public ReadCursor stream(long from) {
-    ReadCursor cursor = new ReadCursor(this, from);
+    return stream(from, Long.MAX_VALUE);
+  }
+
+  ReadCursor stream(long from, long length) {
+    ReadCursor cursor = new ReadCursor(this, from, from + Math.min(length, status.size() - from));
     cursors.add(cursor);
     return cursor;
   }
@@ -170,6 +175,30 @@ public final class ContentReader {
       offset += next.length();
     }
     return locations;
+  }
+
+  List<DataRun> runs() throws SkerryException {
+    checkOpen();
+    List<DataRun> runs = new ArrayList<>();
+    for (long offset = 0; offset < status.size(); ) {
+      DataRun next = page(offset).run(offset, status.size());
+      offset += next.length();
+      DataRun last = runs.isEmpty() ? null : runs.get(runs.size() - 1);
+      if (last != null
+          && last.chunk().equals(next.chunk())
+          && (last.chunk().isEmpty() || last.chunkOffset() + last.length() == next.chunkOffset())) {
+        runs.set(
+            runs.size() - 1,
+            new DataRun(
+                last.length() + next.length(),
+                last.chunk(),
+                last.chunkOffset(),
+                last.chunkLength()));
+      } else {
+        runs.add(next);
+      }
+    }
+    return runs;
   }
 
   /// Returns the first offset at or after `from` in a hole, or in data; the size if there is none.

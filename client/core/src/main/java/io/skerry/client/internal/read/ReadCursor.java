@@ -41,6 +41,7 @@ public final class ReadCursor extends InputStream {
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final ContentReader reader;
+  private final long endOffset;
   private final Cleaner.Cleanable cleanable;
 
   /// Guarded by its own monitor, so that `close` does not wait for a read.
@@ -66,7 +67,9 @@ public final class ReadCursor extends InputStream {
 
   /// @param reader closes this stream when it is closed
   /// @param from offset of the first byte
-  ReadCursor(ContentReader reader, long from) {
+  /// @param endOffset offset after the last byte; at most the file size
+  ReadCursor(ContentReader reader, long from, long endOffset) {
+    this.endOffset = endOffset;
     this.reader = reader;
     this.fetchPosition = from;
     this.afterSeek = from > 0;
@@ -149,7 +152,7 @@ public final class ReadCursor extends InputStream {
   }
 
   private long probeEnd(int length) {
-    long end = Math.min(fetchPosition, reader.status().size()) + length;
+    long end = Math.min(fetchPosition, endOffset) + length;
     return (end + PROBE_BYTES - 1) / PROBE_BYTES * PROBE_BYTES;
   }
 
@@ -158,7 +161,7 @@ public final class ReadCursor extends InputStream {
   ///
   /// @param length space in the caller's buffer
   private void fetchAhead(long limit, int length) throws SkerryException {
-    long size = Math.min(limit, reader.status().size());
+    long size = Math.min(limit, endOffset);
     MemoryBudget budget = reader.context().budget();
     while (fetchPosition < size && queuedRanges() <= depth && !closed) {
       if (rate.isFast() && tryStartCoalesced(size)) {
@@ -247,7 +250,7 @@ public final class ReadCursor extends InputStream {
           (prefetches.isEmpty() ? fetchPosition : prefetches.element().fetch().range().position())
               - available();
     }
-    long skipped = Math.max(0, Math.min(count, reader.status().size() - position));
+    long skipped = Math.max(0, Math.min(count, endOffset - position));
     if (position + skipped - fetchPosition <= READ_OVER_BYTES) {
       return super.skip(skipped);
     }

@@ -1,6 +1,7 @@
 package io.skerry.client.internal.read;
 
 import io.skerry.client.ContentLocation;
+import io.skerry.client.DataRun;
 import io.skerry.client.FileLock;
 import io.skerry.client.FileLocks;
 import io.skerry.client.FileReader;
@@ -66,11 +67,19 @@ public final class ReaderHandle implements FileReader {
   }
 
   @Override
-  public InputStream stream(long from) {
+  public InputStream stream(long from, long length) {
+    if (length < 0) {
+      throw new IllegalArgumentException("negative length: " + length);
+    }
     if (from < 0) {
       throw new IllegalArgumentException("negative position: " + from);
     }
-    return content.stream(from);
+    return content.stream(from, length);
+  }
+
+  @Override
+  public List<DataRun> runs() throws SkerryException {
+    return content.runs();
   }
 
   @Override

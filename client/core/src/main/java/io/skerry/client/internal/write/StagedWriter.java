@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /// Writes a staged file. Every request names the version that the previous one created, so the data
 /// of two writers never mixes. Thread-safe.
@@ -202,13 +203,14 @@ public final class StagedWriter implements StagedFile {
   }
 
   @Override
-  public synchronized FileStatus replace(FileStatus expected, Optional<Instant> mtime)
-      throws SkerryException {
+  public synchronized FileStatus replace(
+      FileStatus expected, Optional<Instant> mtime, OptionalInt mode) throws SkerryException {
     flush(/* resumePoint= */ false);
     var request =
         ReplaceWithStagedFileRequest.newBuilder().setFile(path.reference()).setStaged(reference());
     request.getExpectedBuilder().setInode(expected.inode()).setVersion(expected.version());
     Timestamps.toNanos(path.toString(), mtime).ifPresent(request::setMtimeNanos);
+    mode.ifPresent(request::setMode);
     StatReply reply =
         calls.mutateFile(
             path,

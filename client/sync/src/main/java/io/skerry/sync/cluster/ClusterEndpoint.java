@@ -1,0 +1,288 @@
+package io.skerry.sync.cluster;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.Sink;
+import io.skerry.sync.endpoint.Source;
+import io.skerry.sync.endpoint.StaleEntryException;
+import io.skerry.sync.endpoint.TreePath;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A directory tree in a cluster. An entry's ID is its inode, and its stamp is its data version.
+/// Thread-safe.
+///
+/// All observations come from the leader, whatever the client caches. Calls apply to the root that
+/// [#identity] last found, and fail if it is no longer in place.
+public final class ClusterEndpoint implements Endpoint {
+  private static final int CONCURRENT_OPERATIONS = 32;
+  private static final long IDLE_THREAD_SECONDS = 10;
+
+  /// A longer listing may span several requests.
+  private static final int SINGLE_PAGE_ENTRIES = 2_000;
+
+  private final FileSystem files;
+  private final String root;
+  private final List<Thread> watchers = new CopyOnWriteArrayList<>();
+  private final ThreadPoolExecutor executor =
+      new ThreadPoolExecutor(
+          CONCURRENT_OPERATIONS,
+          CONCURRENT_OPERATIONS,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> daemon(task, "skerry-sync-cluster"));
+  private volatile @Nullable ClusterTree bound;
+  private volatile boolean missingAsEmpty;
+  private volatile boolean missing;
+
+  /// Creates an endpoint without contacting the cluster.
+  ///
+  /// @param client remains open when the endpoint is closed
+  /// @param path the root, `/NAMESPACE` or a directory below it; links in this path are followed
+  public ClusterEndpoint(Skerry client, String path) {
+    this.files = client.files();
+    this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
+    executor.allowCoreThreadTimeOut(true);
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /// Makes a missing root read as an empty tree, for a dry run, and returns this endpoint.
+  public ClusterEndpoint missingAsEmpty() {
+    missingAsEmpty = true;
+    return this;
+  }
+
+  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist.
+  public String clusterId() throws IOException {
+    int slash = root.indexOf('/', 1);
+    try (ChangeFeed feed = files.watch(slash < 0 ? root : root.substring(0, slash))) {
+      return feed.root().cluster();
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  /// Returns whether the root exists.
+  ///
+  /// @throws IOException if it is inaccessible or not a directory
+  public boolean exists() throws IOException {
+    try {
+      locate();
+      return true;
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw ClusterErrors.ofRoot(e);
+      }
+      return false;
+    }
+  }
+
+  /// Creates the root and its missing ancestors within an existing namespace.
+  ///
+  /// @param mode permission bits; the owner always gets all permissions
+  public void createRoot(int mode) throws IOException {
+    try {
+      files.createDirectories(root, (mode & ClusterTree.PERMISSIONS) | EntryUpdate.OWNER);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  private ClusterTree locate() throws SkerryException {
+    try (ChangeFeed feed = files.watch(root)) {
+      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user());
+      if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
+        throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
+      }
+      return found;
+    }
+  }
+
+  private ClusterTree bind() throws IOException {
+    try {
+      ClusterTree found = locate();
+      bound = found;
+      return found;
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  private ClusterTree tree() throws IOException {
+    ClusterTree known = bound;
+    return known != null ? known : bind();
+  }
+
+  private boolean readsAsEmpty() throws IOException {
+    if (missingAsEmpty && !missing && bound == null) {
+      missing = !exists();
+    }
+    return missing;
+  }
+
+  @Override
+  public String identity() throws IOException {
+    return readsAsEmpty() ? clusterId() : FeedHints.identity(bind().identity());
+  }
+
+  @Override
+  public boolean isHashing() {
+    return false;
+  }
+
+  @Override
+  public Hints changes(String cursor) throws IOException {
+    if (readsAsEmpty()) {
+      return new Hints(Set.of(""), "", false);
+    }
+    try (ChangeFeed feed = files.watch(root)) {
+      return FeedHints.read(feed, root, cursor);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  private static IOException interrupted() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("interrupted");
+  }
+
+  @Override
+  public void watch(Runnable onChange) {
+    Thread thread = daemon(new FeedWatcher(files, root, onChange), "skerry-sync-feed");
+    watchers.add(thread);
+    if (!executor.isShutdown()) {
+      thread.start();
+    }
+  }
+
+  @Override
+  public Entry stat(String path) throws IOException {
+    if (readsAsEmpty()) {
+      return Entry.ABSENT;
+    }
+    ClusterTree tree = tree();
+    Optional<String> problem = tree.problem(path);
+    try {
+      return problem.isPresent()
+          ? Entry.unknown(problem.get())
+          : ClusterTree.entry(files.stat(tree.resolve(path)));
+    } catch (SkerryException e) {
+      if (!ClusterErrors.isMissing(e)) {
+        throw ClusterErrors.ofEntry(e);
+      }
+      return Entry.ABSENT;
+    }
+  }
+
+  @Override
+  public Map<String, Entry> list(String directory) throws IOException {
+    Map<String, Entry> entries = new HashMap<>();
+    if (readsAsEmpty()) {
+      return entries;
+    }
+    ClusterTree tree = tree();
+    // Stored names are valid, so only their depth can be a problem.
+    Optional<Entry> tooDeep = tree.problem(TreePath.child(directory, "x")).map(Entry::unknown);
+    try {
+      String path = tree.resolve(directory);
+      for (FileStatus status :
+          directory.isEmpty() ? files.list(path).toList() : listOneInode(path)) {
+        entries.put(status.name(), tooDeep.orElseGet(() -> ClusterTree.entry(status)));
+      }
+      return entries;
+    } catch (SkerryException e) {
+      throw ClusterErrors.isMissing(e)
+          ? new StaleEntryException(directory)
+          : ClusterErrors.ofEntry(e);
+    }
+  }
+
+  /// Lists a large directory again by its inode, in case it is replaced between two pages.
+  private List<FileStatus> listOneInode(String path) throws SkerryException {
+    List<FileStatus> entries = new ArrayList<>();
+    try {
+      for (FileStatus status : files.list(path)) {
+        if (entries.size() == SINGLE_PAGE_ENTRIES) {
+          return files.list(PinnedPath.of(path, files.stat(path).inode())).toList();
+        }
+        entries.add(status);
+      }
+      return entries;
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof SkerryException cause) {
+        throw cause;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Source open(String path, Entry expected) throws IOException {
+    return ClusterSource.open(tree(), path, expected);
+  }
+
+  @Override
+  public Sink create(String path, Entry expected, Attributes attributes, String tag)
+      throws IOException {
+    return new ClusterSink(tree(), path, expected, attributes, tag);
+  }
+
+  @Override
+  public List<Outcome> apply(List<Operation> operations) {
+    try {
+      return new OperationBatch(tree(), operations).execute(executor);
+    } catch (IOException e) {
+      return Collections.nCopies(operations.size(), new Outcome.Failed(e));
+    } catch (InterruptedException e) {
+      return Collections.nCopies(operations.size(), new Outcome.Failed(interrupted()));
+    }
+  }
+
+  /// Does nothing, because every change is durable when it returns.
+  @Override
+  public void flush() {}
+
+  @Override
+  public void retain(String path, byte[] content) throws IOException {
+    throw new IOException(
+        "a cluster cannot keep the inputs of a merge; use another conflict policy");
+  }
+
+  @Override
+  public void close() {
+    executor.shutdown();
+    watchers.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,82 @@
+package io.skerry.sync.cluster;
+
+import io.skerry.client.DataRun;
+import io.skerry.client.FileReader;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.sync.endpoint.Digest;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Layout;
+import io.skerry.sync.endpoint.Source;
+import io.skerry.sync.endpoint.StaleEntryException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+
+/// One version of a file in the cluster.
+record ClusterSource(ClusterTree tree, String path, FileReader reader) implements Source {
+  static ClusterSource open(ClusterTree tree, String path, Entry expected) throws IOException {
+    try {
+      FileReader reader = tree.files().open(PinnedPath.of(tree.resolve(path), expected.id()));
+      if (!ClusterTree.entry(reader.status()).sameVersion(expected)) {
+        reader.close();
+        throw new StaleEntryException(path);
+      }
+      return new ClusterSource(tree, path, reader);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  @Override
+  public Optional<Layout> layout() throws IOException {
+    try {
+      return Optional.of(new Layout(reader.runs().stream().map(ClusterSource::segment).toList()));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  private static Layout.Segment segment(DataRun run) {
+    Digest object =
+        run.chunk()
+            .map(id -> new Digest(id.high(), id.low(), 0, run.chunkLength()))
+            .orElse(Layout.ZEROS);
+    return new Layout.Segment(object, run.chunkOffset(), run.length());
+  }
+
+  @Override
+  public InputStream read(long offset, long length) {
+    InputStream in = reader.stream(offset, length);
+    return new InputStream() {
+      @Override
+      public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+      }
+
+      @Override
+      public int read(byte[] bytes, int index, int count) throws IOException {
+        try {
+          return in.read(bytes, index, count);
+        } catch (SkerryException e) {
+          throw tree.transferFailure(path, e);
+        }
+      }
+
+      @Override
+      public void close() throws IOException {
+        in.close();
+      }
+    };
+  }
+
+  /// Does nothing, because a reader never mixes versions.
+  @Override
+  public void verify() {}
+
+  @Override
+  public void close() {
+    reader.close();
+  }
+}

@@ -1,0 +1,153 @@
+package io.skerry.sync.cluster;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.PosixUser;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Name;
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Layout;
+import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.StaleEntryException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/// The paths, entries and errors of one directory tree, bound to the inode of its root.
+///
+/// @param root normalized absolute path
+/// @param user the client's user
+record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, PosixUser user) {
+  static final int PERMISSIONS = 0777;
+
+  /// The change feed omits deeper paths.
+  private static final int MAX_DEPTH = 512;
+
+  /// The change feed omits further names of a file.
+  private static final int MAX_LINKS = 1_000;
+
+  String absolute(String path) {
+    return path.isEmpty() ? root : root + '/' + path;
+  }
+
+  /// Returns the cluster path for a relative path.
+  String resolve(String path) throws IOException {
+    Optional<String> problem = problem(path);
+    if (problem.isPresent()) {
+      throw new IOException(problem.get());
+    }
+    return confine(absolute(path));
+  }
+
+  /// Makes an absolute path bypass caches and follow no link below the root.
+  String confine(String absolute) throws SkerryException {
+    return PinnedPath.beneath(absolute, root, identity.inode());
+  }
+
+  /// Returns why a path cannot be synchronized.
+  Optional<String> problem(String path) {
+    String[] names = absolute(path).substring(1).split("/", -1);
+    if (names.length > 1 && names[1].equals(".snapshots")) {
+      return Optional.of("the name .snapshots is reserved in the root of a namespace");
+    }
+    if (names.length - 1 > MAX_DEPTH) {
+      return Optional.of("nested more than " + MAX_DEPTH + " directories deep");
+    }
+    for (String name : names) {
+      Optional<ErrorCode> error = Name.validate(name);
+      if (error.isPresent()) {
+        return Optional.of("the cluster cannot store this name: " + error.get().text());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the current status of an entry, which must match `expected`.
+  FileStatus require(String path, Entry expected) throws IOException {
+    FileStatus status = files.stat(resolve(path));
+    if (!expected.isPresent() || !entry(status).matches(expected)) {
+      throw new StaleEntryException(path);
+    }
+    return status;
+  }
+
+  /// Returns a conditional path. A directory's ctime is left out, because its entries change it.
+  String ifUnchanged(FileStatus status) throws SkerryException {
+    return confine(status.isDirectory() ? PinnedPath.of(status) : files.ifUnchanged(status));
+  }
+
+  static Entry entry(FileStatus status) {
+    int mode = status.mode() & PERMISSIONS;
+    if (status.isDirectory()) {
+      return Entry.directory(status.inode(), new Attributes(mode, 0, ""));
+    }
+    if (status.isSymbolicLink()) {
+      return Entry.link(status.inode(), status.linkTarget().orElseThrow(), Attributes.NONE);
+    }
+    if (!status.isRegular()) {
+      return Entry.ignored("FIFOs, sockets and devices are not synchronized");
+    }
+    if (status.links() > MAX_LINKS) {
+      return Entry.unknown("has more than " + MAX_LINKS + " hard links");
+    }
+    return Entry.file(
+        status.inode(), status.version(), status.size(), new Attributes(mode, mtime(status), ""));
+  }
+
+  static long mtime(FileStatus status) {
+    return TimeUnit.NANOSECONDS.convert(Duration.between(Instant.EPOCH, status.mtime()));
+  }
+
+  static Optional<Instant> mtime(Attributes attributes) {
+    return Optional.of(Instant.EPOCH.plusNanos(attributes.mtime()));
+  }
+
+  static EntryAttributes forNewFile(Attributes attributes) {
+    return EntryAttributes.ofMode(attributes.mode() & PERMISSIONS)
+        .withTimes(Optional.empty(), mtime(attributes))
+        .inheriting();
+  }
+
+  /// Returns the entry of a new file. The size and time in `status` may stem from a later write.
+  static Entry created(FileStatus status, long size, Attributes requested) {
+    return Entry.file(
+        status.inode(),
+        status.version(),
+        size,
+        new Attributes(status.mode() & requested.mode() & PERMISSIONS, requested.mtime(), ""));
+  }
+
+  /// Returns the outcome of a write. The layout is empty if it can no longer be read.
+  Outcome.Applied withLayout(String path, Entry written, Consumer<IOException> onFailure) {
+    try (ClusterSource source = ClusterSource.open(this, path, written)) {
+      return new Outcome.Applied(written, source.layout().orElseThrow());
+    } catch (IOException e) {
+      onFailure.accept(e);
+      return new Outcome.Applied(written, Layout.EMPTY);
+    }
+  }
+
+  /// Translates the failure of a call that involves storage nodes. Their unavailability affects
+  /// only this file, provided that the metadata service responds.
+  IOException transferFailure(String path, SkerryException cause) {
+    return cause.errorCode() == ErrorCode.UNAVAILABLE && isOnline()
+        ? ClusterErrors.withoutPath(cause)
+        : ClusterErrors.ofConditional(path, cause);
+  }
+
+  private boolean isOnline() {
+    try {
+      return !Thread.currentThread().isInterrupted() && files.exists(confine(root));
+    } catch (SkerryException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,133 @@
+package io.skerry.sync.cluster;
+
+import io.skerry.client.AclEntry;
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
+import io.skerry.client.FileStatus;
+import io.skerry.client.NewEntry;
+import io.skerry.client.StagedFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.endpoint.StaleEntryException;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// Executes an operation on an existing entry.
+record EntryUpdate(ClusterTree tree, String path, Entry expected) {
+  static final int OWNER = 0700;
+  private static final int GROUP = 070;
+  private static final int OTHER = 07;
+
+  /// Returns the resulting entry.
+  Entry apply(Operation.Action action) throws IOException {
+    if (action instanceof Operation.Write write) {
+      try (var sink = new ClusterSink(tree, path, expected, write.attributes(), "")) {
+        sink.write(write.content().array(), 0, write.content().remaining());
+        return sink.publish();
+      }
+    }
+    FileStatus status = tree.require(path, expected);
+    String target = tree.ifUnchanged(status);
+    if (action instanceof Operation.SetAttributes set) {
+      return status.isSymbolicLink()
+          ? ClusterTree.entry(status)
+          : setAttributes(status, set.attributes());
+    } else if (action instanceof Operation.Link link) {
+      NewEntry entry = NewEntry.symbolicLink(target, link.target(), EntryAttributes.ofMode(0));
+      CreateOutcome outcome = tree.files().createAll(List.of(entry.replacing())).get(0);
+      if (outcome instanceof CreateOutcome.Created created) {
+        return Entry.link(created.status().inode(), link.target(), Attributes.NONE);
+      }
+      throw ((CreateOutcome.Failed) outcome).failure();
+    } else if (action instanceof Operation.Move move) {
+      tree.files().rename(target, tree.resolve(move.to()), /* replace= */ false);
+    } else if (action instanceof Operation.Duplicate duplicate) {
+      duplicate(status, tree.resolve(duplicate.to()));
+    } else if (action instanceof Operation.MakeDirectory) {
+      throw new StaleEntryException(path);
+    } else if (status.isDirectory()) {
+      tree.files().removeDirectory(target);
+    } else {
+      tree.files().delete(target);
+    }
+    return Entry.ABSENT;
+  }
+
+  /// Only the owner can change attributes. For other users, only a restriction is an error.
+  private Entry setAttributes(FileStatus status, Attributes wanted) throws IOException {
+    int mode = (wanted.mode() & ClusterTree.PERMISSIONS) | (status.isDirectory() ? OWNER : 0);
+    Attributes stored = expected.attributes();
+    FileStatus current = status;
+    try {
+      if (mode != stored.mode()) {
+        current =
+            tree.files()
+                .setMode(
+                    tree.ifUnchanged(status), (status.mode() & ~ClusterTree.PERMISSIONS) | mode);
+        stored = new Attributes(mode, stored.mtime(), "");
+      }
+      if (status.isRegular()
+          && wanted.mtime() != stored.mtime()
+          && current.version() == status.version()) {
+        tree.files()
+            .setTimes(tree.ifUnchanged(current), Optional.empty(), ClusterTree.mtime(wanted));
+        stored = stored.withMtime(wanted.mtime());
+      }
+    } catch (SkerryException e) {
+      boolean overtaken =
+          e.errorCode() == ErrorCode.VERSION_CONFLICT && !stored.equals(expected.attributes());
+      if (e.errorCode() != ErrorCode.NOT_PERMITTED && !overtaken) {
+        throw e;
+      }
+      if ((stored.mode() & ~mode & (GROUP | OTHER)) != 0) {
+        throw ClusterErrors.notOwner(status, e);
+      }
+    }
+    return ClusterTree.entry(status).withAttributes(stored);
+  }
+
+  private void duplicate(FileStatus status, String to) throws SkerryException {
+    String source = tree.ifUnchanged(status);
+    List<AclEntry> acl =
+        status.hasAcl() ? tree.files().attributes().acl(source).access() : List.of();
+    EntryAttributes same =
+        EntryAttributes.ofMode(expected.attributes().mode())
+            .withTimes(Optional.empty(), Optional.of(status.mtime()))
+            .withAcls(acl, List.of());
+    try (StagedFile copy = tree.files().stage(to, "", /* resume= */ false)) {
+      if (status.size() > 0) {
+        copy.append(source, status.version(), 0, status.size());
+      }
+      try {
+        Optional<String> group = Optional.of(Integer.toUnsignedString(status.gid()));
+        copy.publish(same.withOwners(Optional.empty(), group), /* replace= */ false);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
+          throw e;
+        }
+        copy.publish(forAnotherGroup(same), /* replace= */ false);
+      }
+    }
+  }
+
+  /// Limits the owning group and others to the permissions that everyone had.
+  private static EntryAttributes forAnotherGroup(EntryAttributes old) {
+    int plain = FileAcls.modeWithoutAcl(old.mode(), old.acl());
+    int everyone = plain & (plain >> 3) & OTHER;
+    int groupOrMask = old.acl().isEmpty() ? everyone << 3 : old.mode() & GROUP;
+    List<AclEntry> acl =
+        old.acl().stream()
+            .map(
+                it ->
+                    it.tag() == AclEntry.Tag.OWNING_GROUP
+                        ? new AclEntry(it.tag(), "", everyone)
+                        : it)
+            .toList();
+    return old.withMode((old.mode() & OWNER) | groupOrMask | everyone).withAcls(acl, List.of());
+  }
+}
