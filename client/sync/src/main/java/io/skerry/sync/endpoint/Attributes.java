@@ -13,9 +13,8 @@ public record Attributes(int mode, long mtime, String extended) {
 
   /// Returns these attributes with the changes from `before` to `after` applied.
   public Attributes withChanges(Attributes before, Attributes after) {
-    int changed = before.mode ^ after.mode;
     return new Attributes(
-        (mode & ~changed) | (after.mode & changed),
+        before.mode == after.mode ? mode : after.mode,
         before.mtime == after.mtime ? mtime : after.mtime,
         before.extended.equals(after.extended) ? extended : after.extended);
   }

@@ -1,0 +1,35 @@
+package io.skerry.sync.plan;
+
+import io.skerry.sync.endpoint.Entry;
+
+/// One path in the three trees.
+///
+/// @param base what each side held when they last agreed; the type and digest are equal
+/// @param current what each side holds now
+public record Item(String path, Entries base, Entries current) {
+  /// Returns the current entry of one side.
+  public Entry on(Side side) {
+    return current.on(side);
+  }
+
+  /// Returns a copy with another current entry on one side.
+  public Item with(Side side, Entry entry) {
+    return new Item(path, base, current.with(side, entry));
+  }
+
+  /// Returns whether both sides have agreed on an entry at this path.
+  public boolean hasBase() {
+    return !base.local().isAbsent();
+  }
+
+  /// Returns whether the type or content on a side may differ from the base.
+  public boolean changed(Side side) {
+    return !on(side).sameContent(base.on(side));
+  }
+
+  /// Returns a problem at this path.
+  public Problem problem(Problem.Kind kind, String message) {
+    return new Problem(
+        path, kind, message, Math.max(current.local().size(), current.remote().size()));
+  }
+}

@@ -1,0 +1,126 @@
+package io.skerry.sync.plan;
+
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.TreePath;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds renames by inode identity. A rename that is not found, or cannot be repeated, is
+/// synchronized as a copy and a deletion.
+public final class MovePlanner {
+  private MovePlanner() {}
+
+  /// Returns moves that do not affect each other. Applying them can make further moves possible.
+  ///
+  /// @param excluded destinations that must not be considered
+  public static List<Move> plan(ItemTree tree, Direction direction, Set<String> excluded) {
+    List<Move> candidates = new ArrayList<>(candidates(tree, Side.REMOTE));
+    candidates.addAll(candidates(tree, Side.LOCAL));
+    candidates.sort(Comparator.comparing(move -> move.from().path()));
+    Set<String> destinations = new HashSet<>();
+    candidates.removeIf(
+        move ->
+            excluded.contains(move.to().path())
+                || !(move.isDone() || direction.modifies(move.target())));
+    candidates.forEach(move -> destinations.add(move.to().path()));
+
+    List<Move> moves = new ArrayList<>();
+    NavigableSet<String> used = new TreeSet<>();
+    for (Move move : candidates) {
+      String from = move.from().path();
+      String to = move.to().path();
+      if (!overlaps(used, from)
+          && !overlaps(used, to)
+          && !TreePath.isWithinAny(TreePath.parent(to), destinations)) {
+        moves.add(move);
+        used.addAll(List.of(from, to));
+      }
+    }
+    return moves;
+  }
+
+  /// Returns the directories that must be synchronized before the moves.
+  public static ItemTree parents(ItemTree tree, List<Move> moves) {
+    return new ItemTree(
+        moves.stream().flatMap(move -> tree.ancestors(move.to().path()).stream()).toList());
+  }
+
+  private static boolean overlaps(NavigableSet<String> used, String path) {
+    String next = used.ceiling(path + '/');
+    return TreePath.isWithinAny(path, used) || (next != null && TreePath.isWithin(next, path));
+  }
+
+  private static List<Move> candidates(ItemTree tree, Side source) {
+    Map<Long, Item> departed = new HashMap<>();
+    for (Item item : tree.all()) {
+      long id = item.base().on(source).id();
+      if (id != 0 && id != item.on(source).id()) {
+        departed.put(id, item);
+      }
+    }
+    List<Move> moves = new ArrayList<>();
+    for (Item to : tree.all()) {
+      Item from = to.hasBase() ? null : departed.get(to.on(source).id());
+      // A new file under the old name is an editor's save with a backup: the name keeps its
+      // history.
+      if (from != null
+          && (from.on(source).isAbsent() || departed.containsKey(from.on(source).id()))) {
+        Move move = new Move(source.other(), from, to);
+        if (isSameEntry(tree, move, source) && isPossible(tree, move)) {
+          moves.add(move);
+        }
+      }
+    }
+    return moves;
+  }
+
+  /// Guards against reused inode numbers. The caller compares the content of files.
+  private static boolean isSameEntry(ItemTree tree, Move move, Side source) {
+    Entry before = move.from().base().on(source);
+    Entry after = move.to().on(source);
+    Set<String> names = new HashSet<>();
+    for (Item child : tree.children(move.from().path())) {
+      if (child.hasBase()) {
+        names.add(TreePath.name(child.path()));
+        names.add("/" + child.base().on(source).id());
+      }
+    }
+    return before.type() == after.type()
+        && before.detail().equals(after.detail())
+        && (names.isEmpty()
+            || tree.children(move.to().path()).stream()
+                .anyMatch(
+                    child ->
+                        names.contains(TreePath.name(child.path()))
+                            || names.contains("/" + child.on(source).id())));
+  }
+
+  private static boolean isPossible(ItemTree tree, Move move) {
+    Side target = move.target();
+    Entry agreed = move.from().base().on(target);
+    Entry found = move.isDone() ? move.to().on(target) : move.from().on(target);
+    if (found.type() != agreed.type()
+        || TreePath.isWithin(move.to().path(), move.from().path())
+        || (move.isDone()
+            && (found.id() != agreed.id() || move.from().on(target).id() == agreed.id()))) {
+      return false;
+    }
+    return tree.ancestors(move.from().path()).stream()
+            .noneMatch(
+                parent ->
+                    parent.current().anyIs(Entry.Type.UNKNOWN)
+                        || parent.current().anyIs(Entry.Type.IGNORED))
+        && tree.ancestors(move.to().path()).stream()
+            .allMatch(
+                parent ->
+                    parent.on(target).isDirectory()
+                        || (parent.on(target).isAbsent() && !parent.hasBase()));
+  }
+}

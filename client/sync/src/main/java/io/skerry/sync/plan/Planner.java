@@ -1,0 +1,164 @@
+package io.skerry.sync.plan;
+
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/// Decides how to reconcile two trees, by comparing each with the base. It performs no I/O and
+/// never compares clocks. The model is that of Balasubramaniam and Pierce, "What is a file
+/// synchronizer?" (MobiCom 1998).
+///
+/// A change of type or a conflict takes further rounds.
+public final class Planner {
+  private static final int GROUP_AND_OTHERS = 077;
+
+  private final ItemTree tree;
+  private final Direction direction;
+  private final Function<Item, ConflictPolicy> policies;
+  private final Plan plan = new Plan(new ArrayList<>(), new ArrayList<>());
+
+  /// The steps, each directory before its entries, and the paths that are left alone.
+  public record Plan(List<Step> steps, List<Problem> problems) {}
+
+  private Planner(ItemTree tree, Direction direction, Function<Item, ConflictPolicy> policies) {
+    this.tree = tree;
+    this.direction = direction;
+    this.policies = policies;
+  }
+
+  /// Plans one round. A file without a digest counts as different from every other file.
+  public static Plan plan(
+      ItemTree tree, Direction direction, Function<Item, ConflictPolicy> policies) {
+    Planner planner = new Planner(tree, direction, policies);
+    planner.planChildren("");
+    return planner.plan;
+  }
+
+  private void planChildren(String path) {
+    tree.children(path).forEach(this::planItem);
+  }
+
+  private void planItem(Item item) {
+    Entry local = item.on(Side.LOCAL);
+    Entry remote = item.on(Side.REMOTE);
+    if (item.current().anyIs(Entry.Type.UNKNOWN)) {
+      report(
+          item, Problem.Kind.ERROR, (local.type() == Entry.Type.UNKNOWN ? local : remote).detail());
+    } else if (item.current().anyIs(Entry.Type.IGNORED)) {
+      forget(item);
+      if (local.isPresent() || remote.isPresent()) {
+        report(
+            item, Problem.Kind.ERROR, "the other side has an ignored or special file of this name");
+      }
+    } else if (local.isAbsent() && remote.isAbsent()) {
+      forget(item);
+    } else if (local.sameContent(remote)) {
+      planAttributes(item);
+      planChildren(item.path());
+    } else if (!hasEdits(item, Side.LOCAL) && item.changed(Side.REMOTE)) {
+      propagate(item, Side.LOCAL);
+    } else if (!hasEdits(item, Side.REMOTE) && item.changed(Side.LOCAL)) {
+      propagate(item, Side.REMOTE);
+    } else {
+      planConflict(item);
+    }
+  }
+
+  /// Returns whether a side has changed the entry, or created or modified anything below it.
+  private boolean hasEdits(Item item, Side side) {
+    return item.changed(side)
+        || tree.descendants(item.path()).stream()
+            .anyMatch(
+                below ->
+                    below.changed(side)
+                        && !below.on(side).isAbsent()
+                        && below.on(side).type() != Entry.Type.UNKNOWN);
+  }
+
+  private void propagate(Item item, Side target) {
+    Entry source = item.on(target.other());
+    Entry replaced = item.on(target);
+    Step.Kind kind = source.isDirectory() ? Step.Kind.MAKE_DIRECTORY : Step.Kind.COPY;
+    if (source.isAbsent()
+        || replaced.isDirectory()
+        || (source.isDirectory() && !replaced.isAbsent())) {
+      kind = Step.Kind.DELETE;
+    }
+    if (add(kind, target, item) && (kind == Step.Kind.MAKE_DIRECTORY || replaced.isDirectory())) {
+      planChildren(item.path());
+    }
+  }
+
+  private void planConflict(Item item) {
+    if (item.current().anyIs(Entry.Type.ABSENT)) {
+      planEditAgainstDeletion(item, item.on(Side.LOCAL).isAbsent() ? Side.LOCAL : Side.REMOTE);
+      return;
+    }
+    Side loser = direction.modifies(Side.LOCAL) ? Side.LOCAL : Side.REMOTE;
+    switch (policies.apply(item)) {
+      case KEEP_BOTH -> add(Step.Kind.CONFLICT, loser, item);
+      case LOCAL -> add(Step.Kind.CONFLICT, Side.REMOTE, item);
+      case REMOTE -> add(Step.Kind.CONFLICT, Side.LOCAL, item);
+      case MERGE -> add(loser == Side.LOCAL ? Step.Kind.MERGE : Step.Kind.CONFLICT, loser, item);
+      case MANUAL -> report(item, Problem.Kind.CONFLICT, "changed on both sides");
+    }
+  }
+
+  private void planEditAgainstDeletion(Item item, Side deleted) {
+    propagate(item, deleted);
+    if (!direction.modifies(deleted)) {
+      planChildren(item.path()); // The deletions of unchanged entries still travel.
+    }
+  }
+
+  private void planAttributes(Item item) {
+    boolean differ = !item.on(Side.LOCAL).attributes().equals(item.on(Side.REMOTE).attributes());
+    Side target = direction.modifies(Side.LOCAL) ? Side.LOCAL : Side.REMOTE;
+    if (item.base().local().type() != item.on(Side.LOCAL).type()) {
+      plan.steps().add(new Step(Step.Kind.AGREE, target, item));
+      if (adoptsAttributes(item.on(target).attributes(), item.on(target.other()).attributes())) {
+        add(Step.Kind.ATTRIBUTES, target, item);
+      }
+    } else if (differ && attributesChanged(item, target.other())) {
+      add(Step.Kind.ATTRIBUTES, target, item);
+    } else if (differ && attributesChanged(item, target)) {
+      add(Step.Kind.ATTRIBUTES, target.other(), item);
+    } else if (!item.current().equals(item.base())) {
+      plan.steps().add(new Step(Step.Kind.AGREE, target, item));
+    }
+  }
+
+  /// Without a base, neither side's mode is known to be newer, so a private entry stays private.
+  private static boolean adoptsAttributes(Attributes target, Attributes source) {
+    return !target.withMtime(0).equals(source.withMtime(0))
+        && (!source.extended().isEmpty()
+            || (source.mode() & ~target.mode() & GROUP_AND_OTHERS) == 0);
+  }
+
+  private static boolean attributesChanged(Item item, Side side) {
+    return !item.on(side).attributes().equals(item.base().on(side).attributes());
+  }
+
+  private void forget(Item item) {
+    if (item.hasBase()) {
+      plan.steps().add(new Step(Step.Kind.FORGET, Side.LOCAL, item));
+    }
+  }
+
+  private boolean add(Step.Kind kind, Side target, Item item) {
+    if (direction.modifies(target)) {
+      return plan.steps().add(new Step(kind, target, item));
+    }
+    report(
+        item,
+        Problem.Kind.OTHER_DIRECTION,
+        target == Side.LOCAL ? "changed remotely" : "changed locally");
+    return false;
+  }
+
+  private void report(Item item, Problem.Kind kind, String message) {
+    plan.problems().add(item.problem(kind, message));
+  }
+}

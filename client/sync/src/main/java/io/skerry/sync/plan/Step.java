@@ -1,0 +1,60 @@
+package io.skerry.sync.plan;
+
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Entry;
+
+/// One action at one path.
+///
+/// @param target the side that is modified; in a conflict, the side that loses the name
+public record Step(Kind kind, Side target, Item item) {
+  /// The kinds of steps.
+  public enum Kind {
+    /// Removes the subtree from the base.
+    FORGET,
+    /// Stores the current entries as the base.
+    AGREE,
+    MAKE_DIRECTORY,
+    /// Copies a file or link.
+    COPY,
+    ATTRIBUTES,
+    /// Keeps the target's version as a conflict copy.
+    CONFLICT,
+    /// Merges two files if possible; otherwise like CONFLICT.
+    MERGE,
+    DELETE
+  }
+
+  public String path() {
+    return item.path();
+  }
+
+  /// Returns the entry that is propagated.
+  public Entry source() {
+    return item.on(target.other());
+  }
+
+  /// Returns the entry that is modified.
+  public Entry expected() {
+    return item.on(target);
+  }
+
+  /// Returns the attributes to give the target: the source's changes, on top of the target's own.
+  public Attributes attributes() {
+    return withSourceChanges(expected().attributes());
+  }
+
+  /// Returns the attributes that the target would get if it had no changes of its own.
+  public Attributes agreedAttributes() {
+    return withSourceChanges(item.base().on(target).attributes());
+  }
+
+  private Attributes withSourceChanges(Attributes attributes) {
+    Entry before = item.base().on(target.other());
+    Attributes after = source().attributes();
+    if (before.type() != source().type() || expected().type() != source().type()) {
+      return after;
+    }
+    Attributes merged = attributes.withChanges(before.attributes(), after);
+    return kind == Kind.ATTRIBUTES ? merged : merged.withMtime(after.mtime());
+  }
+}

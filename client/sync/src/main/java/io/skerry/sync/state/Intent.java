@@ -1,0 +1,10 @@
+package io.skerry.sync.state;
+
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.plan.Side;
+
+/// A change whose outcome is not yet in the base. It is stored before the change is attempted.
+///
+/// @param expected the target's entry before the change
+/// @param source the entry that is being copied, with its digest if known; ABSENT for a removal
+public record Intent(String path, Side target, Entry expected, Entry source) {}
