@@ -1,0 +1,126 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.plan.ConflictName;
+import io.skerry.sync.plan.Problem;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Lists unresolved conflicts and applies the user's decisions, using only the local side.
+final class ConflictRegistry {
+  /// Properties from the path of a conflict copy of a local version to the contested path.
+  static final String LOCAL_COPIES = "local-copy";
+
+  /// Properties from the path of a manual conflict to the versions that were reported.
+  static final String MANUAL = "manual";
+
+  /// Properties from the path of a manual conflict to the user's [Conflict.Choice].
+  static final String DECISIONS = "decision";
+
+  private final PairContext pair;
+  private final SyncState state;
+
+  ConflictRegistry(PairContext pair) {
+    this.pair = pair;
+    this.state = pair.state();
+  }
+
+  List<Conflict> list() throws IOException {
+    Map<String, String> localCopies = state.properties(LOCAL_COPIES);
+    Set<String> decided = state.properties(DECISIONS).keySet();
+    Set<String> known = new TreeSet<>(state.conflictCopies());
+    known.addAll(localCopies.keySet());
+    List<Conflict> conflicts = new ArrayList<>();
+    for (String copy : known) {
+      if (existsLocally(copy)) {
+        String path = localCopies.getOrDefault(copy, ConflictName.original(copy).orElse(copy));
+        conflicts.add(new Conflict(path, Optional.of(copy), localCopies.containsKey(copy)));
+      }
+    }
+    for (Problem problem : state.problems().values()) {
+      String path = problem.path();
+      if (problem.kind() == Problem.Kind.CONFLICT && !decided.contains(path)) {
+        conflicts.add(new Conflict(path, Optional.empty(), false));
+      } else if (!known.contains(path)) {
+        ConflictName.original(path)
+            .ifPresent(original -> conflicts.add(new Conflict(original, Optional.of(path), false)));
+      }
+    }
+    conflicts.sort(Comparator.comparing(Conflict::path));
+    return conflicts;
+  }
+
+  private boolean existsLocally(String path) throws IOException {
+    try {
+      return !pair.local().stat(path).isAbsent();
+    } catch (IOException e) {
+      pair.describe(path, e);
+      return true;
+    }
+  }
+
+  /// Returns the paths that the next pass must examine.
+  Set<String> resolve(String path, Conflict.Choice choice) throws IOException {
+    List<Conflict> all = list();
+    List<Conflict> found =
+        all.stream()
+            .filter(conflict -> conflict.copy().orElse(conflict.path()).equals(path))
+            .toList();
+    if (found.isEmpty()) {
+      found = all.stream().filter(conflict -> conflict.path().equals(path)).toList();
+    }
+    if (found.size() != 1) {
+      throw new IllegalArgumentException(
+          path
+              + (found.isEmpty()
+                  ? " has no conflict"
+                  : " has several conflict copies; name one of them"));
+    }
+    if (found.get(0).copy().isEmpty()) {
+      state.setProperty(DECISIONS, path, choice.name());
+      return Set.of(path);
+    }
+    return resolveCopy(found.get(0), choice);
+  }
+
+  Set<String> resolveCopy(Conflict conflict, Conflict.Choice choice) throws IOException {
+    String copy = conflict.copy().orElseThrow();
+    Entry entry = pair.local().stat(copy);
+    if (!entry.isPresent()) {
+      throw new IOException(copy + " is not available locally; run a two-way sync first");
+    }
+    String destination =
+        choice == Conflict.Choice.BOTH ? ConflictName.settled(copy) : conflict.path();
+    if (choice != Conflict.Choice.BOTH
+        && (choice == Conflict.Choice.LOCAL) != conflict.copyIsLocal()) {
+      discard(copy);
+    } else {
+      if (choice != Conflict.Choice.BOTH) {
+        discard(destination);
+      }
+      pair.apply(Side.LOCAL, copy, entry, new Operation.Move(destination));
+    }
+    state.removeProperty(LOCAL_COPIES, copy);
+    return Set.of(copy, destination);
+  }
+
+  private void discard(String path) throws IOException {
+    Entry entry = pair.local().stat(path);
+    if (entry.isDirectory() && !pair.local().list(path).isEmpty()) {
+      throw new IOException(
+          path + " is a directory with entries; move or delete it first, or keep both versions");
+    }
+    if (!entry.isAbsent()) {
+      pair.apply(Side.LOCAL, path, entry, new Operation.Delete());
+    }
+  }
+}

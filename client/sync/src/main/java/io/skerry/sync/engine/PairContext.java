@@ -1,0 +1,67 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.OfflineException;
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.state.Database;
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Objects;
+
+/// The parts of a pair that every stage of a pass uses.
+record PairContext(
+    Endpoint local, Endpoint remote, SyncState state, SyncOptions options, Workers workers) {
+  /// Concurrent requests that hide the latency of a network.
+  static final int NETWORK_THREADS = 16;
+
+  Endpoint on(Side side) {
+    return side == Side.LOCAL ? local : remote;
+  }
+
+  /// Returns how many reads of a side should run at once.
+  int threads(Side side) {
+    return on(side).isHashing() ? 2 : NETWORK_THREADS;
+  }
+
+  PairContext withState(SyncState other) {
+    return new PairContext(local, remote, other, options, workers);
+  }
+
+  void flush() throws IOException {
+    local.flush();
+    remote.flush();
+  }
+
+  /// Applies one operation and makes it durable.
+  Outcome.Applied apply(Side side, String path, Entry expected, Operation.Action action)
+      throws IOException {
+    Outcome outcome = on(side).apply(List.of(new Operation(path, expected, action))).get(0);
+    if (outcome instanceof Outcome.Failed failed) {
+      throw failed.cause();
+    }
+    flush();
+    return (Outcome.Applied) outcome;
+  }
+
+  /// Returns the message for a failure that affects only `path`, and throws any other failure.
+  String describe(String path, IOException failure) throws IOException {
+    workers.checkCancelled();
+    if (failure instanceof OfflineException || failure instanceof Database.CorruptException) {
+      throw failure;
+    }
+    if (failure instanceof FileSystemException e && e.getReason() != null) {
+      return e.getReason();
+    }
+    if (failure instanceof AccessDeniedException) {
+      return "Permission denied";
+    }
+    String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    return message.startsWith(path + ": ") ? message.substring(path.length() + 2) : message;
+  }
+}

@@ -1,0 +1,224 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.StaleEntryException;
+import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.Item;
+import io.skerry.sync.plan.Move;
+import io.skerry.sync.plan.Problem;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.plan.Step;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/// Collects the results of a pass, informs the listener and limits the bandwidth. Thread-safe.
+final class PassTracker {
+  private final PairContext pair;
+  private final SyncListener listener;
+  private final NavigableMap<String, Problem> problems;
+  private final Set<String> failed = new HashSet<>();
+  private final Set<String> followUp = new HashSet<>();
+  private final Counts uploaded = new Counts();
+  private final Counts downloaded = new Counts();
+  private final Set<Conflict> conflicts = new HashSet<>();
+  private long merged;
+  private long entries;
+  private long totalEntries;
+  private long bytes;
+  private long totalBytes;
+  private long nextTransferNanos = System.nanoTime();
+
+  private static final class Counts {
+    long files;
+    long bytes;
+    long directories;
+    long moved;
+    long deleted;
+    long attributes;
+
+    SyncReport.Totals totals() {
+      return new SyncReport.Totals(files, bytes, directories, moved, deleted, attributes);
+    }
+  }
+
+  PassTracker(PairContext pair, SyncListener listener) throws IOException {
+    this.pair = pair;
+    this.listener = listener;
+    this.problems = pair.state().problems();
+  }
+
+  /// Drops the problems that a scan of `scope` on both sides will find again if they persist.
+  synchronized void startRound(Set<String> scope) {
+    problems.keySet().removeIf(path -> TreePath.isWithinAny(path, scope));
+    failed.clear();
+    followUp.clear();
+  }
+
+  /// Requests another round for a subtree.
+  synchronized void revisit(String path) {
+    followUp.add(path);
+  }
+
+  synchronized Set<String> followUp() {
+    return new HashSet<>(followUp);
+  }
+
+  synchronized void problem(Problem problem) {
+    problems.put(problem.path(), problem);
+  }
+
+  /// Records a failed step. Throws `failure` if it ends the pass.
+  synchronized void fail(Item item, IOException failure) throws IOException {
+    Problem.Kind kind =
+        failure instanceof StaleEntryException ? Problem.Kind.BUSY : Problem.Kind.ERROR;
+    problem(item.problem(kind, unreadable(item.path(), failure).detail()));
+    if (!item.on(Side.LOCAL).sameContent(item.on(Side.REMOTE))) {
+      failed.add(item.path());
+    }
+  }
+
+  /// Returns the entry for a path that could not be read. Throws `failure` if it ends the pass.
+  Entry unreadable(String path, IOException failure) throws IOException {
+    if (failure instanceof StaleEntryException) {
+      revisit(path);
+    }
+    return Entry.unknown(pair.describe(path, failure));
+  }
+
+  /// Returns whether this round failed to create the path or an ancestor.
+  synchronized boolean isBlocked(String path) {
+    return !failed.isEmpty() && TreePath.isWithinAny(path, failed);
+  }
+
+  /// Postpones the removal of a directory if an entry in it has a problem.
+  synchronized boolean postponeRemoval(Item item) {
+    Map.Entry<String, Problem> below = problems.ceilingEntry(item.path() + '/');
+    if (below == null || !TreePath.isWithin(below.getKey(), item.path())) {
+      return false;
+    }
+    problem(
+        item.problem(
+            below.getValue().kind(), "not removed, because an entry in it is not synchronized"));
+    if (followUp.contains(below.getKey())) {
+      revisit(item.path());
+    }
+    return true;
+  }
+
+  void changed(Step step) {
+    SyncListener.Action action =
+        switch (step.kind()) {
+          case DELETE -> SyncListener.Action.DELETE;
+          case ATTRIBUTES -> SyncListener.Action.ATTRIBUTES;
+          case MERGE -> SyncListener.Action.MERGE;
+          default ->
+              step.expected().isAbsent() ? SyncListener.Action.CREATE : SyncListener.Action.UPDATE;
+        };
+    Entry subject = step.kind() == Step.Kind.DELETE ? step.expected() : step.source();
+    changed(new SyncListener.Change(step.target(), action, subject.type(), step.path(), ""));
+  }
+
+  void changed(Move move) {
+    if (!move.isDone()) {
+      changed(
+          new SyncListener.Change(
+              move.target(),
+              SyncListener.Action.MOVE,
+              move.from().base().local().type(),
+              move.to().path(),
+              move.from().path()));
+    }
+  }
+
+  private synchronized void changed(SyncListener.Change change) {
+    Counts counts = counts(change.target());
+    switch (change.action()) {
+      case CREATE, UPDATE -> {
+        if (change.type() == Entry.Type.DIRECTORY) {
+          counts.directories++;
+        } else {
+          counts.files++;
+        }
+      }
+      case ATTRIBUTES -> counts.attributes++;
+      case MOVE -> counts.moved++;
+      case DELETE -> counts.deleted++;
+      case MERGE -> merged++;
+    }
+    listener.changed(change);
+  }
+
+  synchronized void conflict(Conflict conflict) {
+    if (conflicts.add(conflict)) {
+      listener.conflict(conflict);
+    }
+  }
+
+  synchronized void notice(String message) {
+    listener.notice(message);
+  }
+
+  /// Starts a stage of work, and counts the earlier stages as finished.
+  synchronized void expect(long moreEntries, long moreBytes) {
+    entries = totalEntries;
+    bytes = totalBytes;
+    totalEntries += moreEntries;
+    totalBytes += moreBytes;
+    advance(0, 0);
+  }
+
+  synchronized void advance(long moreEntries, long moreBytes) {
+    entries = Math.min(totalEntries, entries + moreEntries);
+    bytes = Math.min(totalBytes, bytes + moreBytes);
+    if (totalEntries > 0) {
+      listener.progress(entries, totalEntries, bytes, totalBytes);
+    }
+  }
+
+  /// Counts content that travels towards `target`, and waits as long as the limit requires.
+  void transfer(Side target, long length) throws InterruptedIOException {
+    pair.workers().checkCancelled();
+    count(target, length);
+    try {
+      TimeUnit.NANOSECONDS.sleep(reserve(length));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException();
+    }
+  }
+
+  synchronized void count(Side target, long length) {
+    counts(target).bytes += length;
+  }
+
+  private synchronized long reserve(long length) {
+    long limit = pair.options().bytesPerSecond();
+    if (limit == 0) {
+      return 0;
+    }
+    long now = System.nanoTime();
+    long credit = TimeUnit.MILLISECONDS.toNanos(100);
+    nextTransferNanos =
+        Math.max(nextTransferNanos, now - credit) + TimeUnit.SECONDS.toNanos(length) / limit;
+    return nextTransferNanos - now;
+  }
+
+  private Counts counts(Side target) {
+    return target == Side.LOCAL ? downloaded : uploaded;
+  }
+
+  synchronized SyncReport report() {
+    return new SyncReport(
+        uploaded.totals(),
+        downloaded.totals(),
+        conflicts.size(),
+        merged,
+        List.copyOf(problems.values()));
+  }
+}

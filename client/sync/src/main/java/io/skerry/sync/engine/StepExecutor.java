@@ -1,0 +1,276 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.StaleEntryException;
+import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.Entries;
+import io.skerry.sync.plan.Move;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.plan.Step;
+import io.skerry.sync.state.AgreedContent;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/// Executes steps in a safe order: directories, then content, and deletions last. A step that fails
+/// becomes a problem and does not stop the others.
+final class StepExecutor {
+  private static final int BATCH_STEPS = 256;
+  private static final long BATCH_BYTES = 4 << 20;
+  private static final int CONCURRENT_BATCHES = 4;
+
+  private final PairContext pair;
+  private final PassTracker tracker;
+  private final ContentReader reader;
+  private final Journal journal;
+  private final FileCopier copier;
+
+  StepExecutor(PairContext pair, PassTracker tracker, ContentReader reader, Journal journal) {
+    this.pair = pair;
+    this.tracker = tracker;
+    this.reader = reader;
+    this.journal = journal;
+    this.copier = new FileCopier(pair, tracker, reader, journal);
+  }
+
+  void execute(List<Step> steps, ConflictResolver conflicts) throws IOException {
+    List<Step> contested = select(steps, Step.Kind.CONFLICT, Step.Kind.MERGE);
+    List<Step> recorded = select(steps, Step.Kind.FORGET, Step.Kind.AGREE);
+    List<Step> copies = new ArrayList<>(select(steps, Step.Kind.COPY));
+    tracker.expect(
+        (long) steps.size() - recorded.size(),
+        select(steps, Step.Kind.COPY, Step.Kind.CONFLICT).stream()
+            .mapToLong(step -> step.source().size())
+            .sum());
+    for (List<Step> batch : partition(recorded)) {
+      updateBase(batch);
+    }
+    for (List<Step> level : byDepth(select(steps, Step.Kind.MAKE_DIRECTORY)).values()) {
+      run(level);
+    }
+    // A directory that became private is protected before new content arrives in it.
+    run(select(steps, Step.Kind.ATTRIBUTES));
+    pair.workers()
+        .map(contested, CONCURRENT_BATCHES, conflicts::handle)
+        .forEach(copy -> copy.ifPresent(copies::add));
+    // A large new file may be a duplicate of one that is about to be replaced.
+    Set<Long> newSizes = new HashSet<>();
+    copies.stream()
+        .filter(step -> step.expected().isAbsent())
+        .forEach(step -> newSizes.add(step.source().size()));
+    Predicate<Step> replacesBasis =
+        step -> step.expected().isFile() && newSizes.contains(step.expected().size());
+    run(copies.stream().filter(replacesBasis.negate()).toList());
+    run(copies.stream().filter(replacesBasis).toList());
+    for (List<Step> level :
+        byDepth(stillDeleted(select(steps, Step.Kind.DELETE))).descendingMap().values()) {
+      run(level.stream().filter(step -> !tracker.postponeRemoval(step.item())).toList());
+    }
+  }
+
+  /// Repeats renames and returns those that failed.
+  List<Move> move(List<Move> moves) throws IOException {
+    List<Move> done = new ArrayList<>();
+    List<Move> failed = new ArrayList<>();
+    pair.flush();
+    for (Side side : Side.values()) {
+      List<Move> open = new ArrayList<>();
+      for (Move move : moves) {
+        if (move.target() == side) {
+          (tracker.isBlocked(move.to().path()) ? failed : move.isDone() ? done : open).add(move);
+        }
+      }
+      List<Outcome> outcomes =
+          open.isEmpty()
+              ? List.of()
+              : pair.on(side)
+                  .apply(
+                      open.stream()
+                          .map(
+                              move ->
+                                  new Operation(
+                                      move.from().path(),
+                                      move.from().on(side).withDigest(null),
+                                      new Operation.Move(move.to().path())))
+                          .toList());
+      for (int i = 0; i < open.size(); i++) {
+        if (outcomes.get(i) instanceof Outcome.Failed failure) {
+          pair.describe(open.get(i).from().path(), failure.cause());
+          failed.add(open.get(i));
+        } else {
+          done.add(open.get(i));
+        }
+      }
+    }
+    pair.flush();
+    pair.state()
+        .update(
+            () -> {
+              for (Move move : done) {
+                pair.state().move(move.from().path(), move.to().path());
+              }
+            });
+    done.forEach(tracker::changed);
+    return failed;
+  }
+
+  private void updateBase(List<Step> steps) throws IOException {
+    List<AgreedContent> contents =
+        pair.workers()
+            .map(
+                steps,
+                pair.threads(Side.LOCAL),
+                step ->
+                    step.kind() == Step.Kind.AGREE
+                        ? reader.agreedContent(step.item())
+                        : AgreedContent.NONE);
+    pair.flush();
+    pair.state()
+        .update(
+            () -> {
+              for (int i = 0; i < steps.size(); i++) {
+                Step step = steps.get(i);
+                pair.state()
+                    .put(
+                        step.path(),
+                        step.kind() == Step.Kind.AGREE ? step.item().current() : Entries.ABSENT,
+                        contents.get(i));
+              }
+            });
+  }
+
+  /// Drops the deletions of trees that have reappeared since the scan, as in a save by rename.
+  private List<Step> stillDeleted(List<Step> deletions) throws IOException {
+    Set<String> paths = new HashSet<>();
+    deletions.forEach(step -> paths.add(step.path()));
+    List<Step> roots =
+        deletions.stream().filter(step -> !paths.contains(TreePath.parent(step.path()))).toList();
+    pair.workers()
+        .forEach(
+            roots,
+            PairContext.NETWORK_THREADS,
+            step -> {
+              try {
+                if (pair.on(step.target().other()).stat(step.path()).type()
+                    != step.source().type()) {
+                  throw new StaleEntryException(step.path());
+                }
+              } catch (IOException e) {
+                tracker.fail(step.item(), e);
+              }
+            });
+    return deletions.stream().filter(step -> !tracker.isBlocked(step.path())).toList();
+  }
+
+  private void run(List<Step> steps) throws IOException {
+    List<List<Step>> batches = new ArrayList<>();
+    List<Step> large = new ArrayList<>();
+    for (Side side : Side.values()) {
+      List<Step> small = new ArrayList<>();
+      for (Step step : steps) {
+        if (step.target() == side && !tracker.isBlocked(step.path())) {
+          (step.kind() == Step.Kind.COPY && step.source().size() > FileCopier.SMALL_BYTES
+                  ? large
+                  : small)
+              .add(step);
+        }
+      }
+      batches.addAll(partition(small));
+    }
+    large.sort(Comparator.comparingLong(step -> step.source().size()));
+    large.forEach(step -> batches.add(List.of(step)));
+    pair.workers().forEach(batches, CONCURRENT_BATCHES, this::runBatch);
+  }
+
+  private void runBatch(List<Step> steps) throws IOException {
+    Side target = steps.get(0).target();
+    List<FileCopier.Ready> ready =
+        pair.workers().map(steps, pair.threads(target.other()), this::prepare).stream()
+            .flatMap(Optional::stream)
+            .toList();
+    if (!ready.isEmpty()) {
+      List<Journal.Prepared> changes = ready.stream().map(FileCopier.Ready::change).toList();
+      journal.begin(changes);
+      journal.finish(
+          changes,
+          pair.on(target)
+              .apply(
+                  ready.stream()
+                      .map(
+                          each ->
+                              new Operation(
+                                  each.change().step().path(),
+                                  each.change().step().expected(),
+                                  each.action()))
+                      .toList()));
+    }
+  }
+
+  private Optional<FileCopier.Ready> prepare(Step step) throws IOException {
+    try {
+      if (step.kind() == Step.Kind.COPY && step.source().isFile()) {
+        return copier.prepareOrCopy(step);
+      }
+      Operation.Action action =
+          switch (step.kind()) {
+            case COPY -> new Operation.Link(step.source().detail(), step.attributes());
+            case MAKE_DIRECTORY -> new Operation.MakeDirectory(step.attributes());
+            case ATTRIBUTES -> new Operation.SetAttributes(step.attributes());
+            case DELETE -> new Operation.Delete();
+            default -> throw new IllegalArgumentException(step.toString());
+          };
+      AgreedContent content =
+          step.kind() == Step.Kind.ATTRIBUTES
+              ? reader.agreedContent(step.item())
+              : AgreedContent.NONE;
+      return Optional.of(
+          new FileCopier.Ready(
+              new Journal.Prepared(step, step.source().digest(), content), action));
+    } catch (IOException e) {
+      tracker.fail(step.item(), e);
+      return Optional.empty();
+    }
+  }
+
+  private List<List<Step>> partition(List<Step> steps) {
+    long limit = pair.options().bytesPerSecond();
+    long maxBytes = limit == 0 ? BATCH_BYTES : Math.min(BATCH_BYTES, limit / CONCURRENT_BATCHES);
+    List<List<Step>> batches = new ArrayList<>();
+    int start = 0;
+    long bytes = 0;
+    for (int end = 1; end <= steps.size(); end++) {
+      bytes += steps.get(end - 1).source().size();
+      if (end == steps.size() || end - start == BATCH_STEPS || bytes > maxBytes) {
+        batches.add(steps.subList(start, end));
+        start = end;
+        bytes = 0;
+      }
+    }
+    return batches;
+  }
+
+  private static List<Step> select(List<Step> steps, Step.Kind first, Step.Kind... others) {
+    Set<Step.Kind> kinds = EnumSet.of(first, others);
+    return steps.stream().filter(step -> kinds.contains(step.kind())).toList();
+  }
+
+  private static NavigableMap<Long, List<Step>> byDepth(List<Step> steps) {
+    NavigableMap<Long, List<Step>> levels = new TreeMap<>();
+    for (Step step : steps) {
+      levels
+          .computeIfAbsent(
+              step.path().chars().filter(c -> c == '/').count(), depth -> new ArrayList<>())
+          .add(step);
+    }
+    return levels;
+  }
+}

@@ -1,0 +1,319 @@
+package io.skerry.sync.engine;
+
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.Problem;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.state.Database;
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Synchronizes two endpoints. Thread-safe; all calls except [#cancel] and [#watch] wait for a
+/// running pass. The process may end at any time without losing an edit.
+///
+/// Calls throw [OfflineException] if they need an endpoint that is unreachable, another
+/// `IOException` if a root or the state is unusable, and `CancellationException` after [#cancel].
+public final class SyncPair {
+  private static final String GROUP = "pair";
+  private static final String ROOTS = "roots";
+  private static final String SELECTION = "selection";
+  private static final String HINTS = "hints";
+  private static final String UNFINISHED = "unfinished";
+  private static final int MAX_HINTS = 20_000;
+
+  private final PairContext pair;
+  private final SyncState state;
+  private final SyncListener listener;
+
+  // Hints that have been taken from the endpoints but not yet handled by a finished pass.
+  private final Set<String> dirty = new HashSet<>();
+  private final Set<Side> whole = EnumSet.noneOf(Side.class);
+  private final Map<Side, String> cursors = new EnumMap<>(Side.class);
+  private boolean rolledBack;
+
+  /// How much a pass examines.
+  public enum Scan {
+    /// What the endpoints report as changed.
+    CHANGES,
+    /// Also the problems of earlier passes.
+    RETRY,
+    /// Everything.
+    FULL
+  }
+
+  /// Local changes that have not been sent: the number of entries, and their size in bytes.
+  public record Backlog(long files, long bytes) {}
+
+  /// The number and size in bytes of the compared files, and the paths that differ.
+  public record Verification(long files, long bytes, List<Problem> differences) {}
+
+  /// Creates a pair without any I/O. The caller closes the endpoints and the state.
+  public SyncPair(
+      Endpoint local,
+      Endpoint remote,
+      SyncState state,
+      SyncOptions options,
+      SyncListener listener) {
+    this.pair = new PairContext(local, remote, state, options, new Workers(options.concurrent()));
+    this.state = state;
+    this.listener = listener;
+  }
+
+  /// Runs one pass. Failures of single paths are in the report.
+  public SyncReport sync(Scan scan) throws IOException {
+    return run(scan, Pass.Mode.NORMAL);
+  }
+
+  /// Runs a pass that also carries out a mass deletion.
+  public SyncReport confirmDeletions() throws IOException {
+    return run(Scan.RETRY, Pass.Mode.CONFIRM_DELETIONS);
+  }
+
+  /// Runs a pass that undoes a mass deletion by copying the files back from the other side.
+  public SyncReport restoreDeletions() throws IOException {
+    return run(Scan.RETRY, Pass.Mode.RESTORE_DELETIONS);
+  }
+
+  /// Reports what a pass would do, without changing the endpoints or the state.
+  public synchronized SyncReport dryRun() throws IOException {
+    return pair.workers()
+        .cancellable(
+            () -> {
+              try (SyncState empty = SyncState.inMemory()) {
+                String roots = roots();
+                collectHints(Side.REMOTE);
+                boolean known = !rolledBack && roots.equals(state.properties(GROUP).get(ROOTS));
+                Pass pass =
+                    new Pass(
+                        known ? pair : pair.withState(empty),
+                        listener,
+                        Pass.Mode.DRY_RUN,
+                        () -> {});
+                return pass.run(pass.select(true), Set.of(""), Set.of());
+              }
+            });
+  }
+
+  /// Reads and hashes all selected files on both sides. Changes nothing.
+  public synchronized Verification verify() throws IOException {
+    return pair.workers()
+        .cancellable(
+            () -> {
+              try (SyncState empty = SyncState.inMemory()) {
+                String roots = roots();
+                Verification result = Verifier.verify(pair.withState(empty), listener);
+                checkRoots(roots);
+                return result;
+              }
+            });
+  }
+
+  /// Counts the unsent local changes, without contacting the remote side.
+  public synchronized Backlog localBacklog() throws IOException {
+    pair.local().identity();
+    collectHints(Side.LOCAL);
+    Set<String> scope = new HashSet<>(whole.contains(Side.LOCAL) ? Set.of("") : dirty);
+    scope.addAll(state.problems().keySet());
+    Scanner scanner =
+        new Scanner(
+            pair,
+            Side.LOCAL,
+            Selection.read(pair, Side.LOCAL),
+            new PassTracker(pair, SyncListener.NONE),
+            scope);
+    List<Entry> changed =
+        scanner.scan().values().stream()
+            .map(item -> item.on(Side.LOCAL))
+            .filter(
+                entry ->
+                    (entry.isPresent() || entry.isAbsent())
+                        && pair.options().direction().modifies(Side.REMOTE))
+            .toList();
+    return new Backlog(changed.size(), changed.stream().mapToLong(Entry::size).sum());
+  }
+
+  /// Returns the unresolved conflicts, including copies made by other devices. Works offline.
+  public synchronized List<Conflict> conflicts() throws IOException {
+    return new ConflictRegistry(pair).list();
+  }
+
+  /// Resolves a conflict locally; the next pass propagates the result. Works offline.
+  ///
+  /// @param path the contested path or the path of a conflict copy
+  /// @throws IllegalArgumentException unless the path identifies exactly one conflict
+  public synchronized void resolve(String path, Conflict.Choice choice) throws IOException {
+    dirty.addAll(new ConflictRegistry(pair).resolve(path, choice));
+  }
+
+  /// Discards the base. The next pass forms the union of both sides and deletes nothing.
+  public synchronized void reset() throws IOException {
+    state.clear();
+  }
+
+  /// Calls `onChange`, on any thread, whenever an endpoint may have changed.
+  public void watch(Runnable onChange) {
+    pair.local().watch(onChange);
+    pair.remote().watch(onChange);
+  }
+
+  /// Aborts the running pass and all later ones.
+  public void cancel() {
+    pair.workers().cancel();
+  }
+
+  private synchronized SyncReport run(Scan scan, Pass.Mode mode) throws IOException {
+    return pair.workers()
+        .cancellable(
+            () -> {
+              try {
+                return runPass(scan, mode);
+              } catch (Database.CorruptException e) {
+                listener.notice(
+                    "the sync state is damaged; combining both sides without deleting anything");
+                state.replaceDamaged();
+                return runPass(scan, mode);
+              }
+            });
+  }
+
+  private SyncReport runPass(Scan scan, Pass.Mode mode) throws IOException {
+    String roots = roots();
+    collectHints(Side.LOCAL);
+    collectHints(Side.REMOTE);
+    Map<String, String> stored = adopt(roots);
+    if (scan == Scan.FULL || stored.containsKey(UNFINISHED) || !stored.containsKey(SELECTION)) {
+      dirty.add("");
+    }
+    Arrays.stream(stored.getOrDefault(HINTS, "").split("\0", -1))
+        .filter(TreePath::isValid)
+        .forEach(dirty::add);
+    if (scan != Scan.CHANGES || !whole.isEmpty()) {
+      dirty.addAll(state.problems().keySet());
+    }
+    Pass pass =
+        new Pass(
+            pair,
+            listener,
+            mode,
+            () -> {
+              checkRoots(roots);
+              // Hints describe changes to the endpoints, but not those that this pass makes to the
+              // base.
+              store(stored, UNFINISHED, "");
+            });
+    Selection selection =
+        pass.select(
+            whole.contains(Side.REMOTE)
+                || TreePath.isWithinAny(pair.options().ignoreFile(), dirty));
+    if (!selection.fingerprint().equals(stored.get(SELECTION))) {
+      dirty.add("");
+    }
+    SyncReport report = pass.run(selection, dirty, whole);
+    Selection latest = Selection.read(pair, Side.LOCAL);
+    if (!latest.fingerprint().equals(selection.fingerprint())) {
+      report = pass.run(latest, Set.of(""), Set.of());
+    }
+    finish(stored, latest, report);
+    return report;
+  }
+
+  /// Discards a base that describes other roots, and returns the pair's properties.
+  private Map<String, String> adopt(String roots) throws IOException {
+    String known = state.properties(GROUP).get(ROOTS);
+    if (rolledBack || !roots.equals(known)) {
+      if (known != null) {
+        listener.notice(
+            "one side was replaced or restored; combining both sides without deleting anything");
+      }
+      state.update(
+          () -> {
+            state.clear();
+            state.setProperty(GROUP, ROOTS, roots);
+          });
+      rolledBack = false;
+    }
+    return state.properties(GROUP);
+  }
+
+  /// Stores the cursors together with what remains of their hints.
+  private void finish(Map<String, String> stored, Selection selection, SyncReport report)
+      throws IOException {
+    Set<String> hints = new TreeSet<>();
+    Map<Side, String> next = new EnumMap<>(cursors);
+    for (Side side : Side.values()) {
+      // If a cursor preceded this pass's changes, their rollback would later look like deletions.
+      if (stored.containsKey(UNFINISHED) && !pair.on(side).isHashing()) {
+        Endpoint.Hints later = pair.on(side).changes(cursors.getOrDefault(side, ""));
+        if (later.rolledBack()) {
+          rolledBack = true;
+          throw replaced();
+        }
+        hints.addAll(later.paths());
+        next.put(side, later.cursor());
+      }
+    }
+    state.update(
+        () -> {
+          state.setProblems(report.problems());
+          store(stored, SELECTION, selection.fingerprint());
+          store(stored, HINTS, String.join("\0", hints));
+          for (Map.Entry<Side, String> cursor : next.entrySet()) {
+            store(stored, cursor.getKey().name(), cursor.getValue());
+          }
+          if (areUsable(hints, 0)) {
+            state.removeProperty(GROUP, UNFINISHED);
+          }
+        });
+    cursors.putAll(next);
+    dirty.clear();
+    whole.clear();
+  }
+
+  private static boolean areUsable(Set<String> hints, int others) {
+    return others + hints.size() <= MAX_HINTS && hints.stream().allMatch(TreePath::isValid);
+  }
+
+  private static IOException replaced() {
+    return new IOException("one side was replaced or restored during the pass; run the sync again");
+  }
+
+  private void store(Map<String, String> stored, String name, String value) throws IOException {
+    if (!value.equals(stored.put(name, value))) {
+      state.setProperty(GROUP, name, value);
+    }
+  }
+
+  private void collectHints(Side side) throws IOException {
+    String cursor = cursors.get(side);
+    Endpoint.Hints hints =
+        pair.on(side)
+            .changes(
+                cursor != null ? cursor : state.properties(GROUP).getOrDefault(side.name(), ""));
+    cursors.put(side, hints.cursor());
+    rolledBack |= hints.rolledBack();
+    if (!areUsable(hints.paths(), dirty.size())) {
+      whole.add(side);
+    } else {
+      dirty.addAll(hints.paths());
+    }
+  }
+
+  private String roots() throws IOException {
+    return pair.local().identity() + "\n" + pair.remote().identity();
+  }
+
+  private void checkRoots(String expected) throws IOException {
+    if (!roots().equals(expected)) {
+      throw replaced();
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.skerry.sync.engine;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Runs the tasks of a pair concurrently and cancels them. Thread-safe.
+final class Workers {
+  private static final ExecutorService POOL =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "skerry-sync");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  private final boolean concurrent;
+  private final Set<Thread> running = new HashSet<>();
+  private volatile boolean cancelled;
+
+  interface Task<T, R> {
+    R run(T input) throws IOException;
+  }
+
+  interface Action<T> {
+    void run(T input) throws IOException;
+  }
+
+  interface Call<R> {
+    R run() throws IOException;
+  }
+
+  Workers(boolean concurrent) {
+    this.concurrent = concurrent;
+  }
+
+  synchronized void cancel() {
+    cancelled = true;
+    running.forEach(Thread::interrupt);
+  }
+
+  void checkCancelled() {
+    if (cancelled || Thread.currentThread().isInterrupted()) {
+      throw new CancellationException("the sync was cancelled");
+    }
+  }
+
+  /// Runs `call` on this thread, which [#cancel] may interrupt in the meantime.
+  <R> R cancellable(Call<R> call) throws IOException {
+    synchronized (this) {
+      checkCancelled();
+      running.add(Thread.currentThread());
+    }
+    try {
+      return call.run();
+    } catch (IOException e) {
+      checkCancelled();
+      throw e;
+    } finally {
+      synchronized (this) {
+        running.remove(Thread.currentThread());
+        if (cancelled) {
+          Thread.interrupted();
+        }
+      }
+    }
+  }
+
+  <T> void forEach(List<T> inputs, int threads, Action<T> action) throws IOException {
+    map(
+        inputs,
+        threads,
+        input -> {
+          action.run(input);
+          return true;
+        });
+  }
+
+  /// Returns the results in input order. After a failure, no further task starts, and the failure
+  /// is thrown once the running tasks have ended.
+  <T, R> List<R> map(List<T> inputs, int threads, Task<T, R> task) throws IOException {
+    List<Optional<R>> results =
+        new ArrayList<>(Collections.nCopies(inputs.size(), Optional.empty()));
+    AtomicInteger next = new AtomicInteger();
+    Call<Boolean> loop =
+        () -> {
+          try {
+            for (int i = next.getAndIncrement(); i < inputs.size(); i = next.getAndIncrement()) {
+              checkCancelled();
+              results.set(i, Optional.of(task.run(inputs.get(i))));
+            }
+            return true;
+          } finally {
+            next.set(inputs.size());
+          }
+        };
+    List<CompletableFuture<Boolean>> others = new ArrayList<>();
+    for (int i = 1; concurrent && i < Math.min(threads, inputs.size()); i++) {
+      others.add(start(loop));
+    }
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(others.toArray(CompletableFuture<?>[]::new));
+    Optional<Throwable> failure;
+    try {
+      loop.run();
+    } finally {
+      failure =
+          all.handle((done, thrown) -> Optional.ofNullable(thrown).map(Throwable::getCause)).join();
+    }
+    if (failure.isPresent()) {
+      rethrow(failure.get());
+    }
+    return results.stream().map(Optional::orElseThrow).toList();
+  }
+
+  private CompletableFuture<Boolean> start(Call<Boolean> loop) {
+    return CompletableFuture.supplyAsync(
+        () -> {
+          try {
+            return cancellable(loop);
+          } catch (IOException e) {
+            throw new CompletionException(e);
+          }
+        },
+        POOL);
+  }
+
+  private static void rethrow(Throwable failure) throws IOException {
+    if (failure instanceof IOException e) {
+      throw e;
+    }
+    if (failure instanceof Error e) {
+      throw e;
+    }
+    throw (RuntimeException) failure;
+  }
+}
