@@ -22,7 +22,7 @@ import java.util.TreeSet;
 ///
 /// Calls throw [OfflineException] if they need an endpoint that is unreachable, another
 /// `IOException` if a root or the state is unusable, and `CancellationException` after [#cancel].
-public final class SyncPair {
+public final class SyncPair implements SyncLoop.Target {
   private static final String GROUP = "pair";
   private static final String ROOTS = "roots";
   private static final String SELECTION = "selection";
@@ -69,6 +69,7 @@ public final class SyncPair {
   }
 
   /// Runs one pass. Failures of single paths are in the report.
+  @Override
   public SyncReport sync(Scan scan) throws IOException {
     return run(scan, Pass.Mode.NORMAL);
   }
@@ -118,6 +119,7 @@ public final class SyncPair {
   }
 
   /// Counts the unsent local changes, without contacting the remote side.
+  @Override
   public synchronized Backlog localBacklog() throws IOException {
     pair.local().identity();
     collectHints(Side.LOCAL);
@@ -142,6 +144,7 @@ public final class SyncPair {
   }
 
   /// Returns the unresolved conflicts, including copies made by other devices. Works offline.
+  @Override
   public synchronized List<Conflict> conflicts() throws IOException {
     return new ConflictRegistry(pair).list();
   }
@@ -160,12 +163,14 @@ public final class SyncPair {
   }
 
   /// Calls `onChange`, on any thread, whenever an endpoint may have changed.
+  @Override
   public void watch(Runnable onChange) {
     pair.local().watch(onChange);
     pair.remote().watch(onChange);
   }
 
   /// Aborts the running pass and all later ones.
+  @Override
   public void cancel() {
     pair.workers().cancel();
   }
