@@ -1,5 +1,6 @@
 package io.skerry.transfer.local;
 
+import io.skerry.transfer.linux.Libc;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;

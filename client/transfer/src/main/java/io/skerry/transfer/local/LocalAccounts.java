@@ -1,7 +1,8 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.local.Libc.cString;
+import static io.skerry.transfer.linux.Libc.cString;
 
+import io.skerry.transfer.linux.Libc;
 import io.skerry.transfer.store.Accounts;
 import java.util.Optional;
 

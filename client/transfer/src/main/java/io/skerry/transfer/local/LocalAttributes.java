@@ -1,12 +1,13 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.local.Libc.cString;
+import static io.skerry.transfer.linux.Libc.cString;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
+import io.skerry.transfer.linux.Libc;
 import io.skerry.transfer.store.Losses;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,11 +1,12 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.local.Libc.cString;
+import static io.skerry.transfer.linux.Libc.cString;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.spi.PosixAcl;
 import io.skerry.proto.types.FileType;
+import io.skerry.transfer.linux.Libc;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.FileId;

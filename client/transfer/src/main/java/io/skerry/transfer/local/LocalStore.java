@@ -1,8 +1,9 @@
 package io.skerry.transfer.local;
 
-import static io.skerry.transfer.local.Libc.cString;
+import static io.skerry.transfer.linux.Libc.cString;
 
 import io.skerry.proto.types.FileType;
+import io.skerry.transfer.linux.Libc;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;

@@ -1,0 +1,234 @@
+package io.skerry.sync.folder;
+
+import static io.skerry.sync.endpoint.TreePath.STATE_DIRECTORY;
+
+import com.sun.jna.Platform;
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Operation;
+import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.Sink;
+import io.skerry.sync.endpoint.Source;
+import io.skerry.sync.endpoint.StaleEntryException;
+import io.skerry.sync.endpoint.TreePath;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// A directory on a Linux file system. Thread-safe, but must not be closed during another call.
+///
+/// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
+/// that is written during or after its replacement returns to the folder as a conflict copy.
+public final class FolderEndpoint implements Endpoint {
+  private final Path root;
+  private final Consumer<String> notices;
+
+  /// Null if the endpoint is read-only and the root is missing.
+  private final @Nullable FolderTree tree;
+
+  /// Null if the endpoint is read-only.
+  private final @Nullable FolderWriter writer;
+
+  private volatile @Nullable FolderWatcher watcher;
+
+  private FolderEndpoint(
+      Path root,
+      @Nullable FolderTree tree,
+      @Nullable FolderWriter writer,
+      Consumer<String> notices) {
+    this.root = root.toAbsolutePath();
+    this.tree = tree;
+    this.writer = writer;
+    this.notices = notices;
+  }
+
+  /// Opens an existing directory, creates and locks its state directory, and recovers from a crash.
+  ///
+  /// @param device appears in the names of conflict copies
+  /// @param notices receives messages for the user, on any thread
+  /// @throws FolderBusyException if another endpoint has the folder open
+  /// @throws IOException if the folder is inside another synced folder, if its state directory
+  ///   belongs to another user, or if the superuser opens another user's folder
+  public static FolderEndpoint open(Path root, String device, Consumer<String> notices)
+      throws IOException {
+    FolderTree tree = openTree(root);
+    try {
+      return new FolderEndpoint(
+          root, tree, FolderWriter.open(root, tree, device, notices), notices);
+    } catch (IOException | RuntimeException e) {
+      tree.root().close();
+      throw e;
+    }
+  }
+
+  /// Opens a folder without creating or locking anything. All changes fail, and a missing root is
+  /// an empty tree.
+  public static FolderEndpoint openReadOnly(Path root) throws IOException {
+    return new FolderEndpoint(
+        root, Files.notExists(root) ? null : openTree(root), null, notice -> {});
+  }
+
+  private static FolderTree openTree(Path root) throws IOException {
+    if (!Platform.isLinux() || !Platform.is64Bit()) {
+      throw new IOException("folder synchronization requires 64-bit Linux");
+    }
+    Descriptor top = Descriptor.openRoot(root);
+    try {
+      for (Path above = root.toRealPath().getParent(); above != null; above = above.getParent()) {
+        if (Files.isDirectory(above.resolve(STATE_DIRECTORY))) {
+          throw new IOException(
+              root
+                  + ": is inside the synced folder "
+                  + above
+                  + "; synced folders cannot be nested");
+        }
+      }
+      return new FolderTree(top);
+    } catch (IOException e) {
+      top.close();
+      throw e;
+    }
+  }
+
+  /// Returns the private directory for the folder's state. The endpoint uses the names `lock`,
+  /// `staging`, `partial` and `kept` in it.
+  public Path stateDirectory() {
+    return root.resolve(STATE_DIRECTORY);
+  }
+
+  @Override
+  public String identity() throws IOException {
+    if (tree == null) {
+      return "missing";
+    }
+    try (Descriptor current = Descriptor.openRoot(root)) {
+      FileStatus status = current.status();
+      if (!status.isSameInode(tree.root().status())) {
+        throw new IOException(root + ": the folder was replaced or its disk was disconnected");
+      }
+      if (writer != null) {
+        FileStatus state = current.status(STATE_DIRECTORY);
+        if (!state.exists() || !state.isSameInode(writer.state().status())) {
+          throw new IOException(stateDirectory() + ": was removed or replaced");
+        }
+        writer.kept().recover();
+      }
+      return Long.toHexString(status.id());
+    }
+  }
+
+  @Override
+  public boolean isHashing() {
+    return true;
+  }
+
+  @Override
+  public Hints changes(String cursor) throws IOException {
+    if (writer != null) {
+      writer.kept().recover();
+      writer.kept().maintain();
+      writer.partials().expire();
+    }
+    FolderWatcher current = watcher;
+    return current == null ? new Hints(Set.of(""), "", false) : current.changes(cursor);
+  }
+
+  @Override
+  public synchronized void watch(Runnable onChange) {
+    if (watcher != null) {
+      watcher.close();
+    }
+    if (tree != null) {
+      FolderWatcher started = new FolderWatcher(tree, notices, onChange);
+      started.start();
+      watcher = started;
+    }
+  }
+
+  @Override
+  public Entry stat(String path) throws IOException {
+    return tree == null ? Entry.ABSENT : tree.stat(path);
+  }
+
+  @Override
+  public Map<String, Entry> list(String directory) throws IOException {
+    return tree == null && directory.isEmpty() ? Map.of() : tree(directory).list(directory);
+  }
+
+  @Override
+  public Source open(String path, Entry expected) throws IOException {
+    try (Descriptor parent = tree(path).openParent(path)) {
+      FileSource source = FileSource.open(parent, TreePath.name(path), expected);
+      try {
+        if (writer != null) {
+          writer.changed().add(source.file());
+          writer.changed().add(parent);
+        }
+        return source;
+      } catch (IOException e) {
+        source.close();
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public Sink create(String path, Entry expected, Attributes attributes, String tag)
+      throws IOException {
+    return writer().create(path, expected, attributes, tag);
+  }
+
+  @Override
+  public List<Outcome> apply(List<Operation> operations) {
+    try {
+      return writer().newBatch().apply(operations);
+    } catch (IOException e) {
+      return operations.stream().<Outcome>map(operation -> new Outcome.Failed(e)).toList();
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    if (writer != null) {
+      writer.changed().flush();
+    }
+  }
+
+  @Override
+  public void retain(String path, byte[] content) throws IOException {
+    writer().kept().retain(path, content);
+  }
+
+  private FolderTree tree(String path) throws StaleEntryException {
+    if (tree == null) {
+      throw new StaleEntryException(path);
+    }
+    return tree;
+  }
+
+  private FolderWriter writer() throws IOException {
+    if (writer == null) {
+      throw new IOException(root + ": is open for reading only");
+    }
+    return writer;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (watcher != null) {
+      watcher.close();
+    }
+    if (writer != null) {
+      writer.close();
+    }
+    if (tree != null) {
+      tree.root().close();
+    }
+  }
+}
