@@ -122,7 +122,13 @@
                   <patternset includes="com/sun/jna/linux-x86-64/*.so" />
                   <mapper type="flatten" />
                 </unzip>
+                <unzip dest="${project.build.directory}/native">
+                  <fileset dir="${cli.lib}" includes="sqlite-jdbc-*.jar" />
+                  <patternset includes="org/sqlite/native/Linux/x86_64/*.so" />
+                  <mapper type="flatten" />
+                </unzip>
                 <mkdir dir="${project.build.directory}/unsigned" />
+                <unsign jar="org.eclipse.jgit-${version.jgit}.jar" from="${cli.lib}" />
                 <unsign jar="${accp.jar}" from="${cli.lib}" />
                 <unsign jar="bcprov-jdk18on-${version.bouncycastle}.jar" />
                 <unsign jar="bcpkix-jdk18on-${version.bouncycastle}.jar" />

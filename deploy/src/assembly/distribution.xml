@@ -65,6 +65,7 @@
       <outputDirectory>lib/cli</outputDirectory>
       <excludes>
         <exclude>${accp.jar}</exclude>
+        <exclude>org.eclipse.jgit-*.jar</exclude>
       </excludes>
     </fileSet>
     <fileSet>
@@ -72,6 +73,7 @@
       <outputDirectory>lib/cli</outputDirectory>
       <includes>
         <include>${accp.jar}</include>
+        <include>org.eclipse.jgit-*.jar</include>
       </includes>
     </fileSet>
     <fileSet>

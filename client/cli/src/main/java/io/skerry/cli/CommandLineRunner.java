@@ -30,6 +30,7 @@ public final class CommandLineRunner {
     commandLine.setExpandAtFiles(false); // file names may start with @
     commandLine.setPosixClusteredShortOptionsAllowed(true);
     commandLine.setAllowOptionsAsOptionParameters(false);
+    commandLine.setExecutionStrategy(CommandLineRunner::execute);
     commandLine.setParameterExceptionHandler((failure, args) -> handleUsageError(failure));
     commandLine.setExecutionExceptionHandler((failure, command, result) -> handleFailure(failure));
     try {
@@ -44,6 +45,18 @@ public final class CommandLineRunner {
     } catch (CommandLine.PicocliException | Error e) {
       return handleFailure(e);
     }
+  }
+
+  /// Rejects what a subcommand would silently ignore, as in `sync --dry-run confirm`.
+  private static int execute(CommandLine.ParseResult root) {
+    CommandLine.ParseResult parent = root.subcommand();
+    if (parent != null
+        && parent.hasSubcommand()
+        && parent.matchedArgs().stream().anyMatch(argument -> !argument.inherited())) {
+      CommandLine child = parent.subcommand().commandSpec().commandLine();
+      throw new ParameterException(child, "arguments must follow '" + child.getCommandName() + "'");
+    }
+    return new CommandLine.RunLast().execute(root);
   }
 
   private int handleUsageError(ParameterException failure) {

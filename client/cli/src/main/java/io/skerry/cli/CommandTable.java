@@ -47,6 +47,7 @@ import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.snapshot.SnapshotCommand;
+import io.skerry.cli.sync.SyncCommand;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
@@ -108,7 +109,8 @@ final class CommandTable {
               List.of(
                   new Entry("put", PutCommand::new),
                   new Entry("get", GetCommand::new),
-                  new Entry("cp", CopyCommand::new))),
+                  new Entry("cp", CopyCommand::new),
+                  new Entry("sync", SyncCommand::new))),
           new Group(
               "Mount",
               List.of(

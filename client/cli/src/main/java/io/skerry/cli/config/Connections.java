@@ -32,8 +32,22 @@ public final class Connections {
 
   private final CommandContext context;
 
+  private final boolean allowStopped;
+
   public Connections(CommandContext context) {
+    this(context, false);
+  }
+
+  private Connections(CommandContext context, boolean allowStopped) {
     this.context = context;
+    this.allowStopped = allowStopped;
+  }
+
+  /// Returns a configuration without caches, because a sync must never act on stale metadata.
+  ///
+  /// @param continuous whether a stopped local cluster can be selected, to wait for it
+  public ClientConfig configForSync(RemotePath path, boolean continuous) {
+    return new Connections(context, continuous).config(path.cluster()).withoutCaches();
   }
 
   /// Connects to the cluster that these paths, the options and the environment select.
@@ -156,7 +170,14 @@ public final class Connections {
           foreign.get().dir()
               + ": this cluster belongs to another user; select a cluster with -C or SKERRY_DIR");
     }
-    return local.map(LocalClusterFile::profile).orElseGet(profiles::defaultProfile);
+    try {
+      return local.map(LocalClusterFile::profile).orElseGet(profiles::defaultProfile);
+    } catch (ConfigurationException e) {
+      return LocalClusterFile.of(context.processEnvironment())
+          .filter(_ -> allowStopped)
+          .orElseThrow(() -> e)
+          .profile();
+    }
   }
 
   /// An explicit directory never falls back to the default profile, which is another cluster.
@@ -164,7 +185,7 @@ public final class Connections {
     LocalClusterFile local =
         LocalClusterFile.of(context.processEnvironment())
             .orElseThrow(() -> CommandException.of("SKERRY_DIR: no cluster in " + directory));
-    if (!isRunning(local) && !isReachable(local.profile())) {
+    if (!allowStopped && !isRunning(local) && !isReachable(local.profile())) {
       throw CommandException.of(
           "the cluster in %s is not running; start it with: %s dev start"
               .formatted(directory, context.command()));

@@ -28,6 +28,11 @@ public final class Quantity {
         : String.format(Locale.ROOT, "%.0f%c", value, UNITS.charAt(unit));
   }
 
+  /// Formats a size for a sentence: 512 B, 1.5 KiB, 20 MiB.
+  public static String formatSize(long bytes) {
+    return bytes < 1024 ? bytes + " B" : formatBytes(bytes).replaceFirst("[A-Z]", " $0iB");
+  }
+
   /// Formats a size rounded up, as `ls -h`, `du -h` and `df -h` do: 1025 is 1.1K.
   public static String formatBytesRoundedUp(long bytes) {
     double unit = 1;

@@ -7,7 +7,7 @@ import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
 /// A transfer progress bar, shown only on a TTY.
-final class Progress implements AutoCloseable {
+public final class Progress implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final int UPDATE_MILLIS = 200;
 
@@ -17,7 +17,8 @@ final class Progress implements AutoCloseable {
     this.bar = bar;
   }
 
-  static Progress of(Terminal terminal, String task, boolean enabled) {
+  /// Starts a bar labeled `task`. It is thread-safe.
+  public static Progress of(Terminal terminal, String task, boolean enabled) {
     if (!enabled || !terminal.isInteractive()) {
       return new Progress(Optional.empty());
     }
@@ -47,6 +48,12 @@ final class Progress implements AutoCloseable {
   /// Records transferred bytes.
   void advance(long bytes) {
     bar.ifPresent(progressBar -> progressBar.stepBy(bytes));
+  }
+
+  /// Sets the position and the total, in bytes, and the text after the bar.
+  public void update(long bytes, long totalBytes, String text) {
+    bar.ifPresent(
+        progressBar -> progressBar.maxHint(totalBytes).stepTo(bytes).setExtraMessage(text));
   }
 
   @Override

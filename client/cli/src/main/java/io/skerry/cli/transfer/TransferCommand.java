@@ -1,7 +1,9 @@
 package io.skerry.cli.transfer;
 
 import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
@@ -109,8 +111,9 @@ abstract class TransferCommand extends Subcommand {
                 && !(terminal().isInteractive() || options.statistics || options.dryRun));
     TransferReport report = new TransferReport(terminal(), options, direction.verb);
     Transfer transfer = new Transfer(from.store(), to.store(), settings, report);
-    try (var _ = new CancelOnSignal(transfer, local, terminal());
+    try (CancelOnSignal signal = new CancelOnSignal();
         client) {
+      signal.onSignal(() -> cancel(transfer, local));
       try (local;
           transfer) {
         new OperandCopier(
@@ -130,5 +133,14 @@ abstract class TransferCommand extends Subcommand {
       terminal().flush();
     }
     return report.hasProblems() ? ExitCode.FAILED : ExitCode.DONE;
+  }
+
+  private void cancel(Transfer transfer, LocalStore local) {
+    transfer.cancel();
+    try {
+      local.close();
+    } catch (IOException e) {
+      terminal().error(FailureReason.describe(e));
+    }
   }
 }

@@ -153,8 +153,12 @@ final class TransferReport implements TransferListener {
       line.add(count(directories, "directory", "directories")).add(count(links, "link", "links"));
     }
     String rate =
-        " in " + Quantity.formatSeconds(seconds) + " (" + size((long) (bytes / seconds)) + "/s)";
-    line.add(size(bytes) + (options.dryRun ? "" : rate));
+        " in "
+            + Quantity.formatSeconds(seconds)
+            + " ("
+            + Quantity.formatSize((long) (bytes / seconds))
+            + "/s)";
+    line.add(Quantity.formatSize(bytes) + (options.dryRun ? "" : rate));
     if (skipped > 0) {
       line.add(skipped + " already present");
     }
@@ -183,10 +187,6 @@ final class TransferReport implements TransferListener {
 
   private static String count(long number, String singular, String plural) {
     return number + " " + (number == 1 ? singular : plural);
-  }
-
-  private static String size(long count) {
-    return count < 1024 ? count + " B" : Quantity.formatBytes(count).replaceFirst("[A-Z]", " $0iB");
   }
 
   private Object json(TransferStatistics statistics, double seconds) {

@@ -1,0 +1,175 @@
+package io.skerry.cli.sync;
+
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.Skerry;
+import io.skerry.sync.FolderSettings;
+import io.skerry.sync.FolderSync;
+import io.skerry.sync.endpoint.OfflineException;
+import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncLoop;
+import io.skerry.sync.engine.SyncPair;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.engine.SyncStatus;
+import java.io.Closeable;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// Keeps one folder synchronized, and serves the commands that other processes send to it.
+/// Thread-safe.
+final class ContinuousSync implements Closeable {
+  private static final String UNREACHABLE = "the cluster does not respond";
+
+  /// Observes the passes and the status. Calls come from any thread and must return quickly.
+  interface Listener extends SyncListener, SyncLoop.Observer {}
+
+  private final Listener listener;
+  private final FolderSync folder;
+  private final SyncLoop loop;
+  private final ConnectionMonitor monitor;
+  private volatile boolean passRunning;
+
+  /// Opens and locks the folder, also while offline.
+  ///
+  /// @param client configured by `Connections.configForSync`. The caller closes it and runs an
+  ///   `IdentityRenewer` for it.
+  /// @param every the interval between passes; empty to watch both sides
+  ContinuousSync(
+      Skerry client,
+      FolderSettings settings,
+      Set<FolderSync.Flag> flags,
+      Optional<Duration> every,
+      Listener listener)
+      throws IOException {
+    this.listener = listener;
+    Forwarder forwarder = new Forwarder();
+    folder = FolderSync.open(client, settings, flags, forwarder);
+    loop = new SyncLoop(new MonitoredFolder(), every, forwarder);
+    monitor =
+        new ConnectionMonitor(
+            client.files(),
+            settings.path(),
+            () -> every.isEmpty() || passRunning,
+            this::connectionChanged);
+  }
+
+  /// Runs passes on the calling thread until [#stop] or an interrupt. Call it once.
+  void run() {
+    Thread probes = Thread.ofPlatform().daemon().name("sync-monitor").start(monitor);
+    try (var _ = ControlChannel.listen(folder.settings().folder(), this::serve, listener::notice)) {
+      try {
+        loop.run();
+      } finally {
+        probes.interrupt();
+        folder.cancel(); // ends the commands in progress
+      }
+    }
+  }
+
+  private int serve(FolderRequest request, Terminal terminal) throws IOException {
+    try {
+      return request.execute(folder, terminal);
+    } finally {
+      if (request.action() != FolderRequest.Action.CONFLICTS) {
+        loop.wake();
+      }
+    }
+  }
+
+  /// Makes [#run] return, without waiting for it.
+  void stop() {
+    loop.stop();
+  }
+
+  SyncStatus status() {
+    SyncStatus status = loop.status();
+    return monitor.isOffline() ? status.withState(SyncStatus.State.OFFLINE, UNREACHABLE) : status;
+  }
+
+  private synchronized void publish() {
+    listener.status(status());
+  }
+
+  private void connectionChanged() {
+    publish();
+    loop.wake();
+  }
+
+  /// Releases the folder. Call it after [#run] has returned.
+  @Override
+  public void close() throws IOException {
+    folder.close();
+  }
+
+  /// Skips passes that would only wait for a timeout, during which they would block commands.
+  private final class MonitoredFolder implements SyncLoop.Target {
+    @Override
+    public SyncReport sync(SyncPair.Scan scan) throws IOException {
+      if (monitor.isOffline()) {
+        throw new OfflineException(UNREACHABLE, null);
+      }
+      passRunning = true;
+      try {
+        return folder.sync(scan);
+      } finally {
+        passRunning = false;
+      }
+    }
+
+    @Override
+    public SyncPair.Backlog localBacklog() throws IOException {
+      return folder.localBacklog();
+    }
+
+    @Override
+    public List<Conflict> conflicts() throws IOException {
+      return folder.conflicts();
+    }
+
+    @Override
+    public void watch(Runnable onChange) {
+      folder.watch(onChange);
+    }
+
+    @Override
+    public void cancel() {
+      folder.cancel();
+    }
+  }
+
+  private final class Forwarder implements Listener {
+    @Override
+    public void changed(Change change) {
+      listener.changed(change);
+    }
+
+    @Override
+    public void conflict(Conflict conflict) {
+      listener.conflict(conflict);
+    }
+
+    @Override
+    public void notice(String message) {
+      listener.notice(message);
+    }
+
+    @Override
+    public void progress(long entries, long totalEntries, long bytes, long totalBytes) {
+      loop.progress(entries, totalEntries, bytes, totalBytes);
+      listener.progress(entries, totalEntries, bytes, totalBytes);
+    }
+
+    @Override
+    public void passed(SyncReport report) {
+      listener.passed(report);
+    }
+
+    @Override
+    public void status(SyncStatus status) {
+      publish();
+    }
+  }
+}

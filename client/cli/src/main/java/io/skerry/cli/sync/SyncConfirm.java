@@ -1,0 +1,32 @@
+package io.skerry.cli.sync;
+
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Decides on a mass deletion.
+@Command(
+    name = "confirm",
+    header = "Carry out or undo a mass deletion that awaits confirmation.",
+    description = {"", "Runs one pass with the settings of the last run."},
+    footer = {
+      "  skerry sync confirm notes                delete the files on the other side too",
+      "  skerry sync confirm --restore notes      get them back"
+    })
+public final class SyncConfirm extends FolderSubcommand {
+  @Option(names = "--restore", description = "Copy the files back instead of deleting them.")
+  private boolean restore;
+
+  @Option(names = "--json", description = "Print the summary as a JSON object.")
+  private boolean json;
+
+  @Parameters(index = "0", arity = "0..1", paramLabel = "DIR", description = DIRECTORY_HELP)
+  private String directory = ".";
+
+  @Override
+  public Integer call() throws IOException {
+    var action = restore ? FolderRequest.Action.RESTORE : FolderRequest.Action.CONFIRM;
+    return execute(find(directory), new FolderRequest(action, "", json));
+  }
+}

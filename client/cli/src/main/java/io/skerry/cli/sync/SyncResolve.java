@@ -1,0 +1,49 @@
+package io.skerry.cli.sync;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.sync.FolderSettings;
+import io.skerry.sync.engine.Conflict;
+import java.io.IOException;
+import java.nio.file.Path;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Settles a conflict.
+@Command(
+    name = "resolve",
+    header = "Settle a conflict. Works offline.",
+    description = {
+      "",
+      "`skerry sync conflicts` shows which file holds which version. The next pass propagates the"
+          + " result. A discarded version remains in .skerry-sync/kept for up to 30 days."
+    },
+    footer = "  skerry sync resolve notes/plan.md --keep local")
+public final class SyncResolve extends FolderSubcommand {
+  @Option(
+      names = "--keep",
+      required = true,
+      paramLabel = "local|remote|both",
+      description = "The version to keep. With both, the copy gets an ordinary name.")
+  private String keep = "";
+
+  @Parameters(paramLabel = "PATH", description = "The local file or its conflict copy.")
+  private String operand = "";
+
+  @Override
+  public Integer call() throws IOException {
+    FolderRequest.Action action =
+        switch (FolderOptions.choice("--keep", keep, Conflict.Choice.values())) {
+          case LOCAL -> FolderRequest.Action.KEEP_LOCAL;
+          case REMOTE -> FolderRequest.Action.KEEP_REMOTE;
+          case BOTH -> FolderRequest.Action.KEEP_BOTH;
+        };
+    Path path = context().normalizedPath(operand);
+    FolderSettings settings = enclosing(path).orElseThrow(() -> notSynchronized(path));
+    String relative = settings.folder().relativize(path).toString();
+    if (relative.isEmpty()) {
+      throw CommandException.usage(operand + ": name a file that skerry sync conflicts lists");
+    }
+    return execute(settings, new FolderRequest(action, relative, false));
+  }
+}

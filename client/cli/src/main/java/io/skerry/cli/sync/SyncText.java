@@ -1,0 +1,176 @@
+package io.skerry.cli.sync;
+
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.plan.Problem;
+import io.skerry.sync.plan.Side;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+
+/// Formats the events and results of a sync.
+final class SyncText {
+  private static final int MAX_LINES_PER_KIND = 20;
+
+  private SyncText() {}
+
+  static String count(long number, String noun) {
+    return number + " " + noun + (number == 1 ? "" : "s");
+  }
+
+  /// Returns whether a pass changed anything.
+  static boolean hasChanges(SyncReport report) {
+    return report.uploaded().changes() + report.downloaded().changes() + report.merged() > 0;
+  }
+
+  static String summary(SyncReport report) {
+    StringJoiner line = new StringJoiner("; ").setEmptyValue("up to date");
+    add(line, report.uploaded().changes(), "up: " + totals(report.uploaded()));
+    add(line, report.downloaded().changes(), "down: " + totals(report.downloaded()));
+    add(line, report.merged(), report.merged() + " merged");
+    add(line, report.conflicts(), count(report.conflicts(), "conflict"));
+    int left = report.problems().size();
+    add(line, left, count(left, "path") + " not synchronized");
+    return line.toString();
+  }
+
+  private static String totals(SyncReport.Totals totals) {
+    StringJoiner line = new StringJoiner(", ");
+    add(
+        line,
+        totals.files(),
+        count(totals.files(), "file") + " (" + Quantity.formatSize(totals.bytes()) + ")");
+    add(
+        line,
+        totals.directories(),
+        totals.directories() + (totals.directories() == 1 ? " directory" : " directories"));
+    add(line, totals.moved(), totals.moved() + " renamed");
+    add(line, totals.deleted(), totals.deleted() + " deleted");
+    add(line, totals.attributes(), count(totals.attributes(), "attribute change"));
+    return line.toString();
+  }
+
+  private static void add(StringJoiner line, long count, String text) {
+    if (count > 0) {
+      line.add(text);
+    }
+  }
+
+  static String change(SyncListener.Change change) {
+    return "%-4s %-10s %s%s%s"
+        .formatted(
+            direction(change),
+            FolderOptions.label(change.action()),
+            change.from().isEmpty() ? "" : change.from() + " -> ",
+            change.path(),
+            change.type() == Entry.Type.DIRECTORY ? "/" : "");
+  }
+
+  private static String direction(SyncListener.Change change) {
+    return change.target() == Side.REMOTE ? "up" : "down";
+  }
+
+  static String conflict(Conflict conflict) {
+    String version = conflict.copyIsLocal() ? "local" : "remote";
+    return "conflict: "
+        + conflict.path()
+        + conflict
+            .copy()
+            .map(copy -> "; the " + version + " version is kept as " + copy)
+            .orElse("");
+  }
+
+  static String describe(Problem problem) {
+    return (problem.path().isEmpty() ? "." : problem.path()) + ": " + problem.message();
+  }
+
+  /// Returns a bounded number of lines that say what is wrong and what to do.
+  static List<String> problems(List<Problem> problems, Path folder) {
+    List<String> lines = new ArrayList<>();
+    for (Problem.Kind kind : Problem.Kind.values()) {
+      List<Problem> group = problems.stream().filter(it -> it.kind() == kind).toList();
+      boolean collective = kind == Problem.Kind.DELETION || kind == Problem.Kind.OTHER_DIRECTION;
+      group.stream()
+          .limit(collective ? 1 : MAX_LINES_PER_KIND)
+          .forEach(it -> lines.add(advice(it, group.size(), folder)));
+      if (!collective && group.size() > MAX_LINES_PER_KIND) {
+        lines.add(
+            "and "
+                + (group.size() - MAX_LINES_PER_KIND)
+                + " more; skerry sync --json lists them all");
+      }
+    }
+    return lines;
+  }
+
+  private static String advice(Problem problem, int total, Path folder) {
+    String paths = problem.path() + (total > 1 ? " and " + (total - 1) + " more" : "");
+    return switch (problem.kind()) {
+      case ERROR -> describe(problem);
+      case BUSY -> describe(problem) + "; the next pass tries again";
+      case CONFLICT ->
+          "%s; run: skerry sync resolve %s --keep local|remote|both"
+              .formatted(describe(problem), quote(folder.resolve(problem.path())));
+      case DELETION ->
+          "%s: %s; run: skerry sync confirm %s (--restore gets the files back)"
+              .formatted(paths, problem.message(), quote(folder));
+      case OTHER_DIRECTION ->
+          paths + ": changed on the receiving side; left alone because of --direction";
+    };
+  }
+
+  private static String quote(Path path) {
+    String text = path.toString();
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  static Map<String, Object> json(SyncReport report) {
+    return Json.object(
+        "event", "pass",
+        "complete", report.isComplete(),
+        "bytesUploaded", report.uploaded().bytes(),
+        "bytesDownloaded", report.downloaded().bytes(),
+        "conflicts", report.conflicts(),
+        "merged", report.merged(),
+        "uploaded", json(report.uploaded()),
+        "downloaded", json(report.downloaded()),
+        "problems", report.problems().stream().map(SyncText::json).toList());
+  }
+
+  private static Map<String, Object> json(SyncReport.Totals totals) {
+    return Json.object(
+        "files", totals.files(),
+        "directories", totals.directories(),
+        "moved", totals.moved(),
+        "deleted", totals.deleted(),
+        "attributes", totals.attributes());
+  }
+
+  static Map<String, Object> json(Problem problem) {
+    return Json.object(
+        "path", problem.path(),
+        "kind", FolderOptions.label(problem.kind()),
+        "message", problem.message());
+  }
+
+  static Map<String, Object> json(Conflict conflict) {
+    return Json.object(
+        "path", conflict.path(), "copy", conflict.copy(), "copyIsLocal", conflict.copyIsLocal());
+  }
+
+  static Map<String, Object> json(SyncListener.Change change) {
+    return Json.object(
+        "direction", direction(change),
+        "action", FolderOptions.label(change.action()),
+        "type", FolderOptions.label(change.type()),
+        "path", change.path(),
+        "from", Optional.of(change.from()).filter(from -> !from.isEmpty()));
+  }
+}

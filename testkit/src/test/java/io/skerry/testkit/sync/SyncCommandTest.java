@@ -1,0 +1,306 @@
+package io.skerry.testkit.sync;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.cli.Main;
+import io.skerry.localcluster.proxy.Partitions;
+import io.skerry.testkit.cluster.FreePorts;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestJvm;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.net.HostPort;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// `skerry sync` and its commands for one folder.
+@ExtendWith(SharedCluster.class)
+class SyncCommandTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final String remote = "/demo/sync-" + UUID.randomUUID();
+  @TempDir Path home;
+  private CliRun cli;
+
+  @BeforeEach
+  void configure(LocalCluster cluster) throws IOException {
+    cli = CliRun.of(cluster, home, List.of("alice", "admin"));
+  }
+
+  /// Splits a command line at spaces and replaces `@` with this test's cluster path.
+  private String[] words(String line) {
+    return line.replace("@", remote).split(" ");
+  }
+
+  private String run(String line) {
+    return cli.succeed(words(line));
+  }
+
+  private CliRun.Result fails(int exitCode, String line, String message) {
+    CliRun.Result result = cli.run(List.of(words(line)));
+    assertEquals(exitCode, result.exitCode(), line + ": " + result);
+    assertContains(message, result.err() + result.out());
+    return result;
+  }
+
+  private static void assertContains(String part, String text) {
+    assertTrue(text.contains(part), text);
+  }
+
+  private void write(String path, String text) throws IOException {
+    Files.createDirectories(home.resolve(path).resolveSibling(".").normalize());
+    Files.writeString(home.resolve(path), text);
+  }
+
+  private String read(String path) throws IOException {
+    return Files.readString(home.resolve(path));
+  }
+
+  private boolean exists(String path) {
+    return Files.exists(home.resolve(path));
+  }
+
+  private Map<Path, FileTime> times(String folder) throws IOException {
+    Map<Path, FileTime> times = new TreeMap<>();
+    try (Stream<Path> paths = Files.walk(home.resolve(folder))) {
+      for (Path path : paths.toList()) {
+        times.put(path, Files.getLastModifiedTime(path));
+      }
+    }
+    return times;
+  }
+
+  @Test
+  void firstUseCreatesEitherSideWithoutWideningAccess() throws IOException {
+    write("a/d/f", "hello");
+    var ownerOnly = PosixFilePermissions.fromString("rwx------");
+    Files.setPosixFilePermissions(home.resolve("a"), ownerOnly);
+    assertContains(
+        "\"bytesUploaded\":5,\"bytesDownloaded\":0,\"conflicts\":0",
+        run("sync --json --bwlimit 1M a @"));
+    assertContains("down create     d/f", run("sync -v new/b @"));
+    assertEquals("hello", read("new/b/d/f"));
+    assertEquals(ownerOnly, Files.getPosixFilePermissions(home.resolve("new/b")));
+    assertEquals("up to date", run("sync a/ @/"));
+  }
+
+  @Test
+  void aFailedFirstUseLeavesNothingBehind() throws IOException {
+    write("a/f", "1");
+    fails(1, "sync typo/b @", "neither");
+    fails(1, "sync a /typo/x", "/typo");
+    fails(1, "sync --watch a /typo/x", "/typo");
+    fails(1, "sync --direction down a @", "No such file");
+    fails(1, "sync --direction up typo /demo", "No such file");
+    fails(1, "sync a/f @", "Not a directory");
+    fails(1, "sync conflicts a", "not in a synchronized folder");
+    fails(1, "ls @", "No such file");
+    assertFalse(exists("typo") || exists("a/.skerry-sync"));
+    run("sync a @");
+    fails(1, "sync a/x/y @", "nested");
+    assertFalse(exists("a/x"));
+  }
+
+  @Test
+  void rejectsInvalidArguments() {
+    fails(2, "sync a", "expected LOCAL_DIR");
+    fails(2, "sync a /", "expected /NAMESPACE");
+    fails(2, "sync a /demo/.snapshots/s", "snapshot");
+    fails(2, "sync --watch --dry-run a @", "only one");
+    fails(2, "sync --every 0s a @", "--every");
+    fails(2, "sync --only ../x a @", "inside the folder");
+    fails(2, "sync --conflict *.md=newest a @", "keep-both");
+    fails(2, "sync --direction left a @", "both, up, down");
+    fails(2, "sync --dry-run confirm", "must follow 'confirm'");
+  }
+
+  @Test
+  void aDryRunChangesNothing() throws IOException {
+    write("a/f", "1");
+    write("a/g", "2");
+    assertContains("up   create     f", run("sync --dry-run a @"));
+    fails(1, "ls @", "No such file");
+    assertFalse(exists("a/.skerry-sync"));
+    run("sync a @");
+    assertContains("down create     f", run("sync --dry-run b @"));
+    assertFalse(exists("b"));
+    run("rm @/f");
+    var before = times("a");
+    assertContains("down delete     f", run("sync --dry-run a @"));
+    assertContains("up   create     f", run("sync --dry-run --reset a @"));
+    assertEquals(before, times("a"));
+  }
+
+  @Test
+  void anotherOrVanishedTargetNeedsAReset() throws IOException {
+    write("a/f", "1");
+    run("sync a @/one");
+    fails(1, "sync a @/two", "--reset");
+    fails(1, "sync --reset a /typo/x", "/typo");
+    run("rm -r @/one");
+    fails(1, "sync a @/one", "no longer exists; restore it, or use --reset");
+    run("sync --reset a @/two");
+    assertEquals("1", run("cat @/two/f"));
+    String settings = "a/.skerry-sync/settings";
+    write(settings, read(settings).replace("clusterId=", "clusterId=x"));
+    fails(1, "sync a @/two", "another cluster");
+    write(settings, "corrupt");
+    run("rm @/two/f");
+    run("sync a @/two");
+    assertEquals("1", run("cat @/two/f"));
+  }
+
+  @Test
+  void verifyUsesTheLastSelection() throws IOException {
+    write("a/in/f", "1");
+    write("a/out/f", "2");
+    run("sync --only ./in/ a @");
+    assertEquals("in", run("ls @"));
+    assertContains(
+        "typo matches nothing", cli.run(List.of(words("sync --only in --only typo a @"))).err());
+    assertContains("0 differences", run("sync --as alice verify a/in"));
+    write("a/in/f", "3");
+    fails(1, "sync verify --json a @", "\"path\":\"in/f\"");
+    assertContains("1 path not synchronized", run("sync --direction down --only in a @"));
+    write("b/in/f", "1");
+    run("sync verify b @");
+    assertFalse(exists("b/.skerry-sync"));
+  }
+
+  @Test
+  void conflictsFollowTheirPatternsAndAreResolvedOffline() throws IOException {
+    String sync =
+        "sync --device pc --conflict *.md=merge --conflict d/=manual --conflict keep-both b @";
+    List<String> names = List.of("f", "f.md", "d/f.md");
+    for (String name : names) {
+      write("a/" + name, "1\n2\n3\n");
+    }
+    run("sync a @");
+    run(sync);
+    for (String name : names) {
+      write("a/" + name, "a\n2\n3\n");
+      write("b/" + name, "1\n2\nb\n");
+    }
+    run("sync a @");
+    fails(1, sync, "skerry sync resolve " + home.resolve("b/d/f.md"));
+    assertEquals("a\n2\nb\n", read("b/f.md"));
+    assertContains("f.conflict-pc-", run("sync conflicts -C unknown b/d"));
+    run("sync resolve -C unknown b/f --keep local");
+    run("sync resolve -C unknown b/d/f.md --keep remote");
+    fails(1, "sync resolve b/f.md --keep both", "sync conflicts");
+    run(sync);
+    assertEquals("1\n2\nb", run("cat @/f"));
+    assertEquals("a\n2\n3\n", read("b/d/f.md"));
+    assertEquals("[]", run("sync conflicts --json b"));
+  }
+
+  @Test
+  void aMassDeletionIsHeldRestoredAndConfirmed() throws IOException {
+    for (int i = 0; i < 30; i++) {
+      write("a/d/" + i, "file " + i);
+    }
+    run("sync a @");
+    run("sync b @");
+    for (String restore : List.of("sync confirm --restore a", "sync --restore-deleted a @")) {
+      Files.move(home.resolve("a/d"), Files.createTempDirectory(home, "away").resolve("d"));
+      assertEquals(1, fails(1, "sync a @", "skerry sync confirm").errorLines().size());
+      run(restore);
+      assertEquals("file 7", read("a/d/7"));
+    }
+    Files.move(home.resolve("a/d"), home.resolve("away"));
+    run("sync --confirm-deletions a @");
+    fails(1, "sync b @", "skerry sync confirm");
+    run("sync confirm b");
+    assertFalse(exists("b/d"));
+  }
+
+  @Test
+  void commandsReachARunningSyncInADeepFolder() throws Exception {
+    String deep = "x".repeat(120);
+    write("a/f", "first");
+    write(deep + "/f", "second");
+    run("sync a @");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    Thread sync =
+        Thread.ofPlatform()
+            .start(() -> cli.run(List.of(words("sync --json --every 1h " + deep + " @")), out));
+    try {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> out.toString(StandardCharsets.UTF_8).contains("\"conflicts\":1"));
+      fails(1, "sync " + deep + " @", deep);
+      assertEquals("up to date (dry run)", run("sync --dry-run " + deep + " @"));
+      assertContains("f.conflict-", run("sync conflicts " + deep));
+      fails(1, "sync resolve --keep local " + deep + "/g", "sync conflicts");
+      run("sync resolve --keep local " + deep + "/f");
+      await().atMost(TIMEOUT).untilAsserted(() -> assertEquals("second", run("cat @/f")));
+      run("sync confirm " + deep);
+      run("sync verify " + deep);
+    } finally {
+      sync.interrupt();
+      assertTrue(sync.join(TIMEOUT));
+    }
+    assertEquals("up to date", run("sync " + deep + " @"));
+  }
+
+  @Test
+  @Tag("e2e")
+  void aWatchStartsOfflineReconnectsAndStopsOnSigterm(LocalCluster cluster) throws Exception {
+    write("a/f", "offline");
+    try (FreePorts ports = new FreePorts(1)) {
+      int port = ports.next();
+      Process watch = start("sync --watch --timeout 600 -C 127.0.0.1:" + port + " a @");
+      try {
+        awaitText("log", "skerry: offline");
+        int server = HostPort.parse(cluster.metadataServers().getFirst()).port();
+        try (var _ = new Partitions().proxy("m1", port, server, Map::of)) {
+          awaitText("log", "up: 1 file");
+          assertContains("back online", read("log"));
+          run("cp @/f @/g");
+          awaitText("a/g", "offline");
+          write("a/f", "online");
+          await().atMost(TIMEOUT).until(() -> run("cat @/f"), "online"::equals);
+          watch.destroy();
+          assertTrue(watch.waitFor(TIMEOUT));
+        }
+      } finally {
+        watch.destroyForcibly();
+      }
+    }
+    assertFalse(exists("a/.skerry-sync/control"));
+    assertFalse(read("log").contains("internal error"), read("log"));
+  }
+
+  private Process start(String line) throws IOException {
+    List<String> command = TestJvm.client(Main.class, "-Duser.home=" + home, "-Xmx128m");
+    command.addAll(List.of(words(line)));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
+    builder.environment().put("HOME", home.toString());
+    return builder.redirectErrorStream(true).redirectOutput(home.resolve("log").toFile()).start();
+  }
+
+  private void awaitText(String path, String text) {
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(() -> assertContains(text, exists(path) ? read(path) : ""));
+  }
+}
