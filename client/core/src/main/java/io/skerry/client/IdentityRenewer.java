@@ -24,8 +24,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Renews the certificate file of a user or administrator once it is a week old, so that a device
 /// can be offline for 83 of the certificate's 90 days. All clients that use the file switch to the
@@ -37,8 +35,6 @@ import java.util.regex.Pattern;
 public final class IdentityRenewer implements AutoCloseable {
   private static final Duration RENEWAL_AGE = Duration.ofDays(7);
   private static final long CHECK_MINUTES = 10;
-  private static final Pattern CERTIFICATE =
-      Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
 
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
@@ -97,10 +93,7 @@ public final class IdentityRenewer implements AutoCloseable {
       if (Instant.now().isBefore(issued.plus(RENEWAL_AGE))) {
         return false;
       }
-      String renewed = request(config, files.read()).strip();
-      // Keep the rest of the file, which may contain the key.
-      String next = CERTIFICATE.matcher(text).replaceFirst(Matcher.quoteReplacement(renewed));
-      return replace(files.certificate().toRealPath(), text, next);
+      return replace(files.certificate().toRealPath(), text, request(config, files.read()));
     } catch (GeneralSecurityException e) {
       throw new IOException(files.certificate() + ": " + e.getMessage(), e);
     } catch (FileSystemException e) {

@@ -1,17 +1,20 @@
 package io.skerry.metadata.group;
 
+import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.Table;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Caches a snapshot of the local root group replica and reloads it when the applied index changes.
+/// Caches a snapshot of the local root group replica and reloads it when its rows may have changed.
 /// Also tracks when a quorum last confirmed the replica. Thread-safe.
 public final class RootGroupCache {
   /// Interval between quorum checks.
@@ -26,11 +29,34 @@ public final class RootGroupCache {
   private final InstantSource clock;
   private volatile @Nullable RootGroupSnapshot cached;
   private volatile long confirmedAtNanos;
+  private volatile IndexRange unchanged = new IndexRange(-1, -1);
+
+  /// Consecutive log indexes whose states differ only in sync job reports. Reports are frequent and
+  /// not part of a snapshot, so they must not cause a reload.
+  private record IndexRange(long first, long last) {
+    boolean contains(long index) {
+      return first <= index && index <= last;
+    }
+  }
 
   public RootGroupCache(GroupReplica root, InstantSource clock) {
     this.root = root;
     this.clock = clock;
     this.confirmedAtNanos = System.nanoTime();
+    root.onApplying(this::beforeApply);
+  }
+
+  private void beforeApply(long index, List<EncodedChange> changes) {
+    if (!changes.isEmpty()
+        && changes.stream().allMatch(change -> change.table() == Table.SYNC_JOB)) {
+      IndexRange range = unchanged;
+      unchanged = new IndexRange(range.last() == index - 1 ? range.first() : index - 1, index);
+    }
+  }
+
+  private boolean isValidAt(RootGroupSnapshot snapshot, long index) {
+    IndexRange range = unchanged;
+    return snapshot.index() == index || (range.contains(snapshot.index()) && range.contains(index));
   }
 
   /// Returns the locally applied state.
@@ -44,7 +70,7 @@ public final class RootGroupCache {
 
   /// Returns the cached snapshot if it matches the applied index. Does not read the store.
   public Optional<RootGroupSnapshot> currentIfCached() {
-    return Optional.ofNullable(cached).filter(snapshot -> snapshot.index() == root.appliedIndex());
+    return Optional.ofNullable(cached).filter(snapshot -> isValidAt(snapshot, root.appliedIndex()));
   }
 
   /// Returns the latest committed state, using a blocking linearizable read.
@@ -78,7 +104,7 @@ public final class RootGroupCache {
 
   private RootGroupSnapshot load(View view) {
     RootGroupSnapshot previous = cached;
-    if (previous != null && previous.index() == view.index()) {
+    if (previous != null && isValidAt(previous, view.index())) {
       return previous;
     }
     RootGroupSnapshot snapshot = new RootGroupSnapshot(view.index(), view);

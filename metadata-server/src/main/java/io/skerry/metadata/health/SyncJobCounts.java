@@ -27,6 +27,7 @@ public record SyncJobCounts(long total, long overdue) {
     return overdue == 0
         ? Optional.empty()
         : Optional.of(
-            "%d of %d sync job(s) overdue; see: skerry sync list --all".formatted(overdue, total));
+            "%d of %d sync job(s) overdue; see: skerry sync status --all"
+                .formatted(overdue, total));
   }
 }

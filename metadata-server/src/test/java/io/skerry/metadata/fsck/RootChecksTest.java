@@ -11,6 +11,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Change;
@@ -18,6 +19,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /// Tests that fsck detects the loss of referenced rows in the root group.
@@ -37,6 +39,13 @@ class RootChecksTest {
           new RetiredKey(1, 1, new byte[0]),
           new Namespace(2, "alone", 0, 0, 0, 2, POLICY, new byte[1], 1),
           MetadataGroup.withDefaults(2),
+          new SyncJob(
+              "alice",
+              "j",
+              new SyncJob.Status("n", "d", "/p", SyncJob.State.IDLE, 1, 0, 0, 0, 0, ""),
+              0,
+              0,
+              OptionalLong.empty()),
           new UserGroup("alice", 1000),
           new UserGroup("staff", 1001),
           new User("alice", 1000, 1000, List.of(1001)));
@@ -56,6 +65,7 @@ class RootChecksTest {
   @Test
   void danglingReferencesAreReported() {
     assertEquals(List.of(), subjectsWithout(User.key("nobody")));
+    assertEquals(List.of("sync job j"), subjectsWithout(User.key("alice")));
     assertEquals(List.of("placement group 2"), subjectsWithout(Node.key(2)));
     assertEquals(List.of("placement group 2"), subjectsWithout(PlacementGroup.key(1)));
     assertEquals(List.of("/alone"), subjectsWithout(MetadataGroup.key(2)));

@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -15,6 +16,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PauseJob;
+import io.skerry.metadata.command.identity.ReportSyncJob;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.SessionLeases;
@@ -27,6 +29,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
@@ -47,6 +50,7 @@ import java.time.InstantSource;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -112,6 +116,24 @@ final class SingleReplicaTest {
             return GroupReplica.start(settings(groupId, "skerry-test"), transport);
           });
       assertEquals(2, groups.all().size());
+    }
+  }
+
+  @Test
+  void syncJobReportsKeepTheRootSnapshotButHideNoOtherChange() throws Exception {
+    try (GroupReplica root = startLeader(settings(0, "skerry-test"))) {
+      RootGroupCache rows = new RootGroupCache(root, InstantSource.system());
+      var status = new SyncJob.Status("n", "d", "/p", SyncJob.State.IDLE, 1, 0, 0, 0, 0, "");
+      commit(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
+      var before = rows.readLinearizable();
+      commit(root, new ReportSyncJob(1, "admin", "a", status, OptionalLong.empty()));
+      commit(root, new ReportSyncJob(2, "admin", "a", status, OptionalLong.empty()));
+      assertSame(before, rows.readLinearizable());
+      assertSame(before, rows.currentIfCached().orElseThrow());
+
+      pause(root, Duration.ofHours(1));
+      commit(root, new ReportSyncJob(3, "admin", "a", status, OptionalLong.empty()));
+      assertTrue(rows.isPaused(Job.REPAIR));
     }
   }
 

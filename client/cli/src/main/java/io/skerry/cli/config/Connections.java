@@ -24,8 +24,8 @@ import java.util.Optional;
 
 /// Selects the cluster and identity for a command and opens the connection.
 public final class Connections {
-  /// How early to warn of certificate expiry. User certificates do not renew automatically, and no
-  /// join token can be created after the last administrator's has expired.
+  /// How early to warn of certificate expiry. Only sync and mount renew certificates, and no join
+  /// token can be created after the last administrator's has expired.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
   private static final int CONNECT_MILLIS = 2_000;

@@ -6,6 +6,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.fuse.Mount;
@@ -108,6 +109,7 @@ public final class MountCommand extends Subcommand {
             List.of(remote), mountOptions.metadataCacheBytes(), mountOptions.contentCacheBytes());
     RequiredFiles.checkNotHidden(local, RequiredFiles.of(context(), config));
     try (Skerry skerry = connections.connect(config);
+        IdentityRenewer _ = IdentityRenewer.start(config, this::logLine);
         Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine)) {
       logLine("mounted " + remote.path() + " on " + local);
       if (daemon) {

@@ -31,6 +31,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.rules.permission.Caller;
@@ -45,6 +46,7 @@ import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -250,6 +252,52 @@ class RootCommandsTest {
         root.get(User.key("carol")).orElseThrow());
     runOk(new SetUserGroups(ADMIN, "carol", List.of()));
     assertEquals(List.of(), root.get(User.key("carol")).orElseThrow().groups());
+  }
+
+  private static ReportSyncJob report(
+      long now, String user, String id, String name, OptionalLong age) {
+    var status = new SyncJob.Status(name, "pc", "/p", SyncJob.State.IDLE, 60_000, 0, 0, 0, 0, "");
+    return new ReportSyncJob(now, user, id, status, age);
+  }
+
+  @Test
+  void syncJobBecomesOverdueWithoutASuccess() {
+    runOk(report(1_000, "admin", "a", "n", OptionalLong.empty()));
+    runOk(report(9_000, "admin", "a", "n", OptionalLong.empty()));
+    assertOverdueFrom(1_000 + 420_000);
+    runOk(report(20_000, "admin", "a", "n", OptionalLong.of(5_000)));
+    runOk(report(30_000, "admin", "a", "n", OptionalLong.empty()));
+    assertOverdueFrom(15_000 + 420_000);
+    runOk(report(40_000, "admin", "a", "n", OptionalLong.of(Long.MAX_VALUE)));
+    assertOverdueFrom(420_000);
+  }
+
+  private void assertOverdueFrom(long millis) {
+    SyncJob job = root.get(SyncJob.key("admin", "a")).orElseThrow();
+    assertFalse(job.isOverdue(millis - 1));
+    assertTrue(job.isOverdue(millis));
+  }
+
+  @Test
+  void syncJobsAreValidatedLimitedAndRemovedOnRevocation() {
+    OptionalLong age = OptionalLong.of(0);
+    runOk(new CreateUser(ADMIN, "al", 0, List.of()));
+    runOk(new CreateUser(ADMIN, "alice", 0, List.of()));
+    for (String name :
+        List.of("", "a\nb", "\033[2J", "\233", Character.toString(0x202e), "x".repeat(256))) {
+      assertRejected(ErrorCode.INVALID_ARGUMENT, report(1, "al", "a", name, age));
+      assertRejected(ErrorCode.INVALID_ARGUMENT, report(1, "al", name, "n", age));
+    }
+    assertRejected(ErrorCode.INVALID_ARGUMENT, report(1, "al", "a", "n", OptionalLong.of(-1)));
+    runOk(report(1, "alice", "j0", "n", age));
+    for (int i = 0; i < ReportSyncJob.MAX_JOBS_PER_USER; i++) {
+      runOk(report(1, "al", "j" + i, "n", age));
+    }
+    assertRejected(ErrorCode.QUOTA_EXCEEDED, report(1, "al", "more", "n", age));
+    runOk(report(2, "al", "j0", "n", age));
+
+    runOk(new RevokeUser(3, ADMIN, "al"));
+    assertEquals(List.of("alice"), root.all(SyncJob.class).stream().map(SyncJob::user).toList());
   }
 
   private static CreateToken token(int hash, Role role, String name) {

@@ -41,7 +41,7 @@ public record PeerIdentity(String cluster, Role role, String name) {
   }
 
   /// Returns the access token for which the certificate was issued, if any.
-  static Optional<PresentedToken> token(X509Certificate certificate) {
+  public static Optional<PresentedToken> token(X509Certificate certificate) {
     return uris(certificate).stream()
         .map(uri -> List.of(uri.split("/", -1)))
         .filter(parts -> parts.size() >= 5 && parts.get(3).equals(TOKEN))

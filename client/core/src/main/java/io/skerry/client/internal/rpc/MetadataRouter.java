@@ -124,7 +124,7 @@ public final class MetadataRouter {
         onSuccess(call.scope(), server);
         return reply;
       } catch (StatusRuntimeException e) {
-        decision = RetryDecision.of(e);
+        decision = RetryDecision.of(e).explainingExpiry(channels.tls().chain().get(0));
         notDeduplicated = RetryDecision.isRejectedBeforeDeduplication(e);
         search.recordReason(server, RetryDecision.reason(e));
       }

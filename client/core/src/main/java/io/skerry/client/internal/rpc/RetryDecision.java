@@ -6,10 +6,13 @@ import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.security.PeerIdentity;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
@@ -45,6 +48,25 @@ public record RetryDecision(
   public static RetryDecision of(Throwable failure) {
     Optional<ErrorDetail> detail = ErrorTrailer.detail(failure);
     return detail.isPresent() ? ofDetail(detail.get()) : ofTransport(failure);
+  }
+
+  /// Attributes a failure to the user's certificate if it has expired. A server then closes the
+  /// connection, which looks like an outage. Servers and access tokens have other remedies.
+  RetryDecision explainingExpiry(X509Certificate certificate) {
+    Instant expiry = certificate.getNotAfter().toInstant();
+    if ((code != ErrorCode.UNAUTHENTICATED && code != ErrorCode.UNAVAILABLE)
+        || expiry.isAfter(Instant.now())
+        || PeerIdentity.token(certificate).isPresent()
+        || PeerIdentity.of(certificate).filter(it -> !it.role().isServer()).isEmpty()) {
+      return this;
+    }
+    String advice =
+        "your certificate expired at "
+            + expiry
+            + "; ask an administrator for a join token and run: skerry join";
+    Next limited = next == Next.GIVE_UP ? next : Next.OTHER_SERVER_ONCE;
+    return new RetryDecision(
+        limited, ErrorCode.UNAUTHENTICATED, advice, leader, mayHaveRun, servers);
   }
 
   /// Returns whether the request was rejected for its certificate or role before duplicate
