@@ -48,6 +48,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.snapshot.SnapshotCommand;
 import io.skerry.cli.sync.SyncCommand;
+import io.skerry.cli.sync.jobs.JobSubcommand;
 import io.skerry.cli.transfer.CopyCommand;
 import io.skerry.cli.transfer.GetCommand;
 import io.skerry.cli.transfer.PutCommand;
@@ -170,8 +171,13 @@ final class CommandTable {
     List<Entry> all = groups.stream().flatMap(group -> group.entries().stream()).toList();
     List<Entry> requested = all.stream().filter(entry -> entry.name().equals(name)).toList();
     for (Entry entry : requested.isEmpty() ? all : requested) {
-      root.addSubcommand(
-          entry.name(), new CommandLine(withContext(entry.constructor().get()), this::instantiate));
+      CommandLine command =
+          new CommandLine(withContext(entry.constructor().get()), this::instantiate);
+      if (entry.name().equals("sync")) {
+        // These depend on the package of their parent, which therefore cannot declare them.
+        JobSubcommand.all().forEach(command::addSubcommand);
+      }
+      root.addSubcommand(entry.name(), command);
     }
     return root;
   }

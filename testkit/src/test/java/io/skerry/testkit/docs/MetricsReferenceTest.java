@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.cli.sync.jobs.JobMetrics;
+import io.skerry.sync.engine.SyncStatus;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
@@ -40,6 +42,7 @@ final class MetricsReferenceTest {
       A standalone server has one status port per role. Counters reset when a server restarts.
       The `group` label is the number of a metadata (Raft) group. All servers also export
       Micrometer's standard `jvm_*`, `process_*` and `system_*` metrics.
+      The sync daemon exports metrics with `--metrics-port`; the `name` label is the job.
 
       The distribution has alerting rules in `prometheus/skerry-alerts.yml`.
       """;
@@ -63,24 +66,30 @@ final class MetricsReferenceTest {
       BY_ROLE.put("Storage node", scrape(cluster, "s1"));
       BY_ROLE.put("Worker", scrape(cluster, "w1"));
     }
+    JobMetrics.Sample job = new JobMetrics.Sample("notes", false, SyncStatus.INITIAL, 0, 0);
+    BY_ROLE.put("Sync daemon", parse(JobMetrics.format(List.of(job))));
   }
 
   private static List<Metric> scrape(LocalCluster cluster, String node) throws IOException {
     URI uri = URI.create("http://" + cluster.statusAddress(node) + "/metrics");
     try (InputStream in = uri.toURL().openStream()) {
-      return FAMILY
-          .matcher(new String(in.readAllBytes(), StandardCharsets.UTF_8))
-          .results()
-          .map(
-              it ->
-                  new Metric(
-                      it.group(2),
-                      it.group(3),
-                      findAll("\\w+(?==\")", it.group(4)),
-                      Objects.toString(it.group(1), "")))
-          .sorted(Comparator.comparing(Metric::name))
-          .toList();
+      return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
     }
+  }
+
+  private static List<Metric> parse(String text) {
+    return FAMILY
+        .matcher(text)
+        .results()
+        .map(
+            it ->
+                new Metric(
+                    it.group(2),
+                    it.group(3),
+                    findAll("\\w+(?==\")", it.group(4)),
+                    Objects.toString(it.group(1), "")))
+        .sorted(Comparator.comparing(Metric::name))
+        .toList();
   }
 
   private static List<String> findAll(String regex, String text) {

@@ -20,11 +20,11 @@ import java.util.Set;
 
 /// Keeps one folder synchronized, and serves the commands that other processes send to it.
 /// Thread-safe.
-final class ContinuousSync implements Closeable {
+public final class ContinuousSync implements Closeable {
   private static final String UNREACHABLE = "the cluster does not respond";
 
   /// Observes the passes and the status. Calls come from any thread and must return quickly.
-  interface Listener extends SyncListener, SyncLoop.Observer {}
+  public interface Listener extends SyncListener, SyncLoop.Observer {}
 
   private final Listener listener;
   private final FolderSync folder;
@@ -37,7 +37,7 @@ final class ContinuousSync implements Closeable {
   /// @param client configured by `Connections.configForSync`. The caller closes it and runs an
   ///   `IdentityRenewer` for it.
   /// @param every the interval between passes; empty to watch both sides
-  ContinuousSync(
+  public ContinuousSync(
       Skerry client,
       FolderSettings settings,
       Set<FolderSync.Flag> flags,
@@ -57,7 +57,7 @@ final class ContinuousSync implements Closeable {
   }
 
   /// Runs passes on the calling thread until [#stop] or an interrupt. Call it once.
-  void run() {
+  public void run() {
     Thread probes = Thread.ofPlatform().daemon().name("sync-monitor").start(monitor);
     try (var _ = ControlChannel.listen(folder.settings().folder(), this::serve, listener::notice)) {
       try {
@@ -80,7 +80,7 @@ final class ContinuousSync implements Closeable {
   }
 
   /// Makes [#run] return, without waiting for it.
-  void stop() {
+  public void stop() {
     loop.stop();
   }
 

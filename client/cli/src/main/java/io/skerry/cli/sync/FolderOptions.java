@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /// The options that `sync` and `sync add` share.
-final class FolderOptions {
+public final class FolderOptions {
   @Option(
       names = "--every",
       paramLabel = "INTERVAL",
@@ -65,7 +65,7 @@ final class FolderOptions {
   }
 
   /// @throws CommandException if the interval is invalid
-  Optional<Duration> every() {
+  public Optional<Duration> every() {
     Optional<Duration> interval = every.map(Quantity::parseDuration);
     if (interval.isPresent() && !interval.get().isPositive()) {
       throw CommandException.usage("--every must be at least 1s");
@@ -75,7 +75,7 @@ final class FolderOptions {
 
   /// @param folder from `CommandContext.normalizedPath`
   /// @throws CommandException if an option is invalid
-  FolderSettings settings(Path folder, RemotePath remote) throws IOException {
+  public FolderSettings settings(Path folder, RemotePath remote) throws IOException {
     Optional<String> lastDevice = FolderSync.lastSettings(folder).map(FolderSettings::device);
     try {
       return new FolderSettings(
@@ -100,7 +100,7 @@ final class FolderOptions {
   }
 
   /// Returns the spelling of a constant in options and output.
-  static String label(Enum<?> value) {
+  public static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 

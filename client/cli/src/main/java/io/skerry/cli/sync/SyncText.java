@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.StringJoiner;
 
 /// Formats the events and results of a sync.
-final class SyncText {
+public final class SyncText {
   private static final int MAX_LINES_PER_KIND = 20;
 
   private SyncText() {}
@@ -30,7 +30,7 @@ final class SyncText {
     return report.uploaded().changes() + report.downloaded().changes() + report.merged() > 0;
   }
 
-  static String summary(SyncReport report) {
+  public static String summary(SyncReport report) {
     StringJoiner line = new StringJoiner("; ").setEmptyValue("up to date");
     add(line, report.uploaded().changes(), "up: " + totals(report.uploaded()));
     add(line, report.downloaded().changes(), "down: " + totals(report.downloaded()));
@@ -63,7 +63,7 @@ final class SyncText {
     }
   }
 
-  static String change(SyncListener.Change change) {
+  public static String change(SyncListener.Change change) {
     return "%-4s %-10s %s%s%s"
         .formatted(
             direction(change),
@@ -77,7 +77,7 @@ final class SyncText {
     return change.target() == Side.REMOTE ? "up" : "down";
   }
 
-  static String conflict(Conflict conflict) {
+  public static String conflict(Conflict conflict) {
     String version = conflict.copyIsLocal() ? "local" : "remote";
     return "conflict: "
         + conflict.path()
@@ -92,7 +92,7 @@ final class SyncText {
   }
 
   /// Returns a bounded number of lines that say what is wrong and what to do.
-  static List<String> problems(List<Problem> problems, Path folder) {
+  public static List<String> problems(List<Problem> problems, Path folder) {
     List<String> lines = new ArrayList<>();
     for (Problem.Kind kind : Problem.Kind.values()) {
       List<Problem> group = problems.stream().filter(it -> it.kind() == kind).toList();

@@ -43,12 +43,7 @@ public final class StatusPort implements AutoCloseable {
   /// @throws StartRefusedException if the address cannot be bound
   public StatusPort(HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
       throws StartRefusedException {
-    try {
-      http = HttpServer.create(listen.socketAddress(), MAX_CONNECTIONS);
-    } catch (IOException e) {
-      throw new StartRefusedException(
-          "cannot listen on " + listen + " (statusListen): " + e.getMessage(), e);
-    }
+    http = bind(listen, "statusListen");
     JsonMapper json = new JsonMapper();
     route(
         "/health",
@@ -57,6 +52,29 @@ public final class StatusPort implements AutoCloseable {
           int code = "failed".equals(fields.get("status")) ? 503 : 200;
           respond(exchange, code, "application/json", json.writeValueAsString(fields) + "\n");
         });
+    start(metrics);
+  }
+
+  /// Serves only `/metrics`, which does not need Jackson on the class path.
+  ///
+  /// @param setting the name under which the user configures the address
+  /// @throws StartRefusedException if the address cannot be bound
+  public StatusPort(HostPort listen, String setting, Supplier<String> metrics)
+      throws StartRefusedException {
+    http = bind(listen, setting);
+    start(metrics);
+  }
+
+  private static HttpServer bind(HostPort listen, String setting) throws StartRefusedException {
+    try {
+      return HttpServer.create(listen.socketAddress(), MAX_CONNECTIONS);
+    } catch (IOException e) {
+      throw new StartRefusedException(
+          "cannot listen on " + listen + " (" + setting + "): " + e.getMessage(), e);
+    }
+  }
+
+  private void start(Supplier<String> metrics) {
     route(
         "/metrics",
         exchange ->

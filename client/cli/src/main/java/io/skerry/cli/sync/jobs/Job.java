@@ -1,0 +1,99 @@
+package io.skerry.cli.sync.jobs;
+
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.sync.FolderOptions;
+import io.skerry.sync.FolderSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+
+/// The definition of a managed job.
+///
+/// @param name unique on this machine; used in file names and metric labels
+/// @param id unique in the cluster
+/// @param every the interval between passes; empty to watch for changes
+record Job(
+    String name,
+    String id,
+    FolderSettings settings,
+    ClusterSelection selection,
+    Optional<Duration> every,
+    boolean paused) {
+  static boolean isValidName(String name) {
+    return name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}._-]{0,47}");
+  }
+
+  Job withPaused(boolean value) {
+    return new Job(name, id, settings, selection, every, value);
+  }
+
+  Properties toProperties() {
+    Properties values = settings.toProperties();
+    values.setProperty("id", id);
+    values.setProperty("paused", Boolean.toString(paused));
+    values.setProperty("source", selection.source().toString());
+    values.setProperty("identity", selection.identity());
+    selection.cluster().ifPresent(value -> values.setProperty("cluster", value));
+    selection.site().ifPresent(value -> values.setProperty("site", value));
+    selection.timeoutSeconds().ifPresent(value -> values.setProperty("timeout", value.toString()));
+    every.ifPresent(value -> values.setProperty("every", Long.toString(value.toSeconds())));
+    return values;
+  }
+
+  /// @throws IllegalArgumentException if a value is missing or invalid
+  static Job fromProperties(String name, Properties values) {
+    return new Job(
+        name,
+        required(values, "id"),
+        FolderSettings.fromProperties(values),
+        new ClusterSelection(
+            Path.of(required(values, "source")),
+            optional(values, "cluster"),
+            required(values, "identity"),
+            optional(values, "site"),
+            optional(values, "timeout").map(Integer::valueOf)),
+        optional(values, "every").map(Long::valueOf).map(Duration::ofSeconds),
+        Boolean.parseBoolean(required(values, "paused")));
+  }
+
+  private static Optional<String> optional(Properties values, String key) {
+    return Optional.ofNullable(values.getProperty(key));
+  }
+
+  private static String required(Properties values, String key) {
+    return optional(values, key)
+        .orElseThrow(() -> new IllegalArgumentException("missing setting '" + key + "'"));
+  }
+
+  Map<String, Object> json() {
+    return Json.object(
+        "name",
+        name,
+        "id",
+        id,
+        "folder",
+        settings.folder(),
+        "path",
+        settings.path(),
+        "cluster",
+        selection.cluster().orElseGet(selection.source()::toString),
+        "identity",
+        selection.identity(),
+        "device",
+        settings.device(),
+        "direction",
+        FolderOptions.label(settings.direction()),
+        "everySeconds",
+        every.map(Duration::toSeconds),
+        "only",
+        settings.subtrees(),
+        "conflictRules",
+        settings.conflictRules(),
+        "bytesPerSecond",
+        settings.bytesPerSecond(),
+        "paused",
+        paused);
+  }
+}

@@ -1,0 +1,135 @@
+package io.skerry.cli.sync.jobs;
+
+import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.client.IdentityRenewer;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.engine.SyncStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/// Maintains the cluster's record of one job. Each report has its own connection, so that it also
+/// works for a job that cannot start. Thread-safe.
+final class JobReporter {
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
+  private static final Duration INTERVAL = Duration.ofMinutes(2);
+  private static final long MAX_PAUSE_SECONDS = 30;
+
+  private final CommandContext context;
+  private final JobStore store;
+  private final Job job;
+  private final Semaphore changes = new Semaphore(0);
+  private List<String> lastWarnings = List.of();
+
+  JobReporter(CommandContext context, Job job) {
+    this.context = context;
+    this.job = job;
+    store = JobStore.of(context);
+  }
+
+  private Skerry connect() {
+    return Skerry.connect(job.selection().config(context).withCallTimeout(TIMEOUT));
+  }
+
+  /// Sends the current status, unless the job's definition has changed.
+  void report(Supplier<SyncStatus> status) throws IOException {
+    try (var _ = store.lockReport(job.name());
+        Skerry client = connect()) {
+      if (store.isCurrent(job)) {
+        client.cluster().syncJobs().report(convert(job, status.get()));
+      }
+    }
+  }
+
+  /// Removes the record, if there is one.
+  void remove() throws IOException {
+    try (var _ = store.lockReport(job.name());
+        Skerry client = connect()) {
+      client.cluster().syncJobs().remove(job.id());
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+    }
+  }
+
+  static SyncJobStatus convert(Job job, SyncStatus status) {
+    return new SyncJobStatus(
+        job.id(),
+        job.name(),
+        SyncJobStatus.printable(job.settings().device()),
+        SyncJobStatus.printable(job.settings().path()),
+        job.paused()
+            ? SyncJobStatus.State.PAUSED
+            : SyncJobStatus.State.valueOf(status.state().name()),
+        status
+            .lastSuccess()
+            .map(time -> Duration.between(time, Instant.now()))
+            .map(age -> age.isNegative() ? Duration.ZERO : age),
+        job.every().filter(every -> every.compareTo(INTERVAL) > 0).orElse(INTERVAL),
+        status.pendingFiles(),
+        status.pendingBytes(),
+        status.errors(),
+        status.conflicts(),
+        SyncJobStatus.printable(status.message()));
+  }
+
+  /// Makes [#run] report early, or notice that it is stopped.
+  void wake() {
+    changes.release();
+  }
+
+  /// Reports periodically and after [#wake], less promptly the more often that is called. Also
+  /// renews the certificate, which a paused or failed job must not let expire either.
+  ///
+  /// @param warnings receives each new failure, except an unreachable cluster
+  void run(Supplier<SyncStatus> status, CountDownLatch stopped, Consumer<String> warnings) {
+    long pause = 1;
+    try {
+      while (stopped.getCount() > 0) {
+        boolean failing =
+            status.get().state() != SyncStatus.State.OFFLINE && !contactCluster(status, warnings);
+        boolean _ = stopped.await(pause, TimeUnit.SECONDS);
+        boolean frequent = failing || changes.availablePermits() > 0;
+        pause = frequent ? Math.min(MAX_PAUSE_SECONDS, 2 * pause) : 1;
+        boolean _ = changes.tryAcquire(failing ? 0 : INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        changes.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private boolean contactCluster(Supplier<SyncStatus> status, Consumer<String> warnings) {
+    List<String> found = new ArrayList<>();
+    boolean reported = false;
+    try {
+      report(status);
+      reported = true;
+    } catch (IOException | RuntimeException e) {
+      if (e instanceof SkerryException failure && failure.errorCode() == ErrorCode.UNAVAILABLE) {
+        return false;
+      }
+      found.add("cannot report to the cluster: " + FailureReason.describe(e));
+    }
+    try {
+      IdentityRenewer.renewIfDue(job.selection().config(context));
+    } catch (IOException | RuntimeException e) {
+      found.add("cannot renew the certificate: " + FailureReason.describe(e));
+    }
+    found.stream().filter(warning -> !lastWarnings.contains(warning)).forEach(warnings);
+    lastWarnings = found;
+    return reported;
+  }
+}
