@@ -64,6 +64,11 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-sync</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-standalone</artifactId>
       <scope>test</scope>
     </dependency>

@@ -11,12 +11,15 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.cluster.ClusterEndpoint;
+import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -133,7 +136,9 @@ class WatchTest {
     try (Skerry alice = cluster.connect("alice");
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
       alice.files().createDirectory("/demo/busy", 0755);
-      try (ChangeFeed slow = alice.files().watch("/demo/busy")) {
+      try (var endpoint = new ClusterEndpoint(alice, "/demo/busy");
+          ChangeFeed slow = alice.files().watch("/demo/busy")) {
+        String syncCursor = endpoint.changes("").cursor();
         List<Future<?>> written = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {
           String home = "/demo/busy/w" + i;
@@ -158,6 +163,9 @@ class WatchTest {
                     errorCodeOf(() -> alice.files().watch("/demo", cursor))
                         == ErrorCode.CURSOR_EXPIRED);
         assertEquals(ErrorCode.CURSOR_EXPIRED, errorCodeOf(() -> slow.next(TIMEOUT)));
+        assertEquals(
+            new Endpoint.Hints(Set.of(""), endpoint.changes("").cursor(), false),
+            endpoint.changes(syncCursor));
       }
     }
   }
