@@ -213,6 +213,24 @@ public abstract class EndpointContract {
     }
   }
 
+  @Test
+  protected void sinkResumesOnlyTheSameContent() throws IOException {
+    byte[] bytes = Contents.of(4, 3 << 20);
+    for (String tag : List.of("first", "second")) {
+      try (Sink sink = endpoint.create("f", Entry.ABSENT, FILE, tag)) {
+        assertEquals(0, sink.position());
+        sink.write(bytes, 0, 2 << 20);
+      }
+    }
+    try (Sink sink = endpoint.create("f", Entry.ABSENT, FILE, "second")) {
+      int done = (int) sink.position();
+      assertTrue(done > 0);
+      sink.write(bytes, done, bytes.length - done);
+      sink.commit();
+    }
+    assertArrayEquals(bytes, read(endpoint, "f"));
+  }
+
   /// A name never appears before its content, and a concurrent creation or edit survives.
   @Test
   protected void sinkIsInvisibleAndConditionalUntilItsCommit() throws IOException {

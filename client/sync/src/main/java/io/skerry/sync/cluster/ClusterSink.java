@@ -16,11 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Writes a staged file, which becomes a new file or the content of an existing one.
 final class ClusterSink implements Sink {
   private static final int OTHERS_READ = 044;
+
+  /// On a slow link, the staged file's own checkpoints are minutes apart.
+  private static final long CHECKPOINT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+  private static final long MIN_CHECKPOINT_BYTES = 1 << 20;
 
   private final ClusterTree tree;
   private final String path;
@@ -28,6 +34,8 @@ final class ClusterSink implements Sink {
   private final Attributes attributes;
   private final StagedFile staged;
   private final Map<String, Basis> bases = new HashMap<>();
+  private long checkpointedAtNanos = System.nanoTime();
+  private long bytesSinceCheckpoint;
 
   /// @param restricted the runs, if only whole chunks may be shared
   private record Basis(FileStatus status, Optional<List<DataRun>> restricted) {}
@@ -56,6 +64,13 @@ final class ClusterSink implements Sink {
   public void write(byte[] bytes, int offset, int length) throws IOException {
     try {
       staged.write(bytes, offset, length);
+      bytesSinceCheckpoint += length;
+      if (bytesSinceCheckpoint >= MIN_CHECKPOINT_BYTES
+          && System.nanoTime() - checkpointedAtNanos >= CHECKPOINT_NANOS) {
+        staged.checkpoint();
+        bytesSinceCheckpoint = 0;
+        checkpointedAtNanos = System.nanoTime();
+      }
     } catch (SkerryException e) {
       throw tree.transferFailure(path, e);
     }
@@ -122,6 +137,7 @@ final class ClusterSink implements Sink {
 
   /// Like [#commit], without the request for the layout.
   Entry publish() throws IOException {
+    bytesSinceCheckpoint = 0;
     try {
       if (replaced.isPresent() && replaced.get().isRegular()) {
         return replace(replaced.get());
@@ -158,8 +174,10 @@ final class ClusterSink implements Sink {
 
   @Override
   public void close() throws IOException {
-    try {
-      staged.close();
+    try (staged) {
+      if (bytesSinceCheckpoint > 0 && !Thread.currentThread().isInterrupted()) {
+        staged.checkpoint();
+      }
     } catch (SkerryException e) {
       throw ClusterErrors.ofEntry(e);
     }

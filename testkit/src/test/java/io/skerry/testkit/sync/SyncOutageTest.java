@@ -1,0 +1,104 @@
+package io.skerry.testkit.sync;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.Skerry;
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.OfflineException;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.testkit.cluster.ClusterSpec;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.Contents;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// One client keeps synchronizing through the loss of storage nodes, the loss of the metadata
+/// service, and a restore from a backup.
+class SyncOutageTest {
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final String ROOT = "/demo/synced";
+  private static final List<String> STORAGE = List.of("s1", "s2", "s3");
+
+  @TempDir Path directory;
+
+  @Test
+  void outagesAndARestoreLoseNothing() throws Exception {
+    try (LocalCluster cluster =
+            LocalCluster.start(new ClusterSpec(3, 3, 1, "256m"), directory.resolve("cluster"));
+        Skerry admin = cluster.connect("admin");
+        Skerry alice =
+            Skerry.connect(cluster.config("alice", "").withCallTimeout(Duration.ofSeconds(3)))) {
+      admin.files().createDirectory(ROOT, 0777);
+      Contents.write(admin.files(), ROOT + "/stored", Contents.of(1, 100_000));
+      Contents.write(admin.files(), ROOT + "/inline", new byte[1]);
+      try (var folder = new SyncedFolder(directory.resolve("folder"), alice, ROOT)) {
+        STORAGE.forEach(cluster::kill);
+        SyncReport report =
+            await()
+                .atMost(TIMEOUT)
+                .ignoreException(OfflineException.class)
+                .until(() -> folder.attempt(SyncListener.NONE), _ -> true);
+        assertEquals(List.of("stored"), report.problems().stream().map(it -> it.path()).toList());
+        assertTrue(Files.exists(folder.file("inline")));
+        assertFalse(Files.exists(folder.file("stored")));
+        STORAGE.forEach(cluster::restart);
+
+        Files.writeString(folder.file("edited"), "old");
+        syncEventually(folder);
+        admin.cluster().backups().create(directory.resolve("backup"), TIMEOUT);
+        Files.writeString(folder.file("edited"), "newer");
+        Files.writeString(folder.file("added"), "added");
+        syncEventually(folder);
+        restore(cluster, folder);
+        syncEventually(folder);
+
+        Set<String> texts = new HashSet<>();
+        for (String name : folder.remote().list("").keySet()) {
+          assertArrayEquals(
+              Files.readAllBytes(folder.file(name)),
+              Contents.read(admin.files(), ROOT + "/" + name));
+          if (name.startsWith("edited") || name.equals("added")) {
+            texts.add(Files.readString(folder.file(name)));
+          }
+        }
+        assertEquals(Set.of("old", "newer", "added"), texts);
+      }
+    }
+  }
+
+  private void restore(LocalCluster cluster, SyncedFolder folder) throws Exception {
+    Endpoint remote = folder.remote();
+    String identity = remote.identity();
+    String cursor = remote.changes("").cursor();
+    Semaphore signals = new Semaphore(0);
+    remote.watch(signals::release);
+    assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "connected");
+    List.of("m1", "m2", "m3").forEach(cluster::kill);
+    assertThrows(OfflineException.class, folder::sync);
+    assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "disconnected");
+    cluster.restoreMetadata(directory.resolve("backup"));
+    assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "reconnected");
+    await()
+        .atMost(TIMEOUT)
+        .ignoreException(OfflineException.class)
+        .until(() -> remote.changes(cursor).rolledBack() && !remote.identity().equals(identity));
+  }
+
+  private static void syncEventually(SyncedFolder folder) {
+    await().atMost(TIMEOUT).ignoreException(OfflineException.class).untilAsserted(folder::sync);
+  }
+}

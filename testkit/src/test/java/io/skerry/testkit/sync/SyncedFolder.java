@@ -1,0 +1,60 @@
+package io.skerry.testkit.sync;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.client.Skerry;
+import io.skerry.sync.cluster.ClusterEndpoint;
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncOptions;
+import io.skerry.sync.engine.SyncPair;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.folder.FolderEndpoint;
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// A local folder that is paired with a cluster directory.
+final class SyncedFolder implements AutoCloseable {
+  private final Path root;
+  private final Endpoint local;
+  private final ClusterEndpoint remote;
+  private final SyncState state;
+
+  SyncedFolder(Path root, Skerry client, String path) throws IOException {
+    this.root = Files.createDirectories(root);
+    local = FolderEndpoint.open(root, "test", notice -> {});
+    remote = new ClusterEndpoint(client, path);
+
+    state = SyncState.inMemory();
+  }
+
+  Path file(String path) {
+    return root.resolve(path);
+  }
+
+  Endpoint remote() {
+    return remote;
+  }
+
+  SyncReport attempt(SyncListener listener) throws IOException {
+    return new SyncPair(local, remote, state, SyncOptions.defaults("test"), listener)
+        .sync(SyncPair.Scan.RETRY);
+  }
+
+  /// Runs a pass that must leave no problem.
+  SyncReport sync() throws IOException {
+    SyncReport report = attempt(SyncListener.NONE);
+    assertEquals(List.of(), report.problems());
+    return report;
+  }
+
+  @Override
+  public void close() throws IOException {
+    remote.close();
+    local.close();
+    state.close();
+  }
+}
