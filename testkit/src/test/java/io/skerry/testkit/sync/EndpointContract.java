@@ -116,7 +116,10 @@ public abstract class EndpointContract {
     assertStale(() -> endpoint.list("missing"));
 
     Attributes changed = new Attributes(0700, 1_000_000_000, "");
-    assertTrue(apply("file", new Operation.SetAttributes(changed)).matches(endpoint.stat("file")));
+    // An endpoint may withhold the stamp if the change could hide a concurrent write.
+    Entry reported = apply("file", new Operation.SetAttributes(changed));
+    Entry observed = endpoint.stat("file");
+    assertTrue(reported.matches(observed) || reported.matches(observed.withoutStamp()));
     assertEquals(changed, endpoint.stat("file").attributes());
     assertTrue(write("file", NEW).matches(endpoint.stat("file")));
   }
@@ -198,7 +201,7 @@ public abstract class EndpointContract {
     Outcome.Applied applied;
     try (Sink sink = endpoint.create("f", basis, FILE, "tag")) {
       sink.write(NEW, 0, NEW.length);
-      assertFalse(sink.reuse("missing", basis, 0, 1));
+      assertFalse(sink.reuse("f", basis.withoutStamp(), 0, 1));
       assertTrue(sink.reuse("f", basis, 5, 200_000));
       sink.skip(100);
       assertEquals(expected.length, sink.position());

@@ -38,13 +38,13 @@ class SyncOutageTest {
   @Test
   void outagesAndARestoreLoseNothing() throws Exception {
     try (LocalCluster cluster =
-            LocalCluster.start(new ClusterSpec(3, 3, 1, "256m"), directory.resolve("cluster"));
+            LocalCluster.start(new ClusterSpec(1, 3, 1, "256m"), directory.resolve("cluster"));
         Skerry admin = cluster.connect("admin");
         Skerry alice =
             Skerry.connect(cluster.config("alice", "").withCallTimeout(Duration.ofSeconds(3)))) {
       admin.files().createDirectory(ROOT, 0777);
       Contents.write(admin.files(), ROOT + "/stored", Contents.of(1, 100_000));
-      Contents.write(admin.files(), ROOT + "/inline", new byte[1]);
+      Contents.write(admin.files(), ROOT + "/empty", new byte[0]);
       try (var folder = new SyncedFolder(directory.resolve("folder"), alice, ROOT)) {
         STORAGE.forEach(cluster::kill);
         SyncReport report =
@@ -53,7 +53,7 @@ class SyncOutageTest {
                 .ignoreException(OfflineException.class)
                 .until(() -> folder.attempt(SyncListener.NONE), _ -> true);
         assertEquals(List.of("stored"), report.problems().stream().map(it -> it.path()).toList());
-        assertTrue(Files.exists(folder.file("inline")));
+        assertTrue(Files.exists(folder.file("empty")));
         assertFalse(Files.exists(folder.file("stored")));
         STORAGE.forEach(cluster::restart);
 
@@ -87,7 +87,7 @@ class SyncOutageTest {
     Semaphore signals = new Semaphore(0);
     remote.watch(signals::release);
     assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "connected");
-    List.of("m1", "m2", "m3").forEach(cluster::kill);
+    cluster.kill("m1");
     assertThrows(OfflineException.class, folder::sync);
     assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "disconnected");
     cluster.restoreMetadata(directory.resolve("backup"));
