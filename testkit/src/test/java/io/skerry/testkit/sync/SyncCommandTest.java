@@ -268,7 +268,7 @@ class SyncCommandTest {
     write("a/f", "offline");
     try (FreePorts ports = new FreePorts(1)) {
       int port = ports.next();
-      Process watch = start("sync --watch --timeout 600 -C 127.0.0.1:" + port + " a @");
+      Process watch = start("sync --watch --as alice --timeout 600 -C 127.0.0.1:" + port + " a @");
       try {
         awaitText("log", "skerry: offline");
         int server = HostPort.parse(cluster.metadataServers().getFirst()).port();
