@@ -42,8 +42,9 @@ public record FolderSettings(
     if (!path.startsWith("/") || !TreePath.isValid(path.substring(1))) {
       throw new IllegalArgumentException(path + ": expected /NAMESPACE/PATH, without . or ..");
     }
-    if (path.matches("(?s)/[^/]+/\\.snapshots(/.*)?") && direction != Direction.DOWN) {
-      throw new IllegalArgumentException(path + ": snapshots are read-only; use --direction down");
+    if (path.matches("(?s)/[^/]+/\\.snapshots(/.*)?")) {
+      throw new IllegalArgumentException(
+          path + ": a snapshot cannot be synchronized; copy it with skerry get -r");
     }
     if (device.isBlank()) {
       throw new IllegalArgumentException("the device name must not be empty");

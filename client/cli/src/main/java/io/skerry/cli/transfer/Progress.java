@@ -53,7 +53,7 @@ public final class Progress implements AutoCloseable {
   /// Sets the position and the total, in bytes, and the text after the bar.
   public void update(long bytes, long totalBytes, String text) {
     bar.ifPresent(
-        progressBar -> progressBar.maxHint(totalBytes).stepTo(bytes).setExtraMessage(text));
+        progressBar -> progressBar.maxHint(totalBytes).stepTo(bytes).setExtraMessage(" " + text));
   }
 
   @Override
