@@ -71,6 +71,8 @@ class DistributionTest {
         ./skerry ls /demo/cut # fails with "No such file"
         ./skerry quickstart >again && grep 'all equal' again && grep existing again
         cat again # prints "Permission denied"
+        grep plan.conflict-desktop again # prints "Meet on Friday"
+        ./skerry cat /demo/quickstart/notes/plan.txt # prints "Meet on Monday"
         ./skerry dev status # prints "(standalone)"
         ./skerry dev stop && wait $! # prints "stopped 1 server"
         ./skerry dev wipe && test ! -e .skerry/nodes

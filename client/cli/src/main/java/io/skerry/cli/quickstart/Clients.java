@@ -8,6 +8,7 @@ import io.skerry.cli.shell.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /// Runs commands as users of the local cluster. Each command opens its own connections and shares
@@ -19,10 +20,16 @@ record Clients(CommandContext context, Path dir, QuickstartCommand.Runner runner
   record Result(int exitCode, String output, String error) {
     /// Returns the last line of output of a command that must succeed.
     String orFail() {
+      List<String> lines = linesOrFail();
+      return lines.isEmpty() ? "" : lines.getLast();
+    }
+
+    /// Returns the output of a command that must succeed.
+    List<String> linesOrFail() {
       if (exitCode != ExitCode.DONE) {
         throw CommandException.of(error.isEmpty() ? "a command failed without a message" : error);
       }
-      return output.lines().reduce("", (first, second) -> second);
+      return output.lines().toList();
     }
   }
 

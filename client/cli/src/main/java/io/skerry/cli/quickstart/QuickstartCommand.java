@@ -20,14 +20,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /// A guided first run: starts a standalone server, stores a directory tree as one user, reads it
-/// back and compares it as another, and shows that permissions are enforced.
+/// back and compares it as another, and shows permissions, folder sync and file versions.
 @Command(
     name = "quickstart",
-    header = "Start a standalone server, store a directory tree, and read it back as another user.",
+    header = "Start a standalone server and demonstrate transfers, sync and versions.",
     description = "Uses the local cluster if there is one. Replaces /demo/quickstart.",
     footer = {"  skerry quickstart", "  skerry quickstart --dir /tmp/trial"})
 public final class QuickstartCommand extends Subcommand {
   private static final String TARGET = "/demo/quickstart";
+  private static final String SYNCED = TARGET + "/notes";
 
   /// Runs a command line in this process.
   public interface Runner {
@@ -66,15 +67,16 @@ public final class QuickstartCommand extends Subcommand {
       clients.run("alice", "rm", "-r", "-f", TARGET).orFail();
     }
     store(clients, tree);
-    Path copy = Files.createTempDirectory("skerry-quickstart");
+    Path scratch = Files.createTempDirectory("skerry-quickstart");
     try {
       step("Reading it back as user bob");
-      terminal().step("   " + clients.run("bob", "get", "-r", TARGET, copy.toString()).orFail());
-      compare(tree, copy.resolve("quickstart"));
+      terminal().step("   " + clients.run("bob", "get", "-r", TARGET, scratch.toString()).orFail());
+      compare(tree, scratch.resolve("quickstart"));
+      showPermissions(clients, tree);
+      showSync(new SyncDemo(clients, scratch, SYNCED), existing);
     } finally {
-      SampleTree.delete(copy);
+      SampleTree.delete(scratch);
     }
-    showPermissions(clients, tree);
     suggest(cluster);
     terminal()
         .step("\nquickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
@@ -119,6 +121,20 @@ public final class QuickstartCommand extends Subcommand {
     terminal().step("   refused: " + result.error());
   }
 
+  private void showSync(SyncDemo demo, boolean existingCluster) throws IOException {
+    step("Synchronizing two temporary folders, laptop and desktop, with " + SYNCED);
+    demo.propagateEdit();
+    step("Editing the file in both folders: the conflict keeps both edits");
+    demo.keepConflict();
+    step("Restoring the first version");
+    if (!demo.restoreVersion()) {
+      if (!existingCluster) {
+        throw CommandException.of("the first version was not kept");
+      }
+      terminal().step("   skipped: /demo keeps no versions (see: skerry namespace show demo)");
+    }
+  }
+
   private void suggest(LocalCluster cluster) {
     step("Running servers");
     new StatusText(cluster).print(terminal());
@@ -127,6 +143,7 @@ public final class QuickstartCommand extends Subcommand {
       printLine("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
     }
     suggest("ls -l " + TARGET, "list files as alice");
+    suggest("sync --help", "keep your own folders in sync");
     suggest("health", "check the cluster");
     if (cluster.layout().readOrFail().standalone()) {
       suggest("dev start --metadata 3 --storage 4 --sites 2", "grow into a replicated cluster");

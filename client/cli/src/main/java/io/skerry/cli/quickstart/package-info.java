@@ -1,4 +1,4 @@
-/// The `quickstart` command, which starts a local server and demonstrates an upload and download.
+/// The `quickstart` command, which starts a local server and demonstrates transfers and sync.
 @NullMarked
 package io.skerry.cli.quickstart;
 

@@ -1,0 +1,404 @@
+#!/usr/bin/env python3
+"""Synchronizes one folder to another with Skerry, Syncthing and Unison, and prints medians and ranges.
+
+Runs as root in a network namespace that has only a loopback interface. See README.md for what each section measures.
+"""
+import argparse
+import contextlib
+import copy
+import fcntl
+import http.client
+import json
+import os
+import random
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from pathlib import Path
+from xml.etree import ElementTree
+
+DEPLOY = Path(__file__).resolve().parent.parent
+SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", DEPLOY / "target/skerry"), "bin/skerry")
+WORK = Path(os.environ.get("PEERS_WORK", Path(tempfile.gettempdir(), "peers-data"))).resolve()
+LOCK = os.environ.get("PEERS_LOCK", Path(tempfile.gettempdir(), "bench.lock"))
+TIMEOUT = 900
+MIB = 1 << 20
+results = defaultdict(list)
+running = []
+
+
+def run(*command):
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
+    if result.returncode != 0:
+        sys.exit(f"failed: {' '.join(map(str, command))}\n{(result.stdout + result.stderr)[-2000:]}")
+    return result.stdout
+
+
+def log_of(name):
+    return WORK / f"logs/sync-{name}.log"
+
+
+@contextlib.contextmanager
+def spawn(name, *command):
+    with open(log_of(name), "w") as log:
+        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    running.append((name, process))
+    try:
+        yield process
+    finally:
+        running.remove((name, process))
+        process.kill()
+        process.wait()
+
+
+def wait_for(description, condition, interval=0.1):
+    deadline = time.monotonic() + TIMEOUT
+    while True:
+        with contextlib.suppress(FileNotFoundError, ConnectionError):
+            if condition():
+                return
+        for name, process in running:
+            if process.poll() is not None:
+                sys.exit(f"{name} has exited; see {log_of(name)}")
+        if time.monotonic() > deadline:
+            sys.exit(f"timed out waiting for {description}")
+        time.sleep(interval)
+
+
+def record(metric, system, value):
+    results[metric, system.name].append(value)
+    print(f"{time.strftime('%T')} {metric}: {system.name} {value:.3f}", file=sys.stderr)
+
+
+@contextlib.contextmanager
+def measure(metric, system, counter=time.monotonic):
+    before = counter()
+    yield
+    record(metric, system, counter() - before)
+
+
+def loopback_mib():
+    return int(Path("/proc/net/dev").read_text().split("lo:")[1].split()[0]) / MIB
+
+
+def cpu_seconds(process):
+    fields = Path(f"/proc/{process.pid}/stat").read_text().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def memory_mib(process, field):
+    return int(Path(f"/proc/{process.pid}/status").read_text().split(field + ":")[1].split()[0]) / 1024
+
+
+def sizes(root):
+    return {path.relative_to(root): path.stat().st_size for path in root.rglob("*") if path.is_file()}
+
+
+class Pair(contextlib.ExitStack):
+    """Two new folders, a and b, whose files are in data/. Leaving the context verifies and removes them."""
+
+    def __init__(self):
+        super().__init__()
+        self.home = Path(tempfile.mkdtemp(dir=scratch))
+        self.callback(shutil.rmtree, self.home)
+        self.a, self.b = self.folders = self.home / "a", self.home / "b"
+        self.watchers = []
+        for folder in self.folders:
+            folder.mkdir()
+
+    def __exit__(self, failure, *details):
+        try:
+            if not failure:
+                run("diff", "-rq", self.a / "data", self.b / "data")
+        finally:
+            super().__exit__(failure, *details)
+
+    def start(self):
+        """Starts any background processes and waits until they are idle."""
+
+    def propagate(self, files):
+        """Returns when b has the given files, a map from path to size."""
+        for path, size in files.items():
+            wait_for(path, lambda: (self.b / "data" / path).stat().st_size == size, 0.02)
+
+    def preload(self, tree):
+        """Starts with a tree in sync, by the fastest means."""
+        for folder in self.folders:
+            run("cp", "-a", tree, folder / "data")
+        self.start()
+
+
+class Skerry(Pair):
+    name = "skerry"
+
+    def command(self, folder):
+        return SKERRY, "sync", "--json", "--device", folder.name, folder, f"/demo/{self.home.name}"
+
+    def sync(self, folder=None):
+        return json.loads(run(*self.command(folder or self.a)))
+
+    def propagate(self, files):
+        for folder in self.folders:
+            self.sync(folder)
+
+    def preload(self, tree):
+        run("cp", "-a", tree, self.a / "data")
+        self.propagate({})
+
+    def watch(self):
+        for folder in self.folders:
+            name = f"skerry-{folder.name}"
+            self.watchers.append(self.enter_context(spawn(name, *self.command(folder), "--watch")))
+            wait_for(name, lambda: "bytesUploaded" in log_of(name).read_text())
+
+
+class WatchingSkerry(Skerry):
+    name = "skerry --watch"
+    start = Skerry.watch
+    propagate = Pair.propagate
+
+
+class Unison(Pair):
+    name = "unison"
+
+    def start(self):
+        self.enter_context(spawn("unison", "unison", "-socket", "23000", "-listen", "127.0.0.1"))
+        wait_for("unison", lambda: run("ss", "-Hltn", "sport = 23000"))
+        self.sync()
+
+    def sync(self):
+        run("unison", self.a, f"socket://127.0.0.1:23000/{self.b}", "-batch", "-silent", "-times", "-log=false")
+
+    def propagate(self, files):
+        self.sync()
+
+
+class Syncthing(Pair):
+    name = "syncthing"
+    OPTIONS = dict(globalAnnounceEnabled="false", localAnnounceEnabled="false", relaysEnabled="false",
+                   natEnabled="false", stunKeepaliveStartS="0", autoUpgradeIntervalH="0", urAccepted="-1",
+                   crashReportingEnabled="false", startBrowser="false", setLowPriority="false",
+                   reconnectionIntervalS="5")
+
+    def start(self):
+        homes = [self.home / f"config-{side}" for side in (0, 1)]
+        self.ids = []
+        for home in homes:
+            run("syncthing", "generate", "--home", home, "--no-default-folder", "--skip-port-probing")
+            self.ids.append(ElementTree.parse(home / "config.xml").find("device").get("id"))
+        for side, home in enumerate(homes):
+            self.configure(side, home / "config.xml")
+            # STMONITORED omits the supervising parent process.
+            command = "env", "STMONITORED=yes", "syncthing", "serve", "--home", home, "--no-upgrade", "--no-restart"
+            self.watchers.append(self.enter_context(spawn(f"syncthing-{side}", *command)))
+            wait_for("syncthing", lambda: self.request(side, "GET", "system/ping"))
+        for _ in range(3):  # it is also idle between two batches of index updates
+            time.sleep(0.5)
+            wait_for("syncthing to be idle", lambda: self.is_idle(0) and self.is_idle(1), 0.5)
+
+    def configure(self, side, file):
+        config = ElementTree.parse(file)
+        root = config.getroot()
+        for name, value in dict(self.OPTIONS, listenAddress=f"tcp://127.0.0.1:{22000 + side}").items():
+            root.find(f"options/{name}").text = value
+        root.find("gui/address").text = f"127.0.0.1:{8384 + side}"
+        root.find("gui/apikey").text = self.home.name
+        peer = copy.deepcopy(root.find("device"))
+        peer.set("id", self.ids[1 - side])
+        peer.find("address").text = f"tcp://127.0.0.1:{22001 - side}"
+        folder = copy.deepcopy(root.find("defaults/folder"))
+        folder.attrib.update(id="f", path=str(self.folders[side]), fsWatcherEnabled="true", fsWatcherDelayS="1")
+        ElementTree.SubElement(folder, "device", id=self.ids[1 - side])
+        root.extend([peer, folder])
+        config.write(file)
+
+    def request(self, side, method, path):
+        with contextlib.closing(http.client.HTTPConnection("127.0.0.1", 8384 + side, timeout=TIMEOUT)) as connection:
+            connection.request(method, "/rest/" + path, headers={"X-API-Key": self.home.name})
+            return json.loads(connection.getresponse().read() or "{}")
+
+    def is_idle(self, side):
+        peer = self.ids[1 - side]
+        status = self.request(side, "GET", "db/status?folder=f")
+        return (self.request(side, "GET", "system/connections")["connections"][peer]["connected"]
+                and status["state"] == "idle" and status["needTotalItems"] == 0
+                and self.request(side, "GET", f"db/completion?folder=f&device={peer}")["needItems"] == 0)
+
+    def propagate(self, files):
+        self.request(0, "POST", "db/scan?folder=f")  # avoids the watcher's delay
+        super().propagate(files)
+
+
+def selected(*systems):
+    return [system for system in systems if system.name.split()[0] in options.systems]
+
+
+def generate_tree(count):
+    tree = Path(tempfile.mkdtemp(dir=scratch))
+    for number in range(count):
+        directory = tree / f"d{number // 10_000}/d{number // 100}"
+        if number % 100 == 0:
+            directory.mkdir(parents=True)
+        (directory / f"f{number}").write_bytes(os.urandom(200))
+    return tree
+
+
+def measure_saves(pair, count):
+    for _ in range(options.saves):
+        time.sleep(random.uniform(0.5, 1.5))  # avoids locking to the phase of a timer
+        number, data = random.randrange(count), os.urandom(4096)
+        path = f"data/d{number // 10_000}/d{number // 100}/f{number}"
+        with measure(f"save to arrival, {count} files, s", pair):
+            (pair.a / path).write_bytes(data)
+            wait_for(path, lambda: (pair.b / path).read_bytes() == data, 0.005)
+
+
+def measure_idle(pair, count):
+    time.sleep(options.idle_seconds)
+    before = {process: cpu_seconds(process) for process in pair.watchers}
+    time.sleep(options.idle_seconds)
+    for process in pair.watchers:
+        percent = 100 * (cpu_seconds(process) - before[process]) / options.idle_seconds
+        record(f"watching {count} files, % of a core", pair, percent)
+        record(f"watching {count} files, RSS MiB", pair, memory_mib(process, "VmRSS"))
+        record(f"watching {count} files, peak RSS MiB", pair, memory_mib(process, "VmHWM"))
+
+
+def first():
+    tree = scratch / "real"
+    size = run(sys.executable, DEPLOY / "checks/real-files.py", str(options.files), tree).strip()
+    files = sizes(tree)
+    for _ in range(options.rounds):
+        for system in selected(Skerry, Syncthing, WatchingSkerry, Unison):
+            with system() as pair:
+                run("cp", "-a", tree, pair.home / "new")
+                pair.start()
+                os.sync()
+                with measure(f"first sync, {size}, s", pair):
+                    (pair.home / "new").rename(pair.a / "data")
+                    pair.propagate(files)
+
+
+def latency():
+    tree = generate_tree(100)
+    for system in selected(Skerry, Syncthing):
+        with system() as pair:
+            pair.preload(tree)
+            if system is Skerry:
+                pair.watch()
+            measure_saves(pair, 100)
+
+
+def insert(file, copy_path, offset):
+    with open(file, "rb") as source, open(copy_path, "wb") as target:
+        while source.tell() < offset:
+            target.write(source.read(min(MIB, offset - source.tell())))
+        target.write(os.urandom(1024))
+        shutil.copyfileobj(source, target)
+
+
+def delta():
+    tree, label = scratch / "delta", f"1 KiB into {options.size_mib} MiB"
+    tree.mkdir()
+    with open(tree / "file", "wb") as file:
+        for _ in range(options.size_mib):
+            file.write(os.urandom(MIB))
+    offsets = [int(options.size_mib * MIB * random.uniform(0.3, 0.7)) for _ in range(options.insertions)]
+    for system in selected(Skerry, Syncthing, Unison):
+        with system() as pair:
+            pair.preload(tree)
+            for offset in offsets:
+                insert(pair.a / "data/file", pair.home / "new", offset)
+                os.sync()
+                with measure(f"{label}, s", pair), measure(f"{label}, total MiB on loopback", pair, loopback_mib):
+                    (pair.home / "new").rename(pair.a / "data/file")
+                    if system is not Skerry:
+                        pair.propagate(sizes(pair.a / "data"))
+                        continue
+                    for folder, way, key in (pair.a, "up", "bytesUploaded"), (pair.b, "down", "bytesDownloaded"):
+                        with measure(f"{label}, {way}, MiB on loopback", pair, loopback_mib):
+                            record(f"{label}, {way}, MiB in the summary", pair, pair.sync(folder)[key] / MIB)
+
+
+def large():
+    count = options.large_files
+    tree = generate_tree(count)
+    for system in selected(Skerry, Unison, Syncthing):
+        with system() as pair:
+            pair.preload(tree)
+            os.sync()
+            if system is not Syncthing:
+                pair.sync()  # examines recently written files once more
+                for _ in range(options.rounds):
+                    with measure(f"pass over {count} unchanged files, s", pair):
+                        pair.sync()
+            if system is Skerry:
+                pair.watch()
+            if pair.watchers:
+                measure_saves(pair, count)
+                measure_idle(pair, count)
+
+
+SECTIONS = {section.__name__: section for section in (first, latency, delta, large)}
+
+
+def positive(text):
+    if int(text) < 1:
+        raise ValueError(text)
+    return int(text)
+
+
+def parse_options():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    for name, choices in ("sections", list(SECTIONS)), ("systems", ["skerry", "syncthing", "unison"]):
+        parser.add_argument("--" + name, nargs="+", choices=choices, default=choices, help=f"the {name} to run")
+    for name, default, meaning in [
+        ("files", 10_000, "real files in the first sync"),
+        ("large-files", 100_000, "files in the large tree"),
+        ("size-mib", 1024, "size of the file in the delta section"),
+        ("rounds", 3, "first syncs and passes over unchanged files"),
+        ("saves", 9, "saves per latency measurement"),
+        ("insertions", 1, "rounds of the delta section"),
+        ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
+    ]:
+        parser.add_argument("--" + name, type=positive, default=default, metavar="N", help=meaning)
+    parser.add_argument("--no-warm", action="store_true", help="skip skerry warm")
+    return parser.parse_args()
+
+
+def report():
+    print("| measurement | system | median | range | samples |\n|---|---|---|---|---|")
+    for (metric, system), values in sorted(results.items()):
+        print(f"| {metric} | {system} | {statistics.median(values):.2f} | {min(values):.2f} to {max(values):.2f} "
+              f"| {len(values)} |")
+
+
+options = parse_options()
+for program in ["unshare", "ip", "ss", *(SKERRY if name == "skerry" else name for name in options.systems)]:
+    if not shutil.which(program):
+        sys.exit(f"{program}: not found")
+if os.environ.get("PEERS_ISOLATED") != str(os.getpid()):
+    os.environ["PEERS_ISOLATED"] = str(os.getpid())
+    os.execvp("unshare", ["unshare", "--net", sys.executable, *sys.argv])
+run("ip", "link", "set", "lo", "up")
+signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+(WORK / "logs").mkdir(parents=True, exist_ok=True)
+with contextlib.ExitStack() as stack:
+    fcntl.flock(stack.enter_context(open(LOCK, "a")), fcntl.LOCK_EX)
+    scratch = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="sync-", dir=WORK)))
+    for variable in "SKERRY_CLUSTER", "SKERRY_AS", "SKERRY_CONFIG":
+        os.environ.pop(variable, None)
+    os.environ.update(SKERRY_DIR=str(scratch / "server"), UNISON=str(scratch / "unison"))
+    if "skerry" in options.systems:
+        if not options.no_warm:
+            run(SKERRY, "warm")
+        stack.enter_context(spawn("server", SKERRY, "server", "standalone", "--demo"))
+        wait_for("the server", lambda: "ready" in log_of("server").read_text())
+    stack.callback(report)
+    for section_name in dict.fromkeys(options.sections):
+        SECTIONS[section_name]()
