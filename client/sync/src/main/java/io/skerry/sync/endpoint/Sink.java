@@ -2,6 +2,7 @@ package io.skerry.sync.endpoint;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.util.Optional;
 
 /// A file that is written sequentially and is invisible until it is committed. Closing it earlier
 /// keeps the data for a resumed transfer. Not thread-safe.
@@ -20,6 +21,12 @@ public interface Sink extends Closeable {
   /// @param basis the version that `path` must have; a hashing endpoint also checks its digest
   /// @return false if nothing was appended and the caller must write the bytes
   boolean reuse(String path, Entry basis, long offset, long length) throws IOException;
+
+  /// Ends the content and, in a hashing endpoint, returns its digest. With it, the engine
+  /// recognizes a commit whose outcome was lost in a crash.
+  default Optional<Digest> finish() {
+    return Optional.empty();
+  }
 
   /// Gives the file its name, under the conditions of an [Operation].
   Outcome.Applied commit() throws IOException;

@@ -75,7 +75,10 @@ final class ConflictRegistry {
         all.stream()
             .filter(conflict -> conflict.copy().orElse(conflict.path()).equals(path))
             .toList();
-    if (found.isEmpty()) {
+    Conflict manual = new Conflict(path, Optional.empty(), false);
+    if (found.contains(manual)) {
+      found = List.of(manual); // A conflict copy can itself be contested.
+    } else if (found.isEmpty()) {
       found = all.stream().filter(conflict -> conflict.path().equals(path)).toList();
     }
     if (found.size() != 1) {

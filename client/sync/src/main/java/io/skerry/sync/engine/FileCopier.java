@@ -128,6 +128,7 @@ final class FileCopier {
         throw new IOException(
             "copied " + sink.position() + " of " + step.source().size() + " bytes");
       }
+      digest = sink.finish().orElse(digest);
       AgreedContent content = AgreedContent.NONE.with(side, layout);
       journal.begin(List.of(new Journal.Prepared(step, digest, content)));
       Outcome.Applied applied = sink.commit();

@@ -7,12 +7,15 @@ import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.plan.Entries;
 import io.skerry.sync.plan.Item;
+import io.skerry.sync.plan.Move;
 import io.skerry.sync.plan.Step;
 import io.skerry.sync.state.AgreedContent;
 import io.skerry.sync.state.Intent;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps the base consistent with changes that a crash or a lost response can interrupt. The order
@@ -39,13 +42,11 @@ final class Journal {
         () -> {
           for (Prepared change : changes) {
             Step step = change.step();
-            if (step.kind() != Step.Kind.ATTRIBUTES) {
-              Entry source =
-                  step.kind() == Step.Kind.DELETE
-                      ? Entry.ABSENT
-                      : step.source().withDigest(change.digest());
-              state.putIntent(new Intent(step.path(), step.target(), step.expected(), source));
-            }
+            Entry source =
+                step.kind() == Step.Kind.DELETE
+                    ? Entry.ABSENT
+                    : step.source().withDigest(change.digest());
+            state.putIntent(new Intent(step.path(), step.target(), step.expected(), source));
           }
         });
   }
@@ -76,6 +77,36 @@ final class Journal {
     }
   }
 
+  void beginMoves(List<Move> moves) throws IOException {
+    pair.flush();
+    state.update(
+        () -> {
+          for (Move move : moves) {
+            Item from = move.from();
+            state.putIntent(
+                new Intent(
+                    from.path(),
+                    move.target(),
+                    from.on(move.target()),
+                    Entry.ABSENT,
+                    move.to().path()));
+          }
+        });
+  }
+
+  /// Records the renames that succeeded. [#recover] examines the others.
+  void finishMoves(List<Move> done) throws IOException {
+    pair.flush();
+    state.update(
+        () -> {
+          for (Move move : done) {
+            state.removeIntent(move.from().path());
+            state.move(move.from().path(), move.to().path());
+          }
+        });
+    done.forEach(tracker::changed);
+  }
+
   private void advance(Prepared change, Outcome.Applied applied) throws IOException {
     Step step = change.step();
     state.removeIntent(step.path());
@@ -86,12 +117,7 @@ final class Journal {
       }
       return;
     }
-    Entry result = applied.entry();
-    if (!step.attributes().equals(step.agreedAttributes())) {
-      result =
-          result.withAttributes(step.agreedAttributes()); // The target's own change travels next.
-      tracker.revisit(step.path());
-    }
+    Entry result = withoutOwnChanges(step, applied.entry());
     Digest digest =
         change.digest() == null && result.isFile()
             ? applied.layout().fingerprint()
@@ -102,6 +128,15 @@ final class Journal {
         step.kind() == Step.Kind.COPY
             ? change.content().with(step.target(), applied.layout())
             : change.content());
+  }
+
+  /// Keeps the target's own attribute changes out of the base, so that they travel next.
+  private Entry withoutOwnChanges(Step step, Entry result) {
+    if (step.attributes().equals(step.agreedAttributes())) {
+      return result;
+    }
+    tracker.revisit(step.path());
+    return result.withAttributes(step.agreedAttributes());
   }
 
   /// Records that a step was rejected. Its target is hashed again, since it may differ from the
@@ -117,58 +152,99 @@ final class Journal {
     }
   }
 
-  /// Determines the outcome of each stored intent from its target. If that is impossible, the path
-  /// loses its base, so that neither side is overwritten or deleted.
+  /// Determines the outcome of each stored intent from its target. If the target has changed again,
+  /// the path loses its base, so that neither side is overwritten or deleted. If it is unreadable,
+  /// the intent remains and its paths are left alone.
   void recover(ContentReader reader) throws IOException {
     List<Intent> intents = state.intents();
-    if (intents.isEmpty()) {
-      return;
+    Map<String, Entry> unsettled = new HashMap<>();
+    if (!intents.isEmpty()) {
+      List<Entry> found =
+          pair.workers()
+              .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
+      pair.flush();
+      state.update(
+          () -> {
+            for (int i = 0; i < intents.size(); i++) {
+              Intent intent = intents.get(i);
+              if (found.get(i).type() != Entry.Type.UNKNOWN) {
+                settle(intent, found.get(i), reader);
+                continue;
+              }
+              unsettled.put(intent.path(), found.get(i));
+              if (intent.isMove()) {
+                unsettled.put(intent.movedTo(), found.get(i));
+              }
+            }
+          });
     }
-    List<Entry> found =
-        pair.workers().map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
-    pair.flush();
-    state.update(
-        () -> {
-          for (int i = 0; i < intents.size(); i++) {
-            settle(intents.get(i), found.get(i), reader);
-          }
-        });
+    tracker.setUnsettled(unsettled);
   }
 
+  /// Returns the entry that the change may have produced.
   private Entry inspect(Intent intent, ContentReader reader) throws IOException {
     try {
       Entry entry = pair.on(intent.target()).stat(intent.path());
-      boolean comparable = entry.size() == intent.source().size();
+      if (intent.isMove()) {
+        return isSameInode(entry, intent.expected())
+            ? Entry.ABSENT
+            : pair.on(intent.target()).stat(intent.movedTo());
+      }
+      boolean comparable = entry.size() == intent.source().size() && !changesOnlyAttributes(intent);
       return entry.isFile() && comparable && !entry.sameVersion(intent.expected())
           ? entry.withDigest(reader.hash(intent.target(), intent.path(), entry).digest())
           : entry;
     } catch (IOException e) {
-      return Entry.unknown(pair.describe(intent.path(), e));
+      return tracker.unreadable(intent.path(), e);
     }
   }
 
   private void settle(Intent intent, Entry found, ContentReader reader) throws IOException {
     String path = intent.path();
+    Entry expected = intent.expected();
     state.removeIntent(path);
-    if (found.sameVersion(intent.expected())) {
+    if (intent.isMove()) {
+      if (isSameInode(found, expected) && hasParentInBase(intent.movedTo())) {
+        state.move(path, intent.movedTo());
+      }
       return;
     }
-    String parent = TreePath.parent(path);
-    if (found.isPresent()
-        && found.sameContent(intent.source())
-        && (parent.isEmpty() || state.base(parent).local().isDirectory())) {
-      // Without its stamp, a source that is cheap to read is hashed again, which restores its
-      // layout.
-      Entry source =
-          found.isFile() && pair.on(intent.target().other()).isHashing()
-              ? intent.source().withoutStamp()
-              : intent.source();
-      Entries agreed = Entries.of(intent.target(), found, source);
-      Item item =
-          new Item(path, Entries.ABSENT, Entries.of(intent.target(), found, intent.source()));
-      state.put(path, agreed, reader.agreedContent(item));
-    } else {
+    Item item =
+        new Item(path, state.base(path), Entries.of(intent.target(), expected, intent.source()));
+    if (changesOnlyAttributes(intent)) {
+      Step step = new Step(Step.Kind.ATTRIBUTES, intent.target(), item);
+      if (found.attributes().equals(step.attributes())) {
+        complete(step, expected.withAttributes(found.attributes()), reader);
+      }
+    } else if (found.isPresent() && found.sameContent(intent.source())) {
+      complete(new Step(Step.Kind.COPY, intent.target(), item), found, reader);
+    } else if (!found.sameVersion(expected)) {
       state.remove(path);
     }
+  }
+
+  private void complete(Step step, Entry result, ContentReader reader) throws IOException {
+    // Without its stamp, a source that is cheap to read is hashed again, which restores its layout.
+    boolean rehash = result.isFile() && pair.on(step.target().other()).isHashing();
+    Entry source = rehash ? step.source().withoutStamp() : step.source();
+    if (hasParentInBase(step.path())) {
+      state.put(
+          step.path(),
+          Entries.of(step.target(), withoutOwnChanges(step, result), source),
+          reader.agreedContent(step.item().with(step.target(), result)));
+    }
+  }
+
+  private boolean hasParentInBase(String path) throws IOException {
+    String parent = TreePath.parent(path);
+    return parent.isEmpty() || state.base(parent).local().isDirectory();
+  }
+
+  private static boolean changesOnlyAttributes(Intent intent) {
+    return intent.source().sameContent(intent.expected());
+  }
+
+  private static boolean isSameInode(Entry found, Entry expected) {
+    return found.isPresent() && found.type() == expected.type() && found.id() == expected.id();
   }
 }

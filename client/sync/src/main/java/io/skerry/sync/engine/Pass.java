@@ -1,6 +1,7 @@
 package io.skerry.sync.engine;
 
 import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.plan.Item;
 import io.skerry.sync.plan.ItemTree;
 import io.skerry.sync.plan.Move;
@@ -161,16 +162,9 @@ final class Pass {
     ItemTree tree = scanned;
     for (int round = 0; round < MAX_MOVE_ROUNDS; round++) {
       List<Move> planned = MovePlanner.plan(tree, pair.options().direction(), rejectedMoves);
-      if (planned.isEmpty()) {
+      List<Move> moves = planned.isEmpty() ? breakCycles(selection, tree) : confirmed(planned);
+      if (planned.isEmpty() && moves.isEmpty()) {
         break;
-      }
-      List<Move> moves = new ArrayList<>();
-      for (Move move : planned) {
-        if (reader.confirms(move)) {
-          moves.add(move);
-        } else {
-          rejectedMoves.add(move.to().path());
-        }
       }
       if (mode == Mode.DRY_RUN) {
         moves.forEach(tracker::changed);
@@ -180,6 +174,7 @@ final class Pass {
         executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts);
         executor.move(moves).forEach(failed -> rejectedMoves.add(failed.to().path()));
         Set<String> scope = tracker.followUp();
+        moves.forEach(move -> scope.add(move.to().path()));
         tree.all().stream()
             .filter(item -> !item.current().equals(item.base()))
             .forEach(item -> scope.add(item.path()));
@@ -188,6 +183,34 @@ final class Pass {
       }
     }
     return tree;
+  }
+
+  private List<Move> confirmed(List<Move> planned) throws IOException {
+    List<Move> moves = new ArrayList<>();
+    for (Move move : planned) {
+      boolean settled =
+          tracker.unsettled().keySet().stream()
+              .noneMatch(path -> TreePath.isWithin(path, move.from().path()));
+      if (settled && reader.confirms(move)) {
+        moves.add(move);
+      } else {
+        rejectedMoves.add(move.to().path());
+      }
+    }
+    return moves;
+  }
+
+  private List<Move> breakCycles(Selection selection, ItemTree tree) throws IOException {
+    List<Move> moves = new ArrayList<>();
+    for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
+      Move aside = MovePlanner.aside(cycle.get(0));
+      if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
+          && !selection.excludes(aside.to().path(), aside.from().on(aside.target()))
+          && confirmed(cycle).size() == cycle.size()) {
+        moves.add(aside);
+      }
+    }
+    return moves;
   }
 
   private List<Step> guardDeletions(List<Step> steps) throws IOException {

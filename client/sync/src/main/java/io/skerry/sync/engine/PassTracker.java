@@ -27,6 +27,7 @@ final class PassTracker {
   private final Counts uploaded = new Counts();
   private final Counts downloaded = new Counts();
   private final Set<Conflict> conflicts = new HashSet<>();
+  private volatile Map<String, Entry> unsettled = Map.of();
   private long merged;
   private long entries;
   private long totalEntries;
@@ -58,6 +59,15 @@ final class PassTracker {
     problems.keySet().removeIf(path -> TreePath.isWithinAny(path, scope));
     failed.clear();
     followUp.clear();
+  }
+
+  /// Returns an UNKNOWN entry for each path where the outcome of a change cannot be determined yet.
+  Map<String, Entry> unsettled() {
+    return unsettled;
+  }
+
+  void setUnsettled(Map<String, Entry> entries) {
+    unsettled = entries;
   }
 
   /// Requests another round for a subtree.

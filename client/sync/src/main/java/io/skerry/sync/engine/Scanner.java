@@ -157,7 +157,7 @@ final class Scanner {
     Entry entry =
         selection.excludes(path, observed.isAbsent() ? agreed : observed)
             ? Entry.ignored("")
-            : observed;
+            : tracker.unsettled().getOrDefault(path, observed);
     if (!entry.matches(agreed)) {
       differences.put(path, new Item(path, base, base.with(side, entry)));
     }

@@ -81,7 +81,7 @@ final class StepExecutor {
   List<Move> move(List<Move> moves) throws IOException {
     List<Move> done = new ArrayList<>();
     List<Move> failed = new ArrayList<>();
-    pair.flush();
+    journal.beginMoves(moves.stream().filter(move -> !move.isDone()).toList());
     for (Side side : Side.values()) {
       List<Move> open = new ArrayList<>();
       for (Move move : moves) {
@@ -111,15 +111,7 @@ final class StepExecutor {
         }
       }
     }
-    pair.flush();
-    pair.state()
-        .update(
-            () -> {
-              for (Move move : done) {
-                pair.state().move(move.from().path(), move.to().path());
-              }
-            });
-    done.forEach(tracker::changed);
+    journal.finishMoves(done);
     return failed;
   }
 

@@ -18,6 +18,7 @@ import java.nio.file.FileSystemException;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
@@ -191,6 +192,11 @@ final class FileSink implements Sink {
       rejected.add(basis);
       return false;
     }
+  }
+
+  @Override
+  public Optional<Digest> finish() {
+    return Optional.of(chunker.finish().fingerprint());
   }
 
   @Override

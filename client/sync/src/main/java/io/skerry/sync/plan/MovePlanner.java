@@ -46,6 +46,56 @@ public final class MovePlanner {
     return moves;
   }
 
+  /// Returns the groups of files that have exchanged names on one side and are untouched on the
+  /// other. [#plan] finds these moves once one file of the group has been moved [#aside].
+  public static List<List<Move>> cycles(ItemTree tree, Direction direction) {
+    List<List<Move>> cycles = new ArrayList<>();
+    for (Side target : Side.values()) {
+      Side source = target.other();
+      Map<Long, Item> arrived = new HashMap<>();
+      for (Item item : tree.all()) {
+        if (direction.modifies(target) && isReplacedFile(item, source)) {
+          arrived.put(item.on(source).id(), item);
+        }
+      }
+      for (Item first : List.copyOf(arrived.values())) {
+        List<Move> chain = new ArrayList<>();
+        Item from = first;
+        for (Item to; (to = arrived.remove(from.base().on(source).id())) != null; from = to) {
+          chain.add(new Move(target, from, to));
+        }
+        if (!chain.isEmpty()
+            && from.equals(first)
+            && chain.stream().allMatch(move -> isReachable(tree, move.from()))) {
+          cycles.add(chain);
+        }
+      }
+    }
+    return cycles;
+  }
+
+  /// Returns a move of the same file to a temporary name. The base follows it, so an interrupted
+  /// pass leaves an ordinary pending rename.
+  public static Move aside(Move move) {
+    String name = ".skerry-swap-" + Long.toHexString(move.from().on(move.target()).id());
+    String path = TreePath.child(TreePath.parent(move.from().path()), name);
+    return new Move(move.target(), move.from(), new Item(path, Entries.ABSENT, Entries.ABSENT));
+  }
+
+  private static boolean isReplacedFile(Item item, Side source) {
+    Entry agreed = item.base().on(source);
+    return agreed.isFile()
+        && item.on(source).isFile()
+        && item.on(source).id() != agreed.id()
+        && item.on(source.other()).sameVersion(item.base().on(source.other()));
+  }
+
+  private static boolean isReachable(ItemTree tree, Item item) {
+    return tree.ancestors(item.path()).stream()
+        .map(Item::current)
+        .noneMatch(parent -> parent.anyIs(Entry.Type.UNKNOWN) || parent.anyIs(Entry.Type.IGNORED));
+  }
+
   /// Returns the directories that must be synchronized before the moves.
   public static ItemTree parents(ItemTree tree, List<Move> moves) {
     return new ItemTree(
@@ -112,11 +162,7 @@ public final class MovePlanner {
             && (found.id() != agreed.id() || move.from().on(target).id() == agreed.id()))) {
       return false;
     }
-    return tree.ancestors(move.from().path()).stream()
-            .noneMatch(
-                parent ->
-                    parent.current().anyIs(Entry.Type.UNKNOWN)
-                        || parent.current().anyIs(Entry.Type.IGNORED))
+    return isReachable(tree, move.from())
         && tree.ancestors(move.to().path()).stream()
             .allMatch(
                 parent ->

@@ -228,7 +228,10 @@ public final class SyncState implements Closeable {
   /// Returns the stored intents, parents first.
   public List<Intent> intents() throws IOException {
     return records(INTENT).stream()
-        .map(row -> new Intent(row.text(), Side.valueOf(row.text()), row.entry(), row.entry()))
+        .map(
+            row ->
+                new Intent(
+                    row.text(), Side.valueOf(row.text()), row.entry(), row.entry(), row.text()))
         .sorted(Comparator.comparing(Intent::path))
         .toList();
   }
@@ -242,7 +245,8 @@ public final class SyncState implements Closeable {
             .put(intent.path())
             .put(intent.target().name())
             .put(intent.expected())
-            .put(intent.source()));
+            .put(intent.source())
+            .put(intent.movedTo()));
   }
 
   /// Removes the intent for a path, if any.

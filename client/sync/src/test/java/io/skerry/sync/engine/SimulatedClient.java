@@ -1,0 +1,59 @@
+package io.skerry.sync.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.util.List;
+
+/// A device with a simulated disk that runs the real engine against a simulated cluster.
+final class SimulatedClient implements AutoCloseable {
+  /// Ends a pass as the death of the process does.
+  static final class Crash extends Error {
+    private static final long serialVersionUID = 1L;
+  }
+
+  final MemoryTree disk;
+  final MemoryEndpoint local;
+  final MemoryEndpoint remote;
+  SyncOptions options;
+  SyncState state = SyncState.inMemory();
+  SyncPair pair;
+
+  SimulatedClient(String name, MemoryTree disk, MemoryTree cluster) throws IOException {
+    this.disk = disk;
+    local = new MemoryEndpoint(disk);
+    remote = new MemoryEndpoint(cluster);
+    options = SyncOptions.defaults(name).withConcurrent(false);
+    pair = new SyncPair(local, remote, state, options, SyncListener.NONE);
+  }
+
+  /// Discards everything that the engine holds in memory.
+  void restart(SyncOptions newOptions) {
+    options = newOptions;
+    pair = new SyncPair(local, remote, state, options, SyncListener.NONE);
+  }
+
+  void replaceState(SyncState newState) throws IOException {
+    state.close();
+    state = newState;
+    restart(options);
+  }
+
+  /// Runs a pass that may leave problems.
+  SyncReport trySync() throws IOException {
+    return pair.sync(SyncPair.Scan.RETRY);
+  }
+
+  /// Runs a pass that must leave no problems.
+  SyncReport sync() throws IOException {
+    SyncReport report = trySync();
+    assertEquals(List.of(), report.problems());
+    return report;
+  }
+
+  @Override
+  public void close() throws IOException {
+    state.close();
+  }
+}

@@ -1,0 +1,295 @@
+package io.skerry.sync.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.sync.endpoint.OfflineException;
+import io.skerry.sync.engine.MemoryTree.Node;
+import io.skerry.sync.engine.SimulatedClient.Crash;
+import io.skerry.sync.plan.ConflictPolicy;
+import io.skerry.sync.plan.Direction;
+import io.skerry.sync.plan.Problem;
+import io.skerry.sync.state.SyncState;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+
+/// One deterministic history of three clients and a cluster. In each epoch, faults, edits and the
+/// passes of other clients occur between any two endpoint calls. Then the faults stop, the clients
+/// synchronize, and the invariants are checked.
+final class Simulation implements AutoCloseable {
+  enum Workload {
+    /// Users edit everywhere, settings change, state is lost and the cluster is restored.
+    CONCURRENT,
+    /// One tree is edited per epoch. The engine must not modify that tree, which rules out conflict
+    /// copies, revived deletions and reverted edits.
+    SINGLE_WRITER
+  }
+
+  private static final int EPOCHS = 3;
+  private static final int STEPS = 25;
+  private static final int MAX_CALLS = 100_000;
+  private static final int MAX_ROUNDS = 8;
+  private static final Set<String> READS =
+      Set.of("identity", "changes", "stat", "list", "open", "read", "verify", "flush");
+
+  final List<String> trace = new ArrayList<>();
+
+  private final Random random;
+  private final boolean concurrent;
+  private final SimulatedUser user;
+  private final MemoryTree cluster = MemoryTree.cluster();
+  private final List<SimulatedClient> clients = new ArrayList<>();
+  private final Map<String, MemoryTree> trees = new TreeMap<>(Map.of("cluster", cluster));
+  private final Set<SimulatedClient> running = new HashSet<>();
+  private final Set<SimulatedClient> offline = new HashSet<>();
+  private Map<String, Node> backup = Map.of();
+  private String writer = "cluster";
+  private Map<String, String> expected = Map.of();
+  private double faultRate;
+  private int calls;
+  private int changes;
+
+  Simulation(long seed, Workload workload) throws IOException {
+    random = new Random(new SplittableRandom(seed).nextLong());
+    concurrent = workload == Workload.CONCURRENT;
+    user = new SimulatedUser(random);
+    for (String name : List.of("x", "y", "z")) {
+      SimulatedClient client = new SimulatedClient(name, MemoryTree.disk(), cluster);
+      client.local.interceptor = (call, path) -> intercept(client, false, call, path);
+      client.remote.interceptor = (call, path) -> intercept(client, true, call, path);
+      client.disk.givesHints = random.nextBoolean();
+      client.disk.ignoresCase = random.nextInt(4) == 0;
+      ConflictPolicy policy = pick(List.of(ConflictPolicy.values()));
+      client.restart(client.options.withConflicts(path -> policy));
+      log(client, policy + ", hints: " + client.disk.givesHints);
+      clients.add(client);
+      trees.put(name, client.disk);
+    }
+  }
+
+  void run() throws IOException {
+    for (int epoch = 0; epoch < EPOCHS; epoch++) {
+      writer = pick(List.copyOf(trees.keySet()));
+      faultRate = pick(List.of(0.005, 0.02, 0.06));
+      for (int step = 0; step < STEPS; step++) {
+        switch (random.nextInt(10)) {
+          case 0 -> disturb(pick(clients));
+          case 1, 2, 3, 4 -> pass(pick(clients));
+          default -> edit();
+        }
+      }
+      heal();
+      converge();
+      checkInvariants();
+      user.agreeOn(cluster);
+    }
+  }
+
+  private void edit() {
+    checkWriterUntouched();
+    String name = concurrent ? pick(List.copyOf(trees.keySet())) : writer;
+    trace.add("user of " + name + ": " + user.edit(tree(name)));
+    expected = describe(tree(writer));
+  }
+
+  private void disturb(SimulatedClient client) throws IOException {
+    switch (random.nextInt(concurrent ? 10 : 3)) {
+      case 0 -> cluster.trimFeed();
+      case 1 -> {
+        String name = pick(List.copyOf(trees.keySet()));
+        String path = user.existingPath(tree(name));
+        if (tree(name).entry(path).isPresent()) {
+          trace.add("unreadable on " + name + ": " + path);
+          tree(name).denyAccess(path);
+        }
+      }
+      case 2 -> trees.values().forEach(MemoryTree::allowAccess);
+      case 3 -> log(client, "ignores " + user.ignoreSomething(client.disk));
+      case 4 -> {
+        log(client, "loses its state");
+        client.replaceState(SyncState.inMemory());
+      }
+      case 5 -> restoreCluster();
+      case 6 -> {
+        client.restart(client.options.withDirection(pick(List.of(Direction.values()))));
+        log(client, "direction " + client.options.direction());
+      }
+      case 7 -> {
+        client.restart(client.options.withSubtrees(List.of(user.existingPath(client.disk))));
+        log(client, "selects " + client.options.subtrees());
+      }
+      default -> backup = cluster.subtree("");
+    }
+  }
+
+  private void restoreCluster() {
+    Set<String> onlyInCluster = SimulatedUser.lines(cluster, "");
+    for (SimulatedClient client : clients) {
+      client.disk.flush();
+      onlyInCluster.removeAll(SimulatedUser.lines(client.disk, ""));
+    }
+    user.release(onlyInCluster);
+    if (random.nextBoolean()) {
+      trace.add("cluster restored");
+      cluster.restore(backup);
+    } else {
+      trace.add("cluster rolled back");
+      cluster.rollBack(backup);
+    }
+  }
+
+  private void pass(SimulatedClient client) {
+    if (!running.add(client)) {
+      return;
+    }
+    SyncPair.Scan scan = pick(List.of(SyncPair.Scan.values()));
+    log(client, "starts " + scan);
+    try {
+      log(client, "ends " + syncAndConfirm(client, scan).problems());
+    } catch (IOException e) {
+      log(client, "fails: " + e);
+    } catch (Crash e) {
+      client.disk.trimFeed();
+      client.restart(client.options);
+    }
+    if (random.nextInt(6) == 0) {
+      log(client, "loses power");
+      client.disk.cutPower(random.nextInt(3));
+      client.restart(client.options);
+    }
+    offline.remove(client);
+    running.remove(client);
+    checkWriterUntouched();
+  }
+
+  private static SyncReport syncAndConfirm(SimulatedClient client, SyncPair.Scan scan)
+      throws IOException {
+    SyncReport report = client.pair.sync(scan);
+    boolean held = report.problems().stream().anyMatch(p -> p.kind() == Problem.Kind.DELETION);
+    return held ? client.pair.confirmDeletions() : report;
+  }
+
+  private void intercept(SimulatedClient client, boolean remote, String call, String path)
+      throws IOException {
+    assertTrue(++calls < MAX_CALLS, "a pass does not terminate");
+    String event = (remote ? "remote " : "local ") + call + " " + path;
+    boolean modifies = !READS.contains(call);
+    if (random.nextDouble() < (modifies ? 3 : 1) * faultRate) {
+      log(client, "is interrupted before " + event);
+      switch (random.nextInt(6)) {
+        case 0 -> {
+          log(client, "crashes");
+          throw new Crash();
+        }
+        case 1 -> throw new IOException("injected I/O error");
+        case 2 -> offline.add(client);
+        case 3 -> pass(pick(clients));
+        default -> edit();
+      }
+    }
+    if (remote && offline.contains(client)) {
+      throw new OfflineException("injected disconnection", null);
+    }
+    if (modifies) {
+      changes++;
+      log(client, event);
+    }
+  }
+
+  private void heal() {
+    trace.add("faults end");
+    faultRate = 0;
+    for (MemoryTree tree : trees.values()) {
+      tree.allowAccess();
+      tree.ignoresCase = false;
+      tree.delete(".skerryignore");
+      tree.flush();
+    }
+    for (SimulatedClient client : clients) {
+      client.restart(client.options.withDirection(Direction.BOTH).withSubtrees(List.of()));
+    }
+  }
+
+  private void converge() throws IOException {
+    for (int round = 0; round == 0 || changes > 0; round++) {
+      assertTrue(round < MAX_ROUNDS, "the clients do not converge");
+      changes = 0;
+      for (SimulatedClient client : clients) {
+        log(client, "ends " + syncAndConfirm(client, SyncPair.Scan.RETRY).problems());
+        checkWriterUntouched();
+        for (Conflict conflict : client.pair.conflicts()) {
+          assertTrue(concurrent, "conflict without concurrent edits");
+          if (conflict.copy().isEmpty()) {
+            log(client, "resolves " + conflict.path());
+            client.pair.resolve(conflict.path(), Conflict.Choice.BOTH);
+            changes++;
+          }
+        }
+      }
+    }
+  }
+
+  private void checkWriterUntouched() {
+    if (!concurrent) {
+      assertEquals(expected, describe(tree(writer)), "the only edited tree was modified");
+    }
+  }
+
+  private void checkInvariants() throws IOException {
+    for (SimulatedClient client : clients) {
+      log(client, "is checked");
+      client.disk.cutPower(0);
+      assertEquals(describe(cluster), describe(client.disk), "the trees differ");
+      long traffic = client.remote.traffic;
+      assertEquals(List.of(), client.pair.sync(SyncPair.Scan.FULL).problems(), "problems remain");
+      assertEquals(0, changes, "a further pass made changes");
+      assertEquals(traffic, client.remote.traffic, "a further pass transferred content");
+    }
+    Set<String> lost = user.required();
+    lost.removeAll(SimulatedUser.lines(cluster, ""));
+    assertEquals(Set.of(), lost, "content was lost");
+    boolean merged = clients.stream().anyMatch(client -> !client.local.retained.isEmpty());
+    for (Node node : cluster.subtree("").values()) {
+      assertTrue(!node.entry().isFile() || user.wrote(node.content(), merged), "corrupt content");
+    }
+  }
+
+  /// Omits modes after concurrent edits: entries that meet without a base keep different modes
+  /// rather than widen access.
+  private Map<String, String> describe(MemoryTree tree) {
+    Map<String, String> contents = tree.contents();
+    contents.replaceAll(
+        (path, content) ->
+            (concurrent ? "" : Integer.toOctalString(tree.entry(path).attributes().mode()))
+                + " "
+                + (content.length() < 99 ? content.replace("\n", "") : content.hashCode()));
+    return contents;
+  }
+
+  private MemoryTree tree(String name) {
+    return Objects.requireNonNull(trees.get(name));
+  }
+
+  private void log(SimulatedClient client, String event) {
+    trace.add("  " + client.options.localName() + " " + event);
+  }
+
+  private <T> T pick(List<T> values) {
+    return values.get(random.nextInt(values.size()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    for (SimulatedClient client : clients) {
+      client.close();
+    }
+  }
+}
