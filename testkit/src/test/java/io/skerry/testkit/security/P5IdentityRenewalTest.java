@@ -23,6 +23,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.Revocations;
@@ -124,6 +125,25 @@ class P5IdentityRenewalTest {
       assertEquals("alice", alice.cluster().whoAmI().name());
       assertEquals(4, files.count());
     }
+  }
+
+  @Test
+  void syncCommandRenews(@TempDir Path home) throws Exception {
+    identity("alice", 30);
+    Files.writeString(
+        Files.createDirectories(home.resolve(".config/skerry")).resolve("config.yaml"),
+        """
+        default: test
+        clusters:
+          test: {servers: ["%1$s"], identity: alice}
+        identities:
+          alice: {certificate: %2$s/certificate.pem, key: %2$s/key.pem, ca: %2$s/authority.pem}
+        """
+            .formatted(cluster.metadataServers().getFirst(), directory));
+
+    new CliRun(home).succeed("sync", home.resolve("folder").toString(), "/demo");
+
+    assertTrue(load().tls().chain().getFirst().getNotAfter().toInstant().isAfter(inDays(89)));
   }
 
   @Test
