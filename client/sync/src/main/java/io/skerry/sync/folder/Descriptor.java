@@ -44,7 +44,7 @@ final class Descriptor implements AutoCloseable {
   private static final int SIGURG = 23;
   private static final int DT_UNKNOWN = 0;
   private static final int DT_DIR = 4;
-  private static final long UTIME_OMIT = (1L << 30) - 2;
+  private static final long UTIME_NOW = (1L << 30) - 1;
 
   /// A directory entry. Unless it is `valid` UTF-8, `name` is an escaped form.
   record Child(String name, boolean valid, boolean maybeDirectory) {}
@@ -289,11 +289,9 @@ final class Descriptor implements AutoCloseable {
 
   /// Sets the mtime in nanoseconds, under the conditions of [#setMode].
   void setMtime(long mtime) throws ErrnoException {
+    // Some FUSE file systems ignore a request that omits the atime.
     long[] times = {
-      0,
-      UTIME_OMIT,
-      Math.floorDiv(mtime, FileStatus.SECOND),
-      Math.floorMod(mtime, FileStatus.SECOND)
+      0, UTIME_NOW, Math.floorDiv(mtime, FileStatus.SECOND), Math.floorMod(mtime, FileStatus.SECOND)
     };
     int result = Libc.futimens(number, times);
     if (result < 0 && Libc.errno() != Libc.EPERM) {

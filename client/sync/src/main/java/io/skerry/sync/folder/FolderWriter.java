@@ -51,13 +51,14 @@ record FolderWriter(
             ? new FolderBusyException(root)
             : new ErrnoException(lock.pathOf(""));
       }
-      KeptFiles kept = new KeptFiles(tree, state, device, notices);
+      FlushSet changed = new FlushSet(top);
+      KeptFiles kept = new KeptFiles(tree, state, changed, device, notices);
       kept.recover();
       if (!before.exists()) {
         state.sync();
         top.sync();
       }
-      return new FolderWriter(tree, state, lock, kept, new PartialFiles(state), new FlushSet(top));
+      return new FolderWriter(tree, state, lock, kept, new PartialFiles(state), changed);
     } catch (IOException | RuntimeException e) {
       if (lock != null) {
         lock.close();

@@ -50,6 +50,7 @@ final class KeptFiles {
 
   private final FolderTree tree;
   private final Descriptor state;
+  private final FlushSet changed;
   private final String device;
   private final Consumer<String> notices;
   private final Set<String> unfinished = new HashSet<>();
@@ -57,10 +58,12 @@ final class KeptFiles {
   private final NavigableMap<String, Long> sizes = new TreeMap<>();
   private long nextFullCheck = System.nanoTime();
 
-  KeptFiles(FolderTree tree, Descriptor state, String device, Consumer<String> notices)
+  KeptFiles(
+      FolderTree tree, Descriptor state, FlushSet changed, String device, Consumer<String> notices)
       throws IOException {
     this.tree = tree;
     this.state = state;
+    this.changed = changed;
     this.device = device;
     this.notices = notices;
     try (Descriptor staging = state.openOrCreateDirectory(STAGING);
@@ -259,6 +262,8 @@ final class KeptFiles {
         if (!e.isDiskFull() || !evict(MIN_RECLAIM_BYTES)) {
           throw e;
         }
+        changed.flush(); // Closes descriptors that may refer to the evicted files.
+        state.syncFileSystem(); // Some file systems release space only when they commit.
       }
     }
   }
