@@ -1,0 +1,58 @@
+package io.skerry.sync.replica;
+
+import io.skerry.client.Skerry;
+import io.skerry.sync.cluster.ClusterEndpoint;
+import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.state.Database;
+import java.io.IOException;
+
+/// The directory with which a replica synchronizes.
+///
+/// @param path its absolute path
+/// @param clusterId asks the cluster for its ID
+/// @param create creates the directory unless it exists
+record RemoteRoot(
+    String path, Endpoint endpoint, RecordStore.Call<String> clusterId, Database.Work create) {
+  private static final String CLUSTER = "cluster";
+
+  static RemoteRoot of(Skerry client, String path) {
+    String trimmed = path.replaceFirst("/+$", "");
+    if (!trimmed.startsWith("/") || !TreePath.isValid(trimmed.substring(1))) {
+      throw new IllegalArgumentException("'" + path + "' does not have the form /NAMESPACE/PATH");
+    }
+    ClusterEndpoint cluster = new ClusterEndpoint(client, trimmed);
+    return new RemoteRoot(
+        trimmed,
+        cluster,
+        cluster::clusterId,
+        () -> {
+          if (!cluster.exists()) {
+            cluster.createRoot(0700);
+          }
+        });
+  }
+
+  /// Binds a new store to this path, or checks the binding. Works offline.
+  void bindPath(RecordStore store) throws IOException {
+    String bound = store.getOrCreate("path", path);
+    if (!bound.equals(path)) {
+      throw new IOException(
+          "this is a replica of " + bound + "; use another directory for " + path);
+    }
+  }
+
+  /// Creates the directory and binds the store to the cluster on first contact; later checks the
+  /// binding.
+  void bindCluster(RecordStore store) throws IOException {
+    String id = clusterId.call();
+    if (store.get(CLUSTER).isEmpty()) {
+      create.run();
+    }
+    String bound = store.getOrCreate(CLUSTER, id);
+    if (!bound.equals(id)) {
+      throw new IOException(
+          "this replica belongs to cluster " + bound + ", but the client is connected to " + id);
+    }
+  }
+}
