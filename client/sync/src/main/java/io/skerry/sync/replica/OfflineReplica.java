@@ -43,6 +43,9 @@ import java.util.function.LongPredicate;
 /// it returns. Paths are relative, such as `a/b.txt`, and the root is `""`. An invalid path causes
 /// an `IllegalArgumentException`. Operations throw `IOException` if the disk fails or the replica
 /// is closed, and [ReplicaDamagedException] if stored data fails authentication.
+///
+/// The replica does not renew the certificate of its client. Keep an
+/// [io.skerry.client.IdentityRenewer] running beside it.
 public final class OfflineReplica implements Closeable {
   private static final int MAX_NAME_BYTES = 255;
   private static final int MAX_PATH_BYTES = 4096;
