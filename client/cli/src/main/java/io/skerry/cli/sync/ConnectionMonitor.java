@@ -5,6 +5,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -20,6 +21,7 @@ final class ConnectionMonitor implements Runnable {
   private final String path;
   private final BooleanSupplier needed;
   private final Runnable onChange;
+  private final CountDownLatch probed = new CountDownLatch(1);
   private volatile boolean offline;
 
   /// @param needed whether the connection is in use; an unused one is not probed
@@ -32,6 +34,15 @@ final class ConnectionMonitor implements Runnable {
 
   boolean isOffline() {
     return offline;
+  }
+
+  /// Waits until [#isOffline] reflects a probe.
+  void awaitFirstProbe() {
+    try {
+      boolean _ = probed.await(2 * TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   @Override
@@ -74,5 +85,6 @@ final class ConnectionMonitor implements Runnable {
       offline = value;
       onChange.run();
     }
+    probed.countDown();
   }
 }

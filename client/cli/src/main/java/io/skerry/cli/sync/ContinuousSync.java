@@ -61,6 +61,7 @@ public final class ContinuousSync implements Closeable {
     Thread probes = Thread.ofPlatform().daemon().name("sync-monitor").start(monitor);
     try (var _ = ControlChannel.listen(folder.settings().folder(), this::serve, listener::notice)) {
       try {
+        monitor.awaitFirstProbe(); // so that an offline start shows its backlog at once
         loop.run();
       } finally {
         probes.interrupt();

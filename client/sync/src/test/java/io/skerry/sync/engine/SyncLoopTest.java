@@ -78,7 +78,7 @@ final class SyncLoopTest implements SyncLoop.Target, SyncLoop.Observer {
         () -> {
           loop.progress(1, 5, 10, 50);
           while (waiter.getState() != Thread.State.TIMED_WAITING) {
-            Thread.yield();
+            Thread.onSpinWait();
           }
           pass = () -> report();
           return report(Kind.BUSY);

@@ -6,7 +6,6 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ClientConfigFile;
-import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
@@ -65,7 +64,7 @@ record ClusterSelection(
 
   /// Loads the current addresses and credentials. Caches are disabled, as sync requires.
   ///
-  /// @throws ConfigurationException if the cluster or the identity is no longer configured
+  /// @throws io.skerry.client.config.ConfigurationException if they are no longer configured
   ClientConfig config(CommandContext context) {
     Profiles profiles =
         new Profiles(context.processEnvironment().with("SKERRY_CONFIG", source.toString()));
