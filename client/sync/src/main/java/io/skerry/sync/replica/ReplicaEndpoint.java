@@ -308,6 +308,11 @@ final class ReplicaEndpoint implements Endpoint {
     }
 
     @Override
+    public Optional<Digest> finish() {
+      return Optional.of(chunker.finish().fingerprint());
+    }
+
+    @Override
     public Outcome.Applied commit() throws IOException {
       Layout layout = chunker.finish();
       Outcome.Applied outcome =

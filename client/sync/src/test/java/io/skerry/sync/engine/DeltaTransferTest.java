@@ -81,6 +81,12 @@ class DeltaTransferTest extends TwoClientFixture {
     assertTrue(LARGE.equals(converge().get("f")), "staged bytes of another version were resumed");
   }
 
+  @Test
+  void zerosAreNotTransferred() throws IOException {
+    laptop.disk.write("f", "\0".repeat(2 << 20) + "end");
+    assertEquals(6, trafficToConverge());
+  }
+
   private long trafficToConverge() throws IOException {
     laptop.remote.traffic = 0;
     desktop.remote.traffic = 0;

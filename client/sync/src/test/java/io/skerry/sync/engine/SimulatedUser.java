@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 final class SimulatedUser {
   private static final List<String> NAMES = List.of("a", "A", "a.txt", "b", "c");
   private static final List<String> FILLERS =
-      List.of(filler(1, 200_000), filler(2, 1_100_000), "\0".repeat(1_100_000));
+      List.of(filler(1, 2_000), filler(2, 300_000), filler(3, 400_000));
 
   private final Random random;
   private final List<String> history = new ArrayList<>();
