@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -66,10 +67,11 @@ class ClusterEndpointTest extends EndpointContract {
   private static Skerry bob;
   private static Skerry admin;
 
-  private final FileSystem files = admin.files();
+  private static FileSystem files;
+
   private final String parent = "/sync-endpoint/" + UUID.randomUUID();
   private final String root = parent + "/root";
-  private final ClusterEndpoint asBob = new ClusterEndpoint(bob, root);
+  private ClusterEndpoint asBob;
 
   @BeforeAll
   static void connect(LocalCluster cluster) throws IOException {
@@ -82,6 +84,7 @@ class ClusterEndpointTest extends EndpointContract {
                 .withMetadataStaleness(Duration.ofSeconds(20)));
     bob = cluster.connect("bob");
     admin = cluster.connect("admin");
+    files = admin.files();
     admin
         .cluster()
         .createNamespace(NamespaceSpec.of("sync-endpoint").withOwner("alice").withMode(0755));
@@ -97,6 +100,11 @@ class ClusterEndpointTest extends EndpointContract {
     List.of(alice, bob, admin).forEach(Skerry::close);
   }
 
+  @BeforeEach
+  void openSecondEndpoint() {
+    asBob = new ClusterEndpoint(bob, root);
+  }
+
   @AfterEach
   void closeSecondEndpoint() {
     asBob.close();
@@ -110,7 +118,7 @@ class ClusterEndpointTest extends EndpointContract {
   }
 
   private static void assertFails(String reason, Executable call) {
-    String message = assertThrowsExactly(IOException.class, call).getMessage();
+    String message = assertThrowsExactly(IOException.class, call).toString();
     assertTrue(message.contains(reason), message);
   }
 
@@ -166,7 +174,8 @@ class ClusterEndpointTest extends EndpointContract {
     assertHints(
         Set.of(deep + "f"),
         () -> files.rename(root + "/" + deep + "f", root + "/" + deep + "d/f", false));
-    assertEquals(Entry.Type.UNKNOWN, endpoint.list(deep + "d").get("f").type());
+    assertEquals(
+        Entry.Type.UNKNOWN, endpoint.list(deep + "d").getOrDefault("f", Entry.ABSENT).type());
     assertEquals(Entry.Type.UNKNOWN, endpoint.stat(deep + "d/f").type());
   }
 
@@ -183,7 +192,7 @@ class ClusterEndpointTest extends EndpointContract {
       assertFails("cannot store", () -> apply(endpoint, name, Entry.ABSENT, content(OLD, 0644)));
     }
     try (var top = new ClusterEndpoint(alice, "/sync-endpoint")) {
-      assertTrue(top.list("").get(TreePath.name(parent)).isDirectory());
+      assertTrue(top.list("").getOrDefault(TreePath.name(parent), Entry.ABSENT).isDirectory());
       assertFails("reserved", () -> apply(top, ".snapshots", Entry.ABSENT, content(OLD, 0644)));
     }
     write(".snapshots", OLD);

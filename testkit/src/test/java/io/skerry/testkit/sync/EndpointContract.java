@@ -106,9 +106,9 @@ public abstract class EndpointContract {
     endpoint.flush();
     for (String name : made.keySet()) {
       assertTrue(made.get(name).matches(endpoint.stat(name)), name);
-      assertTrue(made.get(name).matches(endpoint.list("").get(name)), name);
+      assertTrue(made.get(name).matches(endpoint.list("").getOrDefault(name, Entry.ABSENT)), name);
     }
-    assertEquals(FILE, made.get("file").attributes());
+    assertEquals(FILE, endpoint.stat("file").attributes());
     assertEquals(identity, endpoint.identity());
     assertEquals(Entry.ABSENT, endpoint.stat("file/below"));
     assertEquals(Entry.ABSENT, endpoint.stat("missing/below"));
