@@ -58,11 +58,6 @@
       <artifactId>awaitility</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.skerry</groupId>
-      <artifactId>skerry-sync</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>

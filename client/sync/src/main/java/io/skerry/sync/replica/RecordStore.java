@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 /// Thread-safe. Methods that are not synchronized must be called inside a transaction.
 final class RecordStore implements Closeable {
   private static final int FORMAT = 1;
+  private static final int SHRINK_BLOCKS = 16;
   private static final List<String> SCHEMA =
       List.of(
           "CREATE TABLE records (id PRIMARY KEY, value) WITHOUT ROWID",
@@ -50,6 +51,7 @@ final class RecordStore implements Closeable {
   private final Deque<Runnable> undo = new ArrayDeque<>();
   private Revision revision = new Revision(0, 0);
   private long checksum;
+  private long deletedBlocks;
   private boolean modified;
   private boolean closed;
 
@@ -120,6 +122,9 @@ final class RecordStore implements Closeable {
             }
           });
       undo.clear();
+      if (deletedBlocks >= SHRINK_BLOCKS) {
+        shrink();
+      }
     } catch (Database.CorruptException e) {
       throw damaged(e);
     } finally {
@@ -127,6 +132,16 @@ final class RecordStore implements Closeable {
       while (!undo.isEmpty()) {
         undo.pop().run();
       }
+    }
+  }
+
+  /// SQLite truncates the file only at a checkpoint, which an idle database does not reach.
+  private void shrink() {
+    deletedBlocks = 0;
+    try {
+      database.execute("PRAGMA wal_checkpoint");
+    } catch (IOException e) {
+      // The transaction has committed; a later checkpoint frees the space.
     }
   }
 
@@ -242,6 +257,7 @@ final class RecordStore implements Closeable {
 
   void deleteBlocks(long content) throws IOException {
     database.execute("DELETE FROM blocks WHERE content = ?", content);
+    deletedBlocks += database.number("SELECT changes()");
   }
 
   /// Returns the content IDs of all stored blocks.

@@ -2,6 +2,7 @@ package io.skerry.sync.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.client.spi.Ciphers;
 import io.skerry.sync.state.RecordCipher;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -76,7 +77,7 @@ final class StoreCipher implements RecordCipher {
 
   private Cipher cipher(int mode, byte[] id, byte[] stored) throws GeneralSecurityException {
     byte[] key = hmac(encryptionKey, Arrays.copyOf(stored, SALT_BYTES));
-    Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+    Cipher cipher = Ciphers.aesGcm(mode, stored.length);
     cipher.init(mode, new SecretKeySpec(key, "AES"), NONCE);
     cipher.updateAAD(id);
     return cipher;

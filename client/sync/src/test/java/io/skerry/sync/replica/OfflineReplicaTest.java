@@ -173,8 +173,8 @@ class OfflineReplicaTest {
   @Test
   void readersKeepTheirVersionAndSpaceIsReclaimed() throws Exception {
     restart(false);
-    byte[] bytes = random((3 << 20) + 17);
-    Arrays.fill(bytes, 1 << 20, 2 << 20, (byte) 0);
+    byte[] bytes = random((17 << 20) + 17);
+    Arrays.fill(bytes, 5 << 20, 16 << 20, (byte) 0);
     replica.write("big", bytes);
     assertThrows(
         IOException.class,
@@ -189,7 +189,6 @@ class OfflineReplicaTest {
       replica.delete("big");
       assertArrayEquals(bytes, in.readAllBytes());
     }
-    replica.close();
     assertTrue(Files.size(directory.resolve("store.db")) < 100_000);
 
     restart(false);

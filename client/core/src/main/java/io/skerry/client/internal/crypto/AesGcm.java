@@ -14,11 +14,12 @@ import javax.crypto.Cipher;
 /// The JDK uses hardware AES only in code compiled by C2, and is about 30 times slower until then.
 /// The native provider is fast from the first block but takes time to load, so it is loaded in the
 /// background once the process has handled enough data. It is never registered with the JVM.
-final class AesGcm {
+public final class AesGcm {
   /// Processes that handle less data never load the native provider.
   static final int LOAD_THRESHOLD_BYTES = 2 << 20;
 
-  static final AesGcm SHARED = new AesGcm(AesGcm::loadNativeProvider, AesGcm::runInBackground);
+  public static final AesGcm SHARED =
+      new AesGcm(AesGcm::loadNativeProvider, AesGcm::runInBackground);
 
   private static final String TRANSFORMATION = "AES/GCM/NoPadding";
   private static final String NATIVE_PROVIDER =
@@ -43,7 +44,7 @@ final class AesGcm {
   ///
   /// @param mode `Cipher.ENCRYPT_MODE` or `Cipher.DECRYPT_MODE`
   /// @param bytes the length of the message that the cipher will process
-  Cipher cipher(int mode, int bytes) {
+  public Cipher cipher(int mode, int bytes) {
     if (bytesUntilLoad.get() > 0) {
       long remaining = bytesUntilLoad.getAndAdd(-bytes);
       if (remaining > 0 && remaining <= bytes) {
