@@ -21,6 +21,7 @@ import java.util.Set;
 /// Keeps one folder synchronized, and serves the commands that other processes send to it.
 /// Thread-safe.
 public final class ContinuousSync implements Closeable {
+  private static final long LARGE_PASS_CHANGES = 10_000;
   private static final String UNREACHABLE = "the cluster does not respond";
 
   /// Observes the passes and the status. Calls come from any thread and must return quickly.
@@ -166,6 +167,9 @@ public final class ContinuousSync implements Closeable {
     @Override
     public void passed(SyncReport report) {
       listener.passed(report);
+      if (report.uploaded().changes() + report.downloaded().changes() >= LARGE_PASS_CHANGES) {
+        System.gc(); // otherwise the idle process keeps its peak heap for over a minute
+      }
     }
 
     @Override
