@@ -8,15 +8,16 @@ import io.skerry.sync.endpoint.StaleEntryException;
 import java.io.IOException;
 
 /// Translates the client library's errors into those of an endpoint.
-final class ClusterErrors {
+public final class ClusterErrors {
   private ClusterErrors() {}
 
-  static boolean isMissing(SkerryException e) {
+  /// Returns whether the entry or one of its ancestors does not exist.
+  public static boolean isMissing(SkerryException e) {
     return e.errorCode() == ErrorCode.NOT_FOUND || e.errorCode() == ErrorCode.NOT_A_DIRECTORY;
   }
 
   /// Translates a failure that concerns the whole tree. The message keeps the cluster path.
-  static IOException ofRoot(SkerryException e) {
+  public static IOException ofRoot(SkerryException e) {
     return switch (e.errorCode()) {
       case UNAVAILABLE, OUTCOME_UNKNOWN, SESSION_LOST, NOT_ALLOCATED, NOT_LEADER, RETRY, BUSY ->
           new OfflineException(String.valueOf(e.getMessage()), e);
@@ -25,7 +26,7 @@ final class ClusterErrors {
   }
 
   /// Translates a failure that concerns one entry.
-  static IOException ofEntry(SkerryException e) {
+  public static IOException ofEntry(SkerryException e) {
     return ofRoot(e) instanceof OfflineException offline ? offline : withoutPath(e);
   }
 

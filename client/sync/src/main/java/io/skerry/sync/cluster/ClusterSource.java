@@ -1,10 +1,8 @@
 package io.skerry.sync.cluster;
 
-import io.skerry.client.DataRun;
 import io.skerry.client.FileReader;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
-import io.skerry.sync.endpoint.Digest;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Layout;
 import io.skerry.sync.endpoint.Source;
@@ -31,18 +29,10 @@ record ClusterSource(ClusterTree tree, String path, FileReader reader) implement
   @Override
   public Optional<Layout> layout() throws IOException {
     try {
-      return Optional.of(new Layout(reader.runs().stream().map(ClusterSource::segment).toList()));
+      return Optional.of(ClusterLayout.of(reader));
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
     }
-  }
-
-  private static Layout.Segment segment(DataRun run) {
-    Digest object =
-        run.chunk()
-            .map(id -> new Digest(id.high(), id.low(), 0, run.chunkLength()))
-            .orElse(Layout.ZEROS);
-    return new Layout.Segment(object, run.chunkOffset(), run.length());
   }
 
   @Override

@@ -15,12 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /// Collects the results of a pass, informs the listener and limits the bandwidth. Thread-safe.
 final class PassTracker {
   private final PairContext pair;
   private final SyncListener listener;
+  private final BandwidthLimiter limiter;
   private final NavigableMap<String, Problem> problems;
   private final Set<String> failed = new HashSet<>();
   private final Set<String> followUp = new HashSet<>();
@@ -33,7 +33,6 @@ final class PassTracker {
   private long totalEntries;
   private long bytes;
   private long totalBytes;
-  private long nextTransferNanos = System.nanoTime();
 
   private static final class Counts {
     long files;
@@ -51,6 +50,7 @@ final class PassTracker {
   PassTracker(PairContext pair, SyncListener listener) throws IOException {
     this.pair = pair;
     this.listener = listener;
+    this.limiter = new BandwidthLimiter(pair.options().bytesPerSecond());
     this.problems = pair.state().problems();
   }
 
@@ -195,28 +195,11 @@ final class PassTracker {
   void transfer(Side target, long length) throws InterruptedIOException {
     pair.workers().checkCancelled();
     count(target, length);
-    try {
-      TimeUnit.NANOSECONDS.sleep(reserve(length));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new InterruptedIOException();
-    }
+    limiter.acquire(length);
   }
 
   synchronized void count(Side target, long length) {
     counts(target).bytes += length;
-  }
-
-  private synchronized long reserve(long length) {
-    long limit = pair.options().bytesPerSecond();
-    if (limit == 0) {
-      return 0;
-    }
-    long now = System.nanoTime();
-    long credit = TimeUnit.MILLISECONDS.toNanos(100);
-    nextTransferNanos =
-        Math.max(nextTransferNanos, now - credit) + TimeUnit.SECONDS.toNanos(length) / limit;
-    return nextTransferNanos - now;
   }
 
   private Counts counts(Side target) {

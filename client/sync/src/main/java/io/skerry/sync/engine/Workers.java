@@ -15,7 +15,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Runs the tasks of a pair concurrently and cancels them. Thread-safe.
-final class Workers {
+public final class Workers {
   private static final ExecutorService POOL =
       Executors.newCachedThreadPool(
           task -> {
@@ -28,35 +28,41 @@ final class Workers {
   private final Set<Thread> running = new HashSet<>();
   private volatile boolean cancelled;
 
-  interface Task<T, R> {
+  /// A function that may perform I/O.
+  public interface Task<T, R> {
     R run(T input) throws IOException;
   }
 
-  interface Action<T> {
+  /// A consumer that may perform I/O.
+  public interface Action<T> {
     void run(T input) throws IOException;
   }
 
-  interface Call<R> {
+  /// A supplier that may perform I/O.
+  public interface Call<R> {
     R run() throws IOException;
   }
 
-  Workers(boolean concurrent) {
+  /// Creates workers that use only the calling thread unless `concurrent` is true.
+  public Workers(boolean concurrent) {
     this.concurrent = concurrent;
   }
 
-  synchronized void cancel() {
+  /// Interrupts the running calls and rejects later ones.
+  public synchronized void cancel() {
     cancelled = true;
     running.forEach(Thread::interrupt);
   }
 
-  void checkCancelled() {
+  /// Throws `CancellationException` after [#cancel] or an interrupt.
+  public void checkCancelled() {
     if (cancelled || Thread.currentThread().isInterrupted()) {
       throw new CancellationException("the sync was cancelled");
     }
   }
 
   /// Runs `call` on this thread, which [#cancel] may interrupt in the meantime.
-  <R> R cancellable(Call<R> call) throws IOException {
+  public <R> R cancellable(Call<R> call) throws IOException {
     synchronized (this) {
       checkCancelled();
       running.add(Thread.currentThread());
@@ -76,7 +82,8 @@ final class Workers {
     }
   }
 
-  <T> void forEach(List<T> inputs, int threads, Action<T> action) throws IOException {
+  /// Like [#map], without results.
+  public <T> void forEach(List<T> inputs, int threads, Action<T> action) throws IOException {
     map(
         inputs,
         threads,
@@ -88,7 +95,7 @@ final class Workers {
 
   /// Returns the results in input order. After a failure, no further task starts, and the failure
   /// is thrown once the running tasks have ended.
-  <T, R> List<R> map(List<T> inputs, int threads, Task<T, R> task) throws IOException {
+  public <T, R> List<R> map(List<T> inputs, int threads, Task<T, R> task) throws IOException {
     List<Optional<R>> results =
         new ArrayList<>(Collections.nCopies(inputs.size(), Optional.empty()));
     AtomicInteger next = new AtomicInteger();

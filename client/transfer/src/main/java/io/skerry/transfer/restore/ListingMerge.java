@@ -7,26 +7,27 @@ import java.util.Optional;
 
 /// Pairs the entries of a directory in the snapshot with those of the live directory, by name. A
 /// listing that fails throws; it never appears to have ended. Not thread-safe.
-final class ListingMerge {
+public final class ListingMerge {
   private final Iterator<FileStatus> sources;
   private final Iterator<FileStatus> lives;
   private Optional<FileStatus> source = Optional.empty();
   private Optional<FileStatus> live = Optional.empty();
 
   /// The entries with one name. At least one is present.
-  record Pair(Optional<FileStatus> source, Optional<FileStatus> live) {
-    String name() {
+  public record Pair(Optional<FileStatus> source, Optional<FileStatus> live) {
+    public String name() {
       return source.orElseGet(live::orElseThrow).name();
     }
   }
 
-  ListingMerge(Iterable<FileStatus> sources, Iterable<FileStatus> lives) {
+  /// Merges two listings that are in byte order of their names.
+  public ListingMerge(Iterable<FileStatus> sources, Iterable<FileStatus> lives) {
     this.sources = sources.iterator();
     this.lives = lives.iterator();
   }
 
   /// Returns the next pair, or empty at the end.
-  Optional<Pair> next() {
+  public Optional<Pair> next() {
     source = source.or(() -> take(sources));
     live = live.or(() -> take(lives));
     if (source.isEmpty() && live.isEmpty()) {
