@@ -21,6 +21,8 @@ import java.util.Optional;
 /// @param defaultAcl the complete default ACL of a directory; empty for none
 /// @param inherit whether the parent's default ACL and setgid bit apply after all, as in an
 ///   ordinary creation. Valid only for a new entry without explicit ACLs.
+/// @param mirrored whether the attributes come from another cluster. Other extended attributes are
+///   then removed, and a numeric ID that belongs to an account here is an INVALID_ARGUMENT.
 public record EntryAttributes(
     int mode,
     Optional<Instant> atime,
@@ -30,7 +32,8 @@ public record EntryAttributes(
     Map<String, byte[]> xattrs,
     List<AclEntry> acl,
     List<AclEntry> defaultAcl,
-    boolean inherit) {
+    boolean inherit,
+    boolean mirrored) {
   public EntryAttributes {
     xattrs = Map.copyOf(xattrs);
     acl = List.copyOf(acl);
@@ -48,41 +51,49 @@ public record EntryAttributes(
         Map.of(),
         List.of(),
         List.of(),
+        false,
         false);
   }
 
   /// Returns a copy with other permission bits.
   public EntryAttributes withMode(int newMode) {
     return new EntryAttributes(
-        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit);
+        newMode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored);
   }
 
   /// Returns a copy with other timestamps.
   public EntryAttributes withTimes(Optional<Instant> newAtime, Optional<Instant> newMtime) {
     return new EntryAttributes(
-        mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl, inherit);
+        mode, newAtime, newMtime, owner, group, xattrs, acl, defaultAcl, inherit, mirrored);
   }
 
   /// Returns a copy with another owner and group.
   public EntryAttributes withOwners(Optional<String> newOwner, Optional<String> newGroup) {
     return new EntryAttributes(
-        mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl, inherit);
+        mode, atime, mtime, newOwner, newGroup, xattrs, acl, defaultAcl, inherit, mirrored);
   }
 
   /// Returns a copy with other extended attributes.
   public EntryAttributes withXattrs(Map<String, byte[]> newXattrs) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit);
+        mode, atime, mtime, owner, group, newXattrs, acl, defaultAcl, inherit, mirrored);
   }
 
   /// Returns a copy with other ACLs.
   public EntryAttributes withAcls(List<AclEntry> newAcl, List<AclEntry> newDefaultAcl) {
     return new EntryAttributes(
-        mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl, inherit);
+        mode, atime, mtime, owner, group, xattrs, newAcl, newDefaultAcl, inherit, mirrored);
   }
 
   /// Returns a copy with [#inherit] set.
   public EntryAttributes inheriting() {
-    return new EntryAttributes(mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true);
+    return new EntryAttributes(
+        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, true, mirrored);
+  }
+
+  /// Returns a copy with [#mirrored] set.
+  public EntryAttributes asMirrored() {
+    return new EntryAttributes(
+        mode, atime, mtime, owner, group, xattrs, acl, defaultAcl, inherit, true);
   }
 }

@@ -46,8 +46,8 @@ public interface FileSystem {
   /// The path can be deleted, be either side of a rename, get new attributes, or be replaced with
   /// [NewEntry#replacing] or [#stage]. [#create] and [#edit] reject it. The condition does not
   /// cover the entries of a directory. The path cannot be extended and is valid only in this
-  /// process. This method sends no request. After a conditional [#delete] or [NewEntry#replacing]
-  /// of a file's last name, writers that have it open fail when they next commit data.
+  /// process. This method sends no request. After a conditional [#delete] or replacement of a
+  /// file's last name, writers that have it open fail when they next commit data.
   ///
   /// @param status read without following a final symbolic link
   /// @throws SkerryException INVALID_ARGUMENT unless the entry is below a namespace root

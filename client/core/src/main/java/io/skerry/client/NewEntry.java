@@ -16,6 +16,9 @@ public record NewEntry(String path, Kind kind, EntryAttributes attributes, boole
   /// See [NewEntry#file].
   public record RegularFile(ByteBuffer content) implements Kind {}
 
+  /// See [NewEntry#overwrite].
+  public record Overwrite(ByteBuffer content) implements Kind {}
+
   /// See [NewEntry#directory].
   public record Directory() implements Kind {}
 
@@ -34,6 +37,16 @@ public record NewEntry(String path, Kind kind, EntryAttributes attributes, boole
   ///   modified during the call
   public static NewEntry file(String path, ByteBuffer content, EntryAttributes attributes) {
     return new NewEntry(path, new RegularFile(content), attributes, false);
+  }
+
+  /// Returns new content and attributes for an existing regular file, with the effect of
+  /// [StagedFile#replace(FileStatus, EntryAttributes)]. The data version grows by one unless both
+  /// contents are empty. Fails with FILE_TOO_LARGE if the file has more than 1,024 extents. The
+  /// status in the outcome may describe a later version.
+  ///
+  /// @param content as for [#file]
+  public static NewEntry overwrite(String path, ByteBuffer content, EntryAttributes attributes) {
+    return new NewEntry(path, new Overwrite(content), attributes, false);
   }
 
   /// Returns an empty directory.

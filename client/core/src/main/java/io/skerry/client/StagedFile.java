@@ -82,6 +82,13 @@ public interface StagedFile extends Closeable {
   FileStatus replace(FileStatus expected, Optional<Instant> mtime, OptionalInt mode)
       throws SkerryException;
 
+  /// Like [#replace(FileStatus, Optional)], and sets exact attributes in the same atomic step.
+  /// Fails with NOT_PERMITTED unless the caller is the owner or an administrator.
+  FileStatus replace(FileStatus expected, EntryAttributes attributes) throws SkerryException;
+
+  /// Returns a path with which the creator can read the data up to the last checkpoint.
+  String inodePath();
+
   /// Closes and deletes the file, unless it has been published or resumed by another writer.
   void discard() throws SkerryException;
 

@@ -150,7 +150,7 @@ final class Replicas {
     return administration
         || submission.request().isEmpty()
         || command instanceof Unlink
-        || command instanceof FencedRemoval
+        || (command instanceof FencedRemoval fenced && fenced.removal() instanceof Unlink)
         || command instanceof RemoveDirectory
         || command instanceof DeleteTree
         || command instanceof EmptyTrash

@@ -153,7 +153,14 @@ class StagedFilesTest {
       var condition = new Precondition(expected.id(), expected.version(), OptionalLong.empty());
       return submit(
           new ReplaceWithStagedFile(
-              fixture.tick(), caller, target, at(path), condition, mtime, OptionalInt.empty()));
+              fixture.tick(),
+              caller,
+              target,
+              at(path),
+              condition,
+              mtime,
+              OptionalInt.empty(),
+              Optional.empty()));
     }
 
     Outcome replace() {
@@ -341,7 +348,8 @@ class StagedFilesTest {
             new Acl.Entry(Acl.Tag.MASK, 0, 6),
             new Acl.Entry(Acl.Tag.OTHER, 0, 0)),
         List.of(),
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* replaceXattrs= */ false);
   }
 
   @ParameterizedTest

@@ -46,7 +46,8 @@ class CreateAllTest {
         Map.of("user.a", new byte[] {7}),
         List.of(),
         List.of(),
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* mirrored= */ false);
   }
 
   private static List<String> describe(List<CreateOutcome> outcomes) {

@@ -49,7 +49,8 @@ class StagedFileTest {
             Map.of("user.a", new byte[1]),
             List.of(),
             List.of(),
-            /* inherit= */ false);
+            /* inherit= */ false,
+            /* mirrored= */ false);
     try (Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
       files.createDirectory("/demo/staged-feed", 0755);

@@ -12,6 +12,7 @@ import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
@@ -25,7 +26,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -46,6 +50,9 @@ public final class ClusterEndpoint implements Endpoint {
 
   private final FileSystem files;
   private final String root;
+  private final Fidelity fidelity;
+  private final MergeInputs mergeInputs;
+  private final Observations seen = new Observations();
   private final List<Thread> watchers = new CopyOnWriteArrayList<>();
   private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(
@@ -59,14 +66,42 @@ public final class ClusterEndpoint implements Endpoint {
   private volatile boolean missingAsEmpty;
   private volatile boolean missing;
 
+  /// Keeps the inputs of merges outside the cluster.
+  public interface MergeInputs {
+    /// See [Endpoint#retain].
+    void retain(String path, byte[] content) throws IOException;
+  }
+
   /// Creates an endpoint without contacting the cluster.
   ///
   /// @param client remains open when the endpoint is closed
   /// @param path the root, `/NAMESPACE` or a directory below it; links in this path are followed
   public ClusterEndpoint(Skerry client, String path) {
+    this(client, path, Fidelity.USER, ClusterEndpoint::refuseMerge);
+  }
+
+  private ClusterEndpoint(Skerry client, String path, Fidelity fidelity, MergeInputs mergeInputs) {
+    this.fidelity = fidelity;
+    this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
     executor.allowCoreThreadTimeOut(true);
+  }
+
+  /// Returns an endpoint whose attributes include all mode bits and a [PosixMetadata]. Content and
+  /// attributes change in one atomic step. A change fails for its path if it names an unknown user
+  /// or group, or an ID that has a name here.
+  ///
+  /// @param client must have the rights of a superuser in the namespace
+  public static ClusterEndpoint exact(Skerry client, String path) {
+    return new ClusterEndpoint(client, path, Fidelity.EXACT, ClusterEndpoint::refuseMerge);
+  }
+
+  /// Like [#exact], for a tree that users change concurrently. A change never affects the other
+  /// hard links of a file, and a new entry is stale if its directory was replaced since it was
+  /// observed.
+  public static ClusterEndpoint peer(Skerry client, String path, MergeInputs mergeInputs) {
+    return new ClusterEndpoint(client, path, Fidelity.PEER, mergeInputs);
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -119,7 +154,7 @@ public final class ClusterEndpoint implements Endpoint {
 
   private ClusterTree locate() throws SkerryException {
     try (ChangeFeed feed = files.watch(root)) {
-      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user());
+      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user(), fidelity, seen);
       if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
         throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
       }
@@ -197,7 +232,7 @@ public final class ClusterEndpoint implements Endpoint {
     try {
       return problem.isPresent()
           ? Entry.unknown(problem.get())
-          : ClusterTree.entry(files.stat(tree.resolve(path)));
+          : tree.observe(path, files.stat(tree.resolve(path)));
     } catch (SkerryException e) {
       if (!ClusterErrors.isMissing(e)) {
         throw ClusterErrors.ofEntry(e);
@@ -217,16 +252,54 @@ public final class ClusterEndpoint implements Endpoint {
     Optional<Entry> tooDeep = tree.problem(TreePath.child(directory, "x")).map(Entry::unknown);
     try {
       String path = tree.resolve(directory);
+      List<FileStatus> detailed = new ArrayList<>();
       for (FileStatus status :
           directory.isEmpty() ? files.list(path).toList() : listOneInode(path)) {
-        entries.put(status.name(), tooDeep.orElseGet(() -> ClusterTree.entry(status)));
+        if (tooDeep.isPresent()) {
+          entries.put(status.name(), tooDeep.get());
+        } else if (tree.needsRequests(status)) {
+          detailed.add(status);
+        } else {
+          entries.put(
+              status.name(), tree.observe(TreePath.child(directory, status.name()), status));
+        }
       }
+      entries.putAll(observeAll(tree, directory, detailed));
       return entries;
     } catch (SkerryException e) {
       throw ClusterErrors.isMissing(e)
           ? new StaleEntryException(directory)
           : ClusterErrors.ofEntry(e);
     }
+  }
+
+  private Map<String, Entry> observeAll(
+      ClusterTree tree, String directory, List<FileStatus> statuses) throws IOException {
+    Map<String, Entry> entries = new ConcurrentHashMap<>();
+    Queue<IOException> failures = new ConcurrentLinkedQueue<>();
+    try {
+      new ParallelCalls(executor)
+          .forEach(
+              statuses,
+              status -> {
+                try {
+                  if (failures.isEmpty()) {
+                    entries.put(
+                        status.name(),
+                        tree.observe(TreePath.child(directory, status.name()), status));
+                  }
+                } catch (IOException e) {
+                  failures.add(e);
+                }
+              });
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    if (!failures.isEmpty()) {
+      throw failures.remove();
+    }
+    entries.values().removeIf(Entry::isAbsent);
+    return entries;
   }
 
   /// Lists a large directory again by its inode, in case it is replaced between two pages.
@@ -254,6 +327,11 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   @Override
+  public Source openLatest(String path, Entry expected) throws IOException {
+    return ClusterSource.open(tree(), path, expected, fidelity == Fidelity.PEER);
+  }
+
+  @Override
   public Sink create(String path, Entry expected, Attributes attributes, String tag)
       throws IOException {
     return new ClusterSink(tree(), path, expected, attributes, tag);
@@ -262,7 +340,7 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public List<Outcome> apply(List<Operation> operations) {
     try {
-      return new OperationBatch(tree(), operations).execute(executor);
+      return new OperationBatch(tree(), operations).execute(new ParallelCalls(executor));
     } catch (IOException e) {
       return Collections.nCopies(operations.size(), new Outcome.Failed(e));
     } catch (InterruptedException e) {
@@ -276,6 +354,10 @@ public final class ClusterEndpoint implements Endpoint {
 
   @Override
   public void retain(String path, byte[] content) throws IOException {
+    mergeInputs.retain(path, content);
+  }
+
+  private static void refuseMerge(String path, byte[] content) throws IOException {
     throw new IOException(
         "a cluster cannot keep the inputs of a merge; use another conflict policy");
   }

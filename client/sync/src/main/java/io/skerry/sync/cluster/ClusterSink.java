@@ -1,12 +1,14 @@
 package io.skerry.sync.cluster;
 
 import io.skerry.client.DataRun;
+import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.StagedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.Layout;
 import io.skerry.sync.endpoint.OfflineException;
 import io.skerry.sync.endpoint.Outcome;
 import io.skerry.sync.endpoint.Sink;
@@ -32,10 +34,12 @@ final class ClusterSink implements Sink {
   private final String path;
   private final Optional<FileStatus> replaced;
   private final Attributes attributes;
+  private final boolean sameAccess;
   private final StagedFile staged;
   private final Map<String, Basis> bases = new HashMap<>();
   private long checkpointedAtNanos = System.nanoTime();
   private long bytesSinceCheckpoint;
+  private Optional<Layout> layout = Optional.empty();
 
   /// @param restricted the runs, if only whole chunks may be shared
   private record Basis(FileStatus status, Optional<List<DataRun>> restricted) {}
@@ -46,9 +50,11 @@ final class ClusterSink implements Sink {
     this.tree = tree;
     this.path = path;
     this.attributes = attributes;
+    sameAccess = !attributes.differsInAccess(expected.attributes());
     try {
       replaced = expected.isAbsent() ? Optional.empty() : Optional.of(tree.require(path, expected));
-      String target = replaced.isPresent() ? tree.ifUnchanged(replaced.get()) : tree.resolve(path);
+      String target =
+          replaced.isPresent() ? tree.ifUnchanged(replaced.get()) : tree.resolveNew(path);
       staged = tree.files().stage(target, tag, /* resume= */ true);
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
@@ -115,12 +121,10 @@ final class ClusterSink implements Sink {
       FileStatus status = source.reader().status();
       var sharing =
           new ChunkSharing(tree, path, replaced.filter(FileStatus::isRegular), attributes.mode());
+      boolean addsNoReader =
+          tree.isExact() ? from.equals(path) && sameAccess : sharing.addsNoReader(from, status);
       Basis basis =
-          new Basis(
-              status,
-              sharing.addsNoReader(from, status)
-                  ? Optional.empty()
-                  : Optional.of(source.reader().runs()));
+          new Basis(status, addsNoReader ? Optional.empty() : Optional.of(source.reader().runs()));
       bases.put(from, basis);
       return basis;
     } catch (OfflineException e) {
@@ -131,19 +135,37 @@ final class ClusterSink implements Sink {
   }
 
   @Override
+  public Optional<Layout> layout() throws IOException {
+    try {
+      staged.checkpoint();
+      try (FileReader reader = tree.files().open(staged.inodePath())) {
+        layout = new ClusterSource(tree, path, reader, Optional.empty()).layout();
+      }
+      return layout;
+    } catch (SkerryException e) {
+      throw tree.transferFailure(path, e);
+    }
+  }
+
+  @Override
   public Outcome.Applied commit() throws IOException {
-    return tree.withLayout(path, publish(), failure -> {});
+    return layout.isPresent()
+        ? new Outcome.Applied(publish(), layout.get())
+        : tree.withLayout(path, publish(), failure -> {});
   }
 
   /// Like [#commit], without the request for the layout.
   Entry publish() throws IOException {
     bytesSinceCheckpoint = 0;
     try {
-      if (replaced.isPresent() && replaced.get().isRegular()) {
-        return replace(replaced.get());
+      if (replaced.isPresent() && tree.writesInPlace(replaced.get(), attributes)) {
+        return tree.isExact()
+            ? tree.created(
+                staged.replace(replaced.get(), tree.forFile(attributes)), position(), attributes)
+            : replace(replaced.get());
       }
-      FileStatus status = staged.publish(ClusterTree.forNewFile(attributes), replaced.isPresent());
-      return ClusterTree.created(status, position(), attributes);
+      FileStatus status = staged.publish(tree.forFile(attributes), replaced.isPresent());
+      return tree.created(status, position(), attributes);
     } catch (SkerryException e) {
       throw tree.transferFailure(path, e);
     }

@@ -12,15 +12,33 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /// One version of a file in the cluster.
-record ClusterSource(ClusterTree tree, String path, FileReader reader) implements Source {
+record ClusterSource(ClusterTree tree, String path, FileReader reader, Optional<Entry> newer)
+    implements Source {
   static ClusterSource open(ClusterTree tree, String path, Entry expected) throws IOException {
+    return open(tree, path, expected, /* latest= */ false);
+  }
+
+  /// @param latest whether to accept a later version that is no shorter and has the same
+  ///   permissions
+  static ClusterSource open(ClusterTree tree, String path, Entry expected, boolean latest)
+      throws IOException {
     try {
       FileReader reader = tree.files().open(PinnedPath.of(tree.resolve(path), expected.id()));
-      if (!ClusterTree.entry(reader.status()).sameVersion(expected)) {
-        reader.close();
-        throw new StaleEntryException(path);
+      if (ClusterTree.entry(reader.status()).sameVersion(expected)) {
+        return new ClusterSource(tree, path, reader, Optional.empty());
       }
-      return new ClusterSource(tree, path, reader);
+      try {
+        Entry found = latest ? tree.describe(reader.status()) : Entry.ABSENT;
+        if (!found.isFile()
+            || found.size() < expected.size()
+            || found.attributes().differsInAccess(expected.attributes())) {
+          throw new StaleEntryException(path);
+        }
+        return new ClusterSource(tree, path, reader, Optional.of(found));
+      } catch (IOException e) {
+        reader.close();
+        throw e;
+      }
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
     }

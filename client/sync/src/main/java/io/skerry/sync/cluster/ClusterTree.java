@@ -4,6 +4,7 @@ import io.skerry.client.ChangeFeed;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
@@ -12,8 +13,11 @@ import io.skerry.proto.types.Name;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Layout;
+import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.StaleEntryException;
+import io.skerry.sync.endpoint.TreePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,7 +29,13 @@ import java.util.function.Consumer;
 ///
 /// @param root normalized absolute path
 /// @param user the client's user
-record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, PosixUser user) {
+record ClusterTree(
+    FileSystem files,
+    String root,
+    ChangeFeed.Root identity,
+    PosixUser user,
+    Fidelity fidelity,
+    Observations seen) {
   static final int PERMISSIONS = 0777;
 
   /// The change feed omits deeper paths.
@@ -33,6 +43,12 @@ record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, Posi
 
   /// The change feed omits further names of a file.
   private static final int MAX_LINKS = 1_000;
+
+  private static final int OBSERVE_ATTEMPTS = 3;
+
+  boolean isExact() {
+    return fidelity != Fidelity.USER;
+  }
 
   String absolute(String path) {
     return path.isEmpty() ? root : root + '/' + path;
@@ -45,6 +61,13 @@ record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, Posi
       throw new IOException(problem.get());
     }
     return confine(absolute(path));
+  }
+
+  /// Like [#resolve], for a new name. In a peer, the parent must be the directory that was
+  /// observed: a user could otherwise put a directory in its place to receive another's files.
+  String resolveNew(String path) throws IOException {
+    Optional<Long> parent = seen.directory(TreePath.parent(path));
+    return parent.isPresent() ? PinnedPath.inDirectory(resolve(path), parent.get()) : resolve(path);
   }
 
   /// Makes an absolute path bypass caches and follow no link below the root.
@@ -73,7 +96,7 @@ record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, Posi
   /// Returns the current status of an entry, which must match `expected`.
   FileStatus require(String path, Entry expected) throws IOException {
     FileStatus status = files.stat(resolve(path));
-    if (!expected.isPresent() || !entry(status).matches(expected)) {
+    if (!expected.isPresent() || !describe(status).matches(expected)) {
       throw new StaleEntryException(path);
     }
     return status;
@@ -84,6 +107,70 @@ record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, Posi
     return confine(status.isDirectory() ? PinnedPath.of(status) : files.ifUnchanged(status));
   }
 
+  /// Returns whether a change of this name must leave the inode's other names alone. The other side
+  /// of a peer has separate files there, which different users may be able to replace.
+  boolean isSharedInode(FileStatus status) {
+    return fidelity == Fidelity.PEER && !status.isDirectory() && status.links() > 1;
+  }
+
+  /// Returns whether new content goes into an existing inode. In a peer, a file of another owner
+  /// gets a new one, to which no open handle or lock of the previous owner applies.
+  boolean writesInPlace(FileStatus old, Attributes attributes) {
+    return old.isRegular()
+        && !isSharedInode(old)
+        && (fidelity != Fidelity.PEER || old.owner().equals(attributes.metadata().owner()));
+  }
+
+  /// Returns whether [#observe] sends requests.
+  boolean needsRequests(FileStatus status) {
+    return isExact() && (status.hasAcl() || status.hasXattrs());
+  }
+
+  /// Returns and remembers the entry for a status, or a later one if that is outdated.
+  Entry observe(String path, FileStatus first) throws IOException {
+    for (int attempt = 0; attempt < OBSERVE_ATTEMPTS; attempt++) {
+      try {
+        FileStatus status = attempt == 0 ? first : files.stat(resolve(path));
+        Entry entry = describe(status);
+        if (entry.isDirectory()) {
+          rememberDirectory(path, entry.id());
+        } else if (isExact() && entry.isPresent() && status.links() == 1) {
+          seen.addFile(path, status, entry);
+        }
+        return entry;
+      } catch (SkerryException e) {
+        if (ClusterErrors.isMissing(e)) {
+          return Entry.ABSENT;
+        }
+        if (e.errorCode() != ErrorCode.STALE) {
+          throw ClusterErrors.ofEntry(e);
+        }
+      }
+    }
+    return Entry.unknown("its permissions keep changing");
+  }
+
+  void rememberDirectory(String path, long inode) {
+    if (fidelity == Fidelity.PEER) {
+      seen.addDirectory(path, inode);
+    }
+  }
+
+  /// Returns the entry with all attributes that the endpoint carries.
+  Entry describe(FileStatus status) throws SkerryException {
+    Entry entry = entry(status);
+    if (!isExact() || !entry.isPresent()) {
+      return entry;
+    }
+    String path = needsRequests(status) ? confine(PinnedPath.of(status)) : status.path();
+    return entry.withAttributes(
+        new Attributes(
+            status.isSymbolicLink() ? 0 : status.mode(),
+            entry.attributes().mtime(),
+            PosixMetadata.read(files, status, path).encode()));
+  }
+
+  /// Returns the entry with only its permission bits and modification time.
   static Entry entry(FileStatus status) {
     int mode = status.mode() & PERMISSIONS;
     if (status.isDirectory()) {
@@ -110,19 +197,38 @@ record ClusterTree(FileSystem files, String root, ChangeFeed.Root identity, Posi
     return Optional.of(Instant.EPOCH.plusNanos(attributes.mtime()));
   }
 
-  static EntryAttributes forNewFile(Attributes attributes) {
-    return EntryAttributes.ofMode(attributes.mode() & PERMISSIONS)
-        .withTimes(Optional.empty(), mtime(attributes))
-        .inheriting();
+  /// Returns what to request for a regular file.
+  EntryAttributes forFile(Attributes attributes) {
+    return forEntry(attributes).withTimes(Optional.empty(), mtime(attributes));
+  }
+
+  /// Returns what to request for any type of entry, without times.
+  EntryAttributes forEntry(Attributes attributes) {
+    return isExact()
+        ? attributes.metadata().toEntryAttributes(attributes.mode())
+        : EntryAttributes.ofMode(attributes.mode() & PERMISSIONS).inheriting();
+  }
+
+  NewEntry newLink(String target, Operation.Link link) {
+    return NewEntry.symbolicLink(
+        target, link.target(), isExact() ? forEntry(link.attributes()) : EntryAttributes.ofMode(0));
+  }
+
+  Entry createdLink(FileStatus status, Operation.Link link) {
+    return Entry.link(
+        status.inode(), link.target(), isExact() ? link.attributes() : Attributes.NONE);
   }
 
   /// Returns the entry of a new file. The size and time in `status` may stem from a later write.
-  static Entry created(FileStatus status, long size, Attributes requested) {
+  Entry created(FileStatus status, long size, Attributes requested) {
     return Entry.file(
         status.inode(),
         status.version(),
         size,
-        new Attributes(status.mode() & requested.mode() & PERMISSIONS, requested.mtime(), ""));
+        isExact()
+            ? requested
+            : new Attributes(
+                status.mode() & requested.mode() & PERMISSIONS, requested.mtime(), ""));
   }
 
   /// Returns the outcome of a write. The layout is empty if it can no longer be read.

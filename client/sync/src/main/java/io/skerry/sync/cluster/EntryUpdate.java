@@ -5,7 +5,6 @@ import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
-import io.skerry.client.NewEntry;
 import io.skerry.client.StagedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -15,6 +14,7 @@ import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.StaleEntryException;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Executes an operation on an existing entry.
@@ -31,23 +31,41 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
         return sink.publish();
       }
     }
-    FileStatus status = tree.require(path, expected);
+    Optional<FileStatus> known = tree.seen().take(path, expected);
+    try {
+      return apply(
+          action,
+          known.isPresent() ? known.get() : tree.require(path, expected),
+          /* repeated= */ false);
+    } catch (SkerryException e) {
+      if (!tree.isExact() || e.errorCode() != ErrorCode.VERSION_CONFLICT) {
+        throw e;
+      }
+      // The ctime also changes for reasons that leave the entry as expected.
+      return apply(action, tree.require(path, expected), /* repeated= */ true);
+    }
+  }
+
+  private Entry apply(Operation.Action action, FileStatus status, boolean repeated)
+      throws IOException {
     String target = tree.ifUnchanged(status);
     if (action instanceof Operation.SetAttributes set) {
+      if (tree.isExact()) {
+        // Insisting on its ctime would starve a directory whose entries change all the time.
+        return setExact(
+            status,
+            repeated ? target : tree.confine(tree.files().ifUnchanged(status)),
+            set.attributes());
+      }
       return status.isSymbolicLink()
           ? ClusterTree.entry(status)
           : setAttributes(status, set.attributes());
     } else if (action instanceof Operation.Link link) {
-      NewEntry entry = NewEntry.symbolicLink(target, link.target(), EntryAttributes.ofMode(0));
-      CreateOutcome outcome = tree.files().createAll(List.of(entry.replacing())).get(0);
-      if (outcome instanceof CreateOutcome.Created created) {
-        return Entry.link(created.status().inode(), link.target(), Attributes.NONE);
-      }
-      throw ((CreateOutcome.Failed) outcome).failure();
+      return replaceWithLink(target, link);
     } else if (action instanceof Operation.Move move) {
-      tree.files().rename(target, tree.resolve(move.to()), /* replace= */ false);
+      tree.files().rename(target, tree.resolveNew(move.to()), /* replace= */ false);
     } else if (action instanceof Operation.Duplicate duplicate) {
-      duplicate(status, tree.resolve(duplicate.to()));
+      duplicate(status, tree.resolveNew(duplicate.to()));
     } else if (action instanceof Operation.MakeDirectory) {
       throw new StaleEntryException(path);
     } else if (status.isDirectory()) {
@@ -56,6 +74,42 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
       tree.files().delete(target);
     }
     return Entry.ABSENT;
+  }
+
+  private Entry replaceWithLink(String target, Operation.Link link) throws SkerryException {
+    CreateOutcome outcome =
+        tree.files().createAll(List.of(tree.newLink(target, link).replacing())).get(0);
+    if (outcome instanceof CreateOutcome.Created created) {
+      return tree.createdLink(created.status(), link);
+    }
+    throw ((CreateOutcome.Failed) outcome).failure();
+  }
+
+  private Entry setExact(FileStatus status, String target, Attributes wanted)
+      throws SkerryException {
+    if (tree.isSharedInode(status)) {
+      if (status.isSymbolicLink()) {
+        return replaceWithLink(target, new Operation.Link(expected.detail(), wanted));
+      }
+      try (StagedFile copy = tree.files().stage(target, "", /* resume= */ false)) {
+        appendAll(copy, status);
+        return tree.created(
+            copy.publish(tree.forFile(wanted), /* replace= */ true), status.size(), wanted);
+      }
+    }
+    EntryAttributes exact = status.isRegular() ? tree.forFile(wanted) : tree.forEntry(wanted);
+    Optional<SkerryException> failure =
+        tree.files().attributes().setAll(List.of(Map.entry(target, exact))).get(0);
+    if (failure.isPresent()) {
+      throw failure.get();
+    }
+    return ClusterTree.entry(status).withAttributes(wanted);
+  }
+
+  private void appendAll(StagedFile copy, FileStatus source) throws SkerryException {
+    if (source.size() > 0) {
+      copy.append(tree.ifUnchanged(source), source.version(), 0, source.size());
+    }
   }
 
   /// Only the owner can change attributes. For other users, only a restriction is an error.
@@ -94,14 +148,18 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
   private void duplicate(FileStatus status, String to) throws SkerryException {
     String source = tree.ifUnchanged(status);
     List<AclEntry> acl =
-        status.hasAcl() ? tree.files().attributes().acl(source).access() : List.of();
+        status.hasAcl() && !tree.isExact()
+            ? tree.files().attributes().acl(source).access()
+            : List.of();
     EntryAttributes same =
         EntryAttributes.ofMode(expected.attributes().mode())
             .withTimes(Optional.empty(), Optional.of(status.mtime()))
             .withAcls(acl, List.of());
     try (StagedFile copy = tree.files().stage(to, "", /* resume= */ false)) {
-      if (status.size() > 0) {
-        copy.append(source, status.version(), 0, status.size());
+      appendAll(copy, status);
+      if (tree.isExact()) {
+        copy.publish(tree.forFile(expected.attributes()), /* replace= */ false);
+        return;
       }
       try {
         Optional<String> group = Optional.of(Integer.toUnsignedString(status.gid()));

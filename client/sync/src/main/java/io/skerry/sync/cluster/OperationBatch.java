@@ -1,10 +1,10 @@
 package io.skerry.sync.cluster;
 
 import io.skerry.client.CreateOutcome;
-import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Layout;
@@ -17,14 +17,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/// Executes independent operations: creations in bulk requests, all others concurrently.
+/// Executes independent operations: creations and exact overwrites in bulk requests, all others
+/// concurrently.
 final class OperationBatch {
   /// The layout of a smaller file is not worth a request.
   private static final int MIN_LAYOUT_BYTES = (16 << 10) + 1;
@@ -32,6 +31,9 @@ final class OperationBatch {
   private final ClusterTree tree;
   private final List<Operation> operations;
   private final Outcome[] outcomes;
+
+  /// The files that can be overwritten in a bulk request, by index.
+  private final Map<Integer, FileStatus> overwritten = new ConcurrentHashMap<>();
 
   /// Once set, the remaining operations fail instead of each waiting for a timeout.
   private volatile @Nullable OfflineException offline;
@@ -42,7 +44,10 @@ final class OperationBatch {
     this.outcomes = new Outcome[operations.size()];
   }
 
-  List<Outcome> execute(ExecutorService executor) throws InterruptedException {
+  List<Outcome> execute(ParallelCalls calls) throws InterruptedException {
+    calls.forEach(
+        IntStream.range(0, outcomes.length).filter(this::mayOverwrite).boxed().toList(),
+        this::prepareOverwrite);
     create();
     // Operations on hard links of one file change its ctime, so they run one after another.
     Map<Long, List<Integer>> byInode = new HashMap<>();
@@ -55,18 +60,37 @@ final class OperationBatch {
         byInode.computeIfAbsent(entry.id(), id -> new ArrayList<>()).add(i);
       }
     }
-    List<Callable<Object>> tasks =
-        byInode.values().stream()
-            .map(group -> Executors.callable(() -> group.forEach(this::complete)))
-            .toList();
-    for (Future<Object> task : executor.invokeAll(tasks)) {
-      try {
-        task.get();
-      } catch (ExecutionException e) {
-        throw new IllegalStateException(e);
-      }
-    }
+    calls.forEach(byInode.values(), group -> group.forEach(this::complete));
     return List.of(outcomes);
+  }
+
+  private boolean mayOverwrite(int index) {
+    Operation operation = operations.get(index);
+    return tree.isExact()
+        && operation.expected().isFile()
+        && operation.action() instanceof Operation.Write write
+        && write.content().hasRemaining();
+  }
+
+  private void prepareOverwrite(int index) {
+    Operation operation = operations.get(index);
+    try {
+      requireOnline();
+      Optional<FileStatus> known = tree.seen().take(operation.path(), operation.expected());
+      FileStatus status =
+          known.isPresent() ? known.get() : tree.require(operation.path(), operation.expected());
+      if (tree.writesInPlace(status, ((Operation.Write) operation.action()).attributes())) {
+        overwritten.put(index, status);
+      }
+    } catch (IOException e) {
+      fail(index, e);
+    }
+  }
+
+  /// Returns whether an overwrite that was rejected may succeed with a staged file.
+  private boolean needsStaging(int index, ErrorCode error) {
+    return overwritten.containsKey(index)
+        && (error == ErrorCode.VERSION_CONFLICT || error == ErrorCode.FILE_TOO_LARGE);
   }
 
   private void create() {
@@ -74,7 +98,13 @@ final class OperationBatch {
     List<NewEntry> entries = new ArrayList<>();
     for (int i = 0; i < outcomes.length; i++) {
       try {
-        if (operations.get(i).expected().isAbsent()) {
+        FileStatus old = overwritten.get(i);
+        if (old != null && operations.get(i).action() instanceof Operation.Write write) {
+          entries.add(
+              NewEntry.overwrite(
+                  tree.ifUnchanged(old), write.content(), tree.forFile(write.attributes())));
+          indexes.add(i);
+        } else if (operations.get(i).expected().isAbsent()) {
           entries.add(newEntry(operations.get(i)));
           indexes.add(i);
         }
@@ -87,9 +117,9 @@ final class OperationBatch {
       int index = indexes.get(i);
       Operation operation = operations.get(index);
       if (results.get(i) instanceof CreateOutcome.Created created) {
-        outcomes[index] =
-            new Outcome.Applied(entry(operation.action(), created.status()), Layout.EMPTY);
-      } else if (results.get(i) instanceof CreateOutcome.Failed failed) {
+        outcomes[index] = new Outcome.Applied(entry(operation, created.status()), Layout.EMPTY);
+      } else if (results.get(i) instanceof CreateOutcome.Failed failed
+          && !needsStaging(index, failed.failure().errorCode())) {
         fail(
             index,
             offline != null
@@ -100,30 +130,39 @@ final class OperationBatch {
   }
 
   private NewEntry newEntry(Operation operation) throws IOException {
-    String target = tree.resolve(operation.path());
+    String target = tree.resolveNew(operation.path());
     if (operation.action() instanceof Operation.Write write) {
-      return NewEntry.file(target, write.content(), ClusterTree.forNewFile(write.attributes()));
+      return NewEntry.file(target, write.content(), tree.forFile(write.attributes()));
     } else if (operation.action() instanceof Operation.Link link) {
-      return NewEntry.symbolicLink(target, link.target(), EntryAttributes.ofMode(0));
+      return tree.newLink(target, link);
     } else if (operation.action() instanceof Operation.MakeDirectory directory) {
-      int mode = (directory.attributes().mode() & ClusterTree.PERMISSIONS) | EntryUpdate.OWNER;
-      return NewEntry.directory(target, EntryAttributes.ofMode(mode).inheriting());
+      Attributes wanted = directory.attributes();
+      int mode = wanted.mode() | (tree.isExact() ? 0 : EntryUpdate.OWNER);
+      return NewEntry.directory(target, tree.forEntry(wanted.withMode(mode)));
     }
     throw new StaleEntryException(operation.path());
   }
 
   /// @param status may describe a later state, or have only an ID if the entry is already deleted
-  private static Entry entry(Operation.Action action, FileStatus status) {
-    if (action instanceof Operation.Write write) {
-      return ClusterTree.created(status, write.content().remaining(), write.attributes());
-    } else if (action instanceof Operation.Link link) {
-      return Entry.link(status.inode(), link.target(), Attributes.NONE);
+  private Entry entry(Operation operation, FileStatus status) {
+    Entry old = operation.expected();
+    if (operation.action() instanceof Operation.Write write) {
+      int size = write.content().remaining();
+      return old.isAbsent()
+          ? tree.created(status, size, write.attributes())
+          : Entry.file(old.id(), old.stamp() + 1, size, write.attributes());
+    } else if (operation.action() instanceof Operation.Link link) {
+      return tree.createdLink(status, link);
     }
+    tree.rememberDirectory(operation.path(), status.inode());
     return Entry.directory(
-        status.inode(), new Attributes(status.mode() & ClusterTree.PERMISSIONS, 0, ""));
+        status.inode(),
+        tree.isExact()
+            ? ((Operation.MakeDirectory) operation.action()).attributes()
+            : new Attributes(status.mode() & ClusterTree.PERMISSIONS, 0, ""));
   }
 
-  /// Executes an operation unless it was a creation, and adds the layout of a written file.
+  /// Executes an operation unless a bulk request did, and adds the layout of a written file.
   private void complete(int index) {
     Operation operation = operations.get(index);
     try {

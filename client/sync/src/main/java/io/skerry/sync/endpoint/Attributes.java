@@ -1,12 +1,14 @@
 package io.skerry.sync.endpoint;
 
+import java.util.Map;
+
 /// The synchronized attributes of an entry. An endpoint may store less than it is given, because
 /// changes are detected against what that endpoint last reported.
 ///
 /// @param mode permission bits; 0 for a symbolic link
 /// @param mtime modification time of a file in nanoseconds since 1970; 0 for other types. It is
 ///   copied, but never decides a conflict.
-/// @param extended further attributes in an encoding that both endpoints share; usually empty
+/// @param extended an encoded [PosixMetadata]; empty if the endpoint does not carry owners
 public record Attributes(int mode, long mtime, String extended) {
   /// The attributes of an entry that has none.
   public static final Attributes NONE = new Attributes(0, 0, "");
@@ -22,5 +24,37 @@ public record Attributes(int mode, long mtime, String extended) {
   /// Returns a copy with another modification time.
   public Attributes withMtime(long newMtime) {
     return new Attributes(mode, newMtime, extended);
+  }
+
+  /// Returns a copy with other permission bits.
+  public Attributes withMode(int newMode) {
+    return new Attributes(newMode, mtime, extended);
+  }
+
+  /// Returns whether the attributes include [#metadata].
+  public boolean hasOwner() {
+    return !extended.isEmpty();
+  }
+
+  /// Returns the owner, group, ACLs and extended attributes. Requires [#hasOwner].
+  public PosixMetadata metadata() {
+    return PosixMetadata.parse(extended);
+  }
+
+  /// Returns whether both have an owner, and the owners differ.
+  public boolean differsInOwner(Attributes other) {
+    return hasOwner()
+        && other.hasOwner()
+        && !extended.equals(other.extended)
+        && !metadata().owner().equals(other.metadata().owner());
+  }
+
+  /// Returns whether both have an owner, and the owners, groups, modes or ACLs differ.
+  public boolean differsInAccess(Attributes other) {
+    return hasOwner()
+        && other.hasOwner()
+        && (mode != other.mode
+            || (!extended.equals(other.extended)
+                && !metadata().withXattrs(Map.of()).equals(other.metadata().withXattrs(Map.of()))));
   }
 }

@@ -51,6 +51,12 @@ public interface Endpoint extends Closeable {
   /// @throws StaleEntryException unless it has the same version as `expected`
   Source open(String path, Entry expected) throws IOException;
 
+  /// Like [#open], but may open a later version that is no shorter and has the same inode and
+  /// permissions, so that a file that never stops growing can be copied. See [Source#newer].
+  default Source openLatest(String path, Entry expected) throws IOException {
+    return open(path, expected);
+  }
+
   /// Starts or resumes a file of any size that will replace `expected`.
   ///
   /// @param tag identifies the content; data of an earlier sink with this path and tag is kept

@@ -28,6 +28,12 @@ public interface Sink extends Closeable {
     return Optional.empty();
   }
 
+  /// Ends the content and, in other endpoints, returns the layout that the file will have, if it is
+  /// known. It serves the same purpose as the digest.
+  default Optional<Layout> layout() throws IOException {
+    return Optional.empty();
+  }
+
   /// Gives the file its name, under the conditions of an [Operation].
   Outcome.Applied commit() throws IOException;
 }

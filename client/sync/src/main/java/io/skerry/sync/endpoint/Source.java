@@ -18,4 +18,9 @@ public interface Source extends Closeable {
   ///
   /// @throws StaleEntryException if the file may have been written in the meantime
   void verify() throws IOException;
+
+  /// Returns the opened version if it is later than the one given to [Endpoint#openLatest].
+  default Optional<Entry> newer() {
+    return Optional.empty();
+  }
 }

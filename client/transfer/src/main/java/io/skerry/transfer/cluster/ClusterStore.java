@@ -90,7 +90,8 @@ public final class ClusterStore implements Store {
         status.hasXattrs() ? files.attributes().getAll(path) : Map.of(),
         acls.access(),
         acls.defaults(),
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* mirrored= */ false);
   }
 
   static String pinned(Location location) throws SkerryException {

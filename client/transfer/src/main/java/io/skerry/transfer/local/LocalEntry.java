@@ -195,7 +195,8 @@ final class LocalEntry implements Entry {
         xattrs,
         acl,
         defaults,
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* mirrored= */ false);
   }
 
   private List<AclEntry> decodeAcl(byte @Nullable [] value) throws IOException {

@@ -68,10 +68,15 @@ public record CreateFile(
 
   private Outcome createWithContent(Overlay state, PathWalk.Slot slot, Content content)
       throws RejectedException {
-    int namespace = target.namespace();
+    return commit(state, nowNanos, caller, create(state, slot, content.fileKey()), content);
+  }
+
+  /// Makes uploaded chunks the data of a file that already has their key.
+  static Outcome commit(Overlay state, long nowNanos, Caller caller, Inode file, Content content)
+      throws RejectedException {
+    int namespace = file.namespace();
     long session = content.session();
     long key = content.fileKey();
-    Inode file = create(state, slot, key);
     ChunkAllocation.requireSession(state, caller, session);
     Allocation preallocated = Allocation.fileKey(session, namespace, key);
     if (state.get(preallocated.key()).isEmpty()) {
@@ -87,7 +92,7 @@ public record CreateFile(
             file.id(),
             key,
             content.chunks(),
-            CommitFile.WriteMode.OVERWRITE,
+            file.size() == 0 ? CommitFile.WriteMode.OVERWRITE : CommitFile.WriteMode.REPLACE,
             new CommitFile.Attributes(
                 OptionalInt.empty(), OptionalLong.empty(), content.mtimeNanos()),
             0)

@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Dentries;
+import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -28,6 +29,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -36,6 +38,7 @@ import java.util.OptionalLong;
 ///
 /// @param mtimeNanos empty uses the current time
 /// @param mode new permission bits, which require ownership instead of write permission
+/// @param attributes applied last; they also require ownership
 public record ReplaceWithStagedFile(
     long nowNanos,
     Caller caller,
@@ -43,7 +46,8 @@ public record ReplaceWithStagedFile(
     FileTarget target,
     Precondition expected,
     OptionalLong mtimeNanos,
-    OptionalInt mode)
+    OptionalInt mode,
+    Optional<ExactAttributes> attributes)
     implements StagingCommand {
   /// Maximum number of old and new extents, together, for which the file keeps its inode ID.
   public static final int MAX_EXTENTS = 20_000;
@@ -63,7 +67,7 @@ public record ReplaceWithStagedFile(
     if (target.precondition().isPresent()) {
       target.precondition().get().check(file);
     }
-    if (mode.isEmpty()) {
+    if (mode.isEmpty() && attributes.isEmpty()) {
       Permissions.require(state, caller, file, Permissions.WRITE);
     }
     if (mtimeNanos.isPresent() || mode.isPresent()) {
@@ -84,6 +88,9 @@ public record ReplaceWithStagedFile(
             .withOwnership(ownership(file.ownership()))
             .withContent(data.size(), mtimeNanos.orElse(nowNanos), nowNanos);
     state.put(replaced);
+    if (attributes.isPresent()) {
+      attributes.get().apply(state, caller, replaced, nowNanos);
+    }
     return Outcome.done(replaced.id().value(), replaced.version());
   }
 

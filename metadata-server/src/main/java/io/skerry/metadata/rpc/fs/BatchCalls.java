@@ -9,6 +9,7 @@ import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.MakeNode;
 import io.skerry.metadata.command.fs.MakeSymbolicLink;
 import io.skerry.metadata.command.fs.NamespaceCommand;
+import io.skerry.metadata.command.fs.OverwriteFile;
 import io.skerry.metadata.command.fs.SetExactAttributes;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
@@ -94,6 +95,13 @@ final class BatchCalls {
         throw RpcException.invalid("only a new entry can inherit permissions");
       }
       return new SetExactAttributes(scope.nowNanos(), caller, target, exact);
+    }
+    if (entry.getOverwrite()) {
+      if (!entry.hasData()) {
+        throw RpcException.invalid("an entry that overwrites a file needs data");
+      }
+      var data = content.initialData(scope.id(), entry.getData(), scope.resolved().location());
+      return new OverwriteFile(scope.nowNanos(), caller, target, data, exact);
     }
     // An expected inode refers to the replaced entry, which is removed before the creation.
     FileTarget vacant =

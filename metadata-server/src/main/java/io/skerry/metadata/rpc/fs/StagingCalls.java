@@ -28,6 +28,7 @@ import io.skerry.proto.rpc.StageFileRequest;
 import io.skerry.proto.rpc.StagedFileRef;
 import io.skerry.proto.rpc.StatReply;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -142,7 +143,10 @@ final class StagingCalls {
                 : OptionalLong.empty(),
             request.hasMode()
                 ? OptionalInt.of(RequestMapper.mode(request.getMode()))
-                : OptionalInt.empty());
+                : OptionalInt.empty(),
+            request.hasAttributes()
+                ? Optional.of(new AttributeMapper(resolver).exact(request.getAttributes()))
+                : Optional.empty());
     files.submit(
         resolved,
         request.getId(),
@@ -164,7 +168,11 @@ final class StagingCalls {
             resolved.target(),
             new AttributeMapper(resolver).exact(request.getAttributes()),
             request.getReplace());
-    files.submitForStat(resolved, request.getId(), command, call);
+    files.submitForStat(
+        resolved,
+        request.getId(),
+        files.fenceIfConditional(resolved, resolved.target(), command),
+        call);
   }
 
   void discard(DiscardStagedFileRequest request, Responses.PendingCall<MutationReply> call) {

@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 /// left unchanged.
 ///
 /// @param mode overrides the corresponding entries of `acl`; ignored for a symbolic link
-/// @param xattrs extended attributes to set; others are kept
+/// @param xattrs extended attributes to set; others are kept unless `replaceXattrs` is set
 /// @param inherit whether to keep the mode and ACLs that a new inode has derived from its parent
 public record ExactAttributes(
     int mode,
@@ -33,7 +33,8 @@ public record ExactAttributes(
     Map<String, byte[]> xattrs,
     List<Acl.Entry> acl,
     List<Acl.Entry> defaultAcl,
-    boolean inherit) {
+    boolean inherit,
+    boolean replaceXattrs) {
   /// Returns attributes with these permission bits and no ACL.
   public static ExactAttributes ofMode(int mode) {
     return new ExactAttributes(
@@ -45,7 +46,8 @@ public record ExactAttributes(
         Collections.emptyMap(),
         List.of(),
         List.of(),
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* replaceXattrs= */ false);
   }
 
   /// Stores and returns the inode with these attributes. Extended attributes need no write
@@ -59,6 +61,10 @@ public record ExactAttributes(
     if (!changed.ownership().equals(inode.ownership())
         || changed.extras().acl() != inode.extras().acl()) {
       changed = Trash.withWatermark(state, FileKeys.markExposedIfRestricted(inode, changed));
+    }
+    if (replaceXattrs) {
+      ExtendedAttributes.deleteAll(state, changed);
+      changed = changed.withExtras(changed.extras().withAttributeBytes(0));
     }
     for (Map.Entry<String, byte[]> xattr : xattrs.entrySet()) {
       ExtendedAttributes.requireSupportedType(inode);

@@ -44,7 +44,8 @@ class PreconditionTest {
         Map.of("user.a", new byte[] {(byte) value}),
         List.of(),
         List.of(),
-        /* inherit= */ false);
+        /* inherit= */ false,
+        /* replaceXattrs= */ false);
   }
 
   private Unlink deleteIf(Inode seen) {

@@ -132,7 +132,7 @@ public final class BatchSender {
     if (!result.hasError()) {
       // A new file has version 1, or 2 with data.
       long version =
-          entry.hasData()
+          entry.hasData() && !entry.getOverwrite()
               ? 1 + Math.min(1, entry.getData().getChunksCount())
               : result.getAttributes().getVersion();
       return new CreateOutcome.Created(

@@ -22,7 +22,8 @@ public final class EntryAttributesMapper {
     var message =
         EntryAttributesInfo.newBuilder()
             .setMode(attributes.mode())
-            .setInherit(attributes.inherit());
+            .setInherit(attributes.inherit())
+            .setMirrored(attributes.mirrored());
     if (attributes.atime().isPresent()) {
       message.setAtimeNanos(nanos(path, attributes.atime().get()));
     }

@@ -358,4 +358,8 @@ public final class ContentWriter {
     failure = cause;
     abandonChunks(); // free memory now; the caller may not close for a long time
   }
+
+  RemotePath inodePath() {
+    return lease.inodePath();
+  }
 }

@@ -90,6 +90,9 @@ public final class FileBatch {
     if (entry.kind() instanceof NewEntry.RegularFile file) {
       return new Item(
           index, path, message.setData(InitialFileData.getDefaultInstance()), file.content());
+    } else if (entry.kind() instanceof NewEntry.Overwrite file) {
+      message.setOverwrite(true).setData(InitialFileData.getDefaultInstance());
+      return new Item(index, path, message, file.content());
     } else if (entry.kind() instanceof NewEntry.SymbolicLink link) {
       if (!StandardCharsets.UTF_8.newEncoder().canEncode(link.target())) {
         throw path.failure(ErrorCode.INVALID_ARGUMENT, "the link target is not valid UTF-8");

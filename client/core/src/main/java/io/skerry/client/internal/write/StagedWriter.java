@@ -205,12 +205,31 @@ public final class StagedWriter implements StagedFile {
   @Override
   public synchronized FileStatus replace(
       FileStatus expected, Optional<Instant> mtime, OptionalInt mode) throws SkerryException {
-    flush(/* resumePoint= */ false);
-    var request =
-        ReplaceWithStagedFileRequest.newBuilder().setFile(path.reference()).setStaged(reference());
-    request.getExpectedBuilder().setInode(expected.inode()).setVersion(expected.version());
+    var request = ReplaceWithStagedFileRequest.newBuilder();
     Timestamps.toNanos(path.toString(), mtime).ifPresent(request::setMtimeNanos);
     mode.ifPresent(request::setMode);
+    return sendReplace(expected, request);
+  }
+
+  @Override
+  public synchronized FileStatus replace(FileStatus expected, EntryAttributes attributes)
+      throws SkerryException {
+    return sendReplace(
+        expected,
+        ReplaceWithStagedFileRequest.newBuilder()
+            .setAttributes(EntryAttributesMapper.message(path, attributes)));
+  }
+
+  @Override
+  public String inodePath() {
+    return writer.inodePath().text();
+  }
+
+  private FileStatus sendReplace(FileStatus expected, ReplaceWithStagedFileRequest.Builder request)
+      throws SkerryException {
+    flush(/* resumePoint= */ false);
+    request.setFile(path.reference()).setStaged(reference());
+    request.getExpectedBuilder().setInode(expected.inode()).setVersion(expected.version());
     StatReply reply =
         calls.mutateFile(
             path,
