@@ -32,6 +32,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -118,11 +119,11 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       // An unreferenced chunk may have been deleted after the backup.
       case Chunk r ->
           r.liveBytes() == 0 ? Optional.empty() : Optional.of(withoutRetainedReplicas(r));
-      case RetainedChunk _ -> Optional.empty();
+      case Mirror r -> Optional.of(r.restored(GAP));
       // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
       case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
-      case OutcomeRecord _, Peer _, JobPause _ -> Optional.empty();
+      case OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
       case FeedBatch _, FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _, LinkName _ ->

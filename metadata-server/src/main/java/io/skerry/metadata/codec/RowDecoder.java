@@ -67,6 +67,7 @@ import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.stored.MapVersionRow;
 import io.skerry.proto.stored.MetadataGroupRow;
+import io.skerry.proto.stored.MirrorRow;
 import io.skerry.proto.stored.MissingReplicaRow;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
@@ -143,6 +144,7 @@ final class RowDecoder {
       case QUOTA_SCAN -> QuotaRows.quotaScan(QuotaScanRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
+      case MIRROR -> MirrorRows.link(MirrorRow.parseFrom(body));
       case SYNC_JOB -> SyncJobRows.job(SyncJobRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->

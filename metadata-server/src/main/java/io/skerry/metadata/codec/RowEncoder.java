@@ -37,6 +37,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -135,6 +136,7 @@ final class RowEncoder {
       case QuotaScan r -> QuotaRows.message(r);
       case DirectoryQuota r -> QuotaRows.message(r);
       case MetadataGroup r -> metadataGroup(r);
+      case Mirror r -> MirrorRows.message(r);
       case SyncJob r -> SyncJobRows.message(r);
       case JobPause r -> jobPause(r);
       case StagedInode r -> StagedRows.message(r);

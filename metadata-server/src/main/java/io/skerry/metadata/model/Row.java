@@ -10,6 +10,7 @@ public sealed interface Row
         Chunk,
         ClusterIdentity,
         Counter,
+        Mirror,
         MissingReplica,
         Dentry,
         DetachedInode,

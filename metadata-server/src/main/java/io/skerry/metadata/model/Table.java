@@ -60,7 +60,8 @@ public enum Table {
   DELETED_DIRECTORY(58),
   DELETED_DENTRY(59),
   STAGED(60),
-  SYNC_JOB(61);
+  SYNC_JOB(61),
+  MIRROR(62);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -42,6 +42,7 @@ import io.skerry.metadata.rpc.RpcDemultiplexer;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
+import io.skerry.metadata.rpc.admin.MirrorHandlers;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
@@ -238,6 +239,7 @@ public final class MetadataServer implements AutoCloseable {
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
         new AccessTokenHandlers(shared, clusterView.servers()).bindService(),
+        new MirrorHandlers(shared).bindService(),
         new SyncJobHandlers(shared).bindService(),
         register(new BackupHandlers(shared)).bindService(),
         new KeyHandlers(shared, clusterView).bindService(),

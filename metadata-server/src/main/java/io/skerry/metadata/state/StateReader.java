@@ -4,6 +4,7 @@ import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
@@ -66,6 +67,17 @@ public interface StateReader {
   /// Returns a counter's value, or 0 if it has no row.
   default long counter(Counter.Kind kind, int scope) {
     return get(Counter.key(kind, scope)).map(Counter::value).orElse(0L);
+  }
+
+  /// Returns a namespace's mirror links, by slot.
+  default List<Mirror> mirrors(int namespace) {
+    List<Mirror> links = new ArrayList<>();
+    Optional<Mirror> next = get(Mirror.key(namespace, 0));
+    while (next.isPresent()) {
+      links.add(next.get());
+      next = get(Mirror.key(namespace, links.size()));
+    }
+    return links;
   }
 
   /// Returns the version of the applied cluster map, or 0 if there is none.

@@ -25,6 +25,9 @@ public interface ClusterAdmin {
   /// Returns the record of sync jobs.
   SyncJobs syncJobs();
 
+  /// Returns the operations on mirror links.
+  Mirrors mirrors();
+
   /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
   /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
   /// first 100,000 may then be repeated.

@@ -3,6 +3,7 @@ package io.skerry.metadata.command.batch;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.command.fs.NamespaceCommand;
+import io.skerry.metadata.command.mirror.MirrorGuard;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.command.staging.StagingCommand;
 import io.skerry.metadata.model.LockFence;
@@ -13,6 +14,7 @@ import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -46,6 +48,13 @@ record RequestDeduplicator(
         Math.max(previousBound, Math.min(key.acknowledgedBelow(), key.number()));
     if (key.number() - acknowledgedBelow >= WINDOW) {
       return rejected(ErrorCode.BUSY, WINDOW + " requests of this session are already outstanding");
+    }
+    if (key.namespace() != 0) {
+      try {
+        MirrorGuard.admit(batch, key.namespace(), caller, key.mirrorFence(), command);
+      } catch (RejectedException e) {
+        return execute(_ -> e.outcome(), session.get(), acknowledgedBelow);
+      }
     }
     return command instanceof CommandSequence sequence && !isFenced()
         ? executeSequence(sequence, session.get(), acknowledgedBelow)

@@ -1,7 +1,6 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -31,12 +30,7 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
       }
     }
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
-      if (canTake(state, row, schedule)) {
-        Snapshot taken =
-            RestorePoints.createSnapshot(
-                state, namespace, schedule.nameAt(nowNanos), Caller.SERVICE.principal(), nowNanos);
-        RestorePoints.update(state, taken.withSchedule(schedule.tag()));
-      }
+      takeIfDue(state, row, schedule);
       List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace);
       for (Snapshot snapshot :
           surplus(snapshots, schedule, schedule.retainedCount(row.history()))) {
@@ -46,10 +40,27 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
     return Outcome.done();
   }
 
+  /// Only takes the snapshots that are due, which needs no trusted clock.
+  public void takeDue(Overlay state) throws RejectedException {
+    Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
+    for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
+      takeIfDue(state, row, schedule);
+    }
+  }
+
+  private void takeIfDue(Overlay state, Namespace row, SnapshotSchedule schedule) {
+    if (canTake(state, row, schedule)) {
+      Snapshot taken =
+          RestorePoints.createSnapshot(
+              state, namespace, schedule.nameAt(nowNanos), Caller.SERVICE.principal(), nowNanos);
+      RestorePoints.update(state, taken.withSchedule(schedule.tag()));
+    }
+  }
+
   /// Returns whether the command would change anything.
   public boolean hasWork(StateReader state, Namespace row) {
     List<Snapshot> snapshots =
-        state.counter(Counter.Kind.SNAPSHOTS, namespace) == 0
+        SnapshotRules.countOwn(state, namespace) == 0
             ? List.of()
             : RestorePoints.snapshots(state, namespace);
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
@@ -81,7 +92,10 @@ public record MaintainSnapshots(long nowNanos, int namespace) implements Command
   }
 
   private boolean canTake(StateReader state, Namespace row, SnapshotSchedule schedule) {
-    return isDue(state, row, schedule) && refusal(state, row, schedule).isEmpty();
+    // A replica is consistent only between the rounds of its mirror.
+    return isDue(state, row, schedule)
+        && state.mirrors(namespace).stream().noneMatch(it -> it.snapshots().dirty())
+        && refusal(state, row, schedule).isEmpty();
   }
 
   private boolean isDue(StateReader state, Namespace row, SnapshotSchedule schedule) {

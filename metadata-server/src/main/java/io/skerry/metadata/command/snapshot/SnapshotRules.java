@@ -6,6 +6,7 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -32,9 +33,17 @@ final class SnapshotRules {
     return row;
   }
 
+  /// Returns a snapshot that users may change.
   static Snapshot require(StateReader state, int namespace, Name name) throws RejectedException {
-    return RestorePoints.snapshotByName(state, namespace, name)
-        .orElseThrow(() -> notFound("No such snapshot: \"" + name + '"'));
+    Snapshot snapshot =
+        RestorePoints.snapshotByName(state, namespace, name)
+            .orElseThrow(() -> notFound("No such snapshot: \"" + name + '"'));
+    if (snapshot.schedule().equals(Mirror.SNAPSHOT_SCHEDULE)) {
+      throw notPermitted(
+          "Snapshot \"%s\" belongs to a mirror, which releases it; see: skerry mirror list"
+              .formatted(name));
+    }
+    return snapshot;
   }
 
   /// Does not compare times: only [MaintainSnapshots], whose clock is verified, releases a lock.
@@ -59,6 +68,7 @@ final class SnapshotRules {
       throw invalid("Invalid snapshot name: control characters are not allowed");
     }
     rejectPrefix(name, "@", "file versions");
+    rejectPrefix(name, Mirror.SNAPSHOT_PREFIX, "mirrors");
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
       rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
     }
@@ -88,7 +98,7 @@ final class SnapshotRules {
   static void requireSlot(StateReader state, Namespace namespace, int replaced)
       throws RejectedException {
     RestorePoints.requireSupported(state);
-    long snapshots = state.counter(Counter.Kind.SNAPSHOTS, namespace.id());
+    long snapshots = countOwn(state, namespace.id());
     if (snapshots - replaced >= MAX_SNAPSHOTS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
@@ -96,8 +106,14 @@ final class SnapshotRules {
     }
   }
 
+  /// Returns the number of snapshots that belong to no mirror.
+  static long countOwn(StateReader state, int namespace) {
+    return state.counter(Counter.Kind.SNAPSHOTS, namespace)
+        - state.mirrors(namespace).stream().mapToLong(it -> it.snapshots().names().size()).sum();
+  }
+
   static void requireSpace(StateReader state, Namespace namespace) throws RejectedException {
-    long snapshots = state.counter(Counter.Kind.SNAPSHOTS, namespace.id());
+    long snapshots = countOwn(state, namespace.id());
     long bytes = state.counter(Counter.Kind.HISTORY_BYTES, namespace.id());
     long rows = state.counter(Counter.Kind.HISTORY_ROWS, namespace.id());
     HistoryPolicy policy = namespace.history();

@@ -55,7 +55,9 @@ public final class Mutations {
     if (!TokenScopeCheck.isAllowedReadOnly(mutation.command())) {
       mutation.location().requireRole(mutation.caller(), NamespaceRole.WRITER);
     }
-    RequestKey request = RequestMapper.request(mutation.id());
+    RequestKey request =
+        RequestMapper.request(mutation.id())
+            .inNamespace(mutation.location().namespace().id(), mutation.id().getMirrorFence());
     calls.submit(
         mutation.replica(),
         new Submission(

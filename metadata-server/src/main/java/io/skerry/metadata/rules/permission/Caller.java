@@ -36,6 +36,11 @@ public record Caller(
     return scope < 0 ? sessionOwner : sessionOwner.substring(0, scope);
   }
 
+  /// Returns whether this is the identity of a mirror service.
+  public boolean isMirror() {
+    return principal.startsWith("mirror/");
+  }
+
   public boolean owns(Session session) {
     return session.principal().equals(sessionOwner());
   }

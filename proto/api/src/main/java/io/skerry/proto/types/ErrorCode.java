@@ -80,8 +80,10 @@ public enum ErrorCode {
   /// Every version of the key that wraps the file key was destroyed. The file is permanently
   /// unreadable.
   KEY_DESTROYED(56, "EIO", Status.Code.FAILED_PRECONDITION, false, "Key destroyed"),
-  /// The target is part of a snapshot or is a file version.
+  /// The target is part of a snapshot, is a file version, or is on the read-only side of a mirror.
   READ_ONLY(57, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Read-only file system"),
+  /// Another mirror service or a failover has taken over the mirror link.
+  FENCED(58, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Mirror link taken over"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

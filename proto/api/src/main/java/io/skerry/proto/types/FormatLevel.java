@@ -17,6 +17,9 @@ public final class FormatLevel {
   /// Status reports of sync jobs.
   public static final int SYNC_JOBS = 3;
 
+  /// Mirror links.
+  public static final int MIRRORS = 3;
+
   /// The highest level of this version.
   public static final int NEWEST = SYNC_JOBS;
 

@@ -43,6 +43,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
           Map.entry("skerry.rpc.v1.AccessTokenService", USERS),
+          Map.entry("skerry.rpc.v1.MirrorService", USERS),
           Map.entry("skerry.rpc.v1.SyncJobService", USERS),
           Map.entry("skerry.rpc.v1.BackupService", ADMINS),
           Map.entry("skerry.rpc.v1.KeyService", ADMINS),

@@ -10,6 +10,7 @@ import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
@@ -88,6 +89,11 @@ public final class AdminCalls implements ClusterAdmin {
   @Override
   public SyncJobs syncJobs() {
     return new SyncJobCalls(calls);
+  }
+
+  @Override
+  public Mirrors mirrors() {
+    return new MirrorCalls(calls);
   }
 
   @Override

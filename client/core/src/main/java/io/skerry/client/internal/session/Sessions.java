@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
@@ -57,6 +58,7 @@ public final class Sessions implements AutoCloseable {
       Timers.newPool("skerry-renewal", MAX_CONCURRENT_RENEWALS, Integer.MAX_VALUE);
 
   private boolean closed;
+  private volatile long mirrorFence;
 
   public Sessions(MetadataRouter router) {
     this(router, /* delegations= */ false);
@@ -113,7 +115,7 @@ public final class Sessions implements AutoCloseable {
       if (!session.isLeaseSafe() && !confirm(session, deadline)) {
         continue;
       }
-      RequestId baseId = session.begin();
+      RequestId baseId = withMirrorFence(session.begin());
       RequestId id =
           token.map(it -> baseId.toBuilder().setFencingToken(it.number()).build()).orElse(baseId);
       try {
@@ -155,6 +157,19 @@ public final class Sessions implements AutoCloseable {
         "the session ended before a response arrived; the change may or may not have been applied",
         true,
         cause);
+  }
+
+  /// Returns the number that identifies this client as the holder of mirror fences. All later
+  /// mutations carry it, in any session.
+  public synchronized long mirrorFence() {
+    while (mirrorFence == 0) {
+      mirrorFence = UUID.randomUUID().getLeastSignificantBits();
+    }
+    return mirrorFence;
+  }
+
+  private RequestId withMirrorFence(RequestId id) {
+    return mirrorFence == 0 ? id : id.toBuilder().setMirrorFence(mirrorFence).build();
   }
 
   public HeldLocks heldLocks() {

@@ -1,0 +1,78 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+import java.util.List;
+import java.util.Set;
+
+/// This cluster's sides of mirror links. Administrators may use every link; a mirror identity only
+/// its own. Thread-safe. Methods fail as described in [ClusterAdmin], and with NOT_FOUND if the
+/// link does not exist.
+///
+/// One client at a time holds the *fence* of a side; see [#acquire]. Calls that need the fence fail
+/// with FENCED without it. A mirror identity also needs it for [#update] and to change files.
+public interface Mirrors {
+  /// Lists the sides that the caller may use, by name and namespace. A link between two namespaces
+  /// of this cluster appears twice.
+  List<MirrorLink> list() throws SkerryException;
+
+  /// Lists the sides in one namespace that the caller may use, by name.
+  List<MirrorLink> list(String namespace) throws SkerryException;
+
+  /// Returns the current state of a side.
+  MirrorLink get(String namespace, String id) throws SkerryException;
+
+  /// Creates a side at epoch 1.
+  ///
+  /// @throws SkerryException ALREADY_EXISTS if the ID or name is taken; DIRECTORY_NOT_EMPTY if a
+  ///   REPLICA would have files; NOT_PERMITTED if the namespace's sites or other links rule the
+  ///   link out
+  MirrorLink create(MirrorSpec spec) throws SkerryException;
+
+  /// Stores the fields of `changed` that have `with` methods, if its revision is still current.
+  ///
+  /// Entering PROMOTING takes an administrator, whose client acquires the fence in the same step
+  /// and needs it to leave that role. A mirror identity cannot change the role or the files of a
+  /// [MirrorLink#promoted] side, except while a switchover or failback is pending that an
+  /// administrator has requested on that side. Changing the principal revokes the fence.
+  ///
+  /// @throws SkerryException VERSION_CONFLICT if the revision is stale; NOT_PERMITTED if the change
+  ///   of role is not allowed or the epoch decreases
+  MirrorLink update(MirrorLink changed) throws SkerryException;
+
+  /// Takes the fence for this client. No change by the previous holder commits afterwards, even if
+  /// it was already sent. The fence does not expire. A mirror identity that has no link yet may
+  /// [#get] and acquire a link whose ID it knows, and thereby becomes its principal.
+  ///
+  /// @throws SkerryException FENCED for a mirror identity while the side is PROMOTING
+  MirrorLink acquire(String namespace, String id) throws SkerryException;
+
+  /// Takes a snapshot that belongs to the link and, in the same step, does [#releaseSnapshots].
+  /// Users can read it but not delete or rename it. Needs the fence.
+  ///
+  /// @return the generated name and the time of the snapshot
+  /// @throws SkerryException QUOTA_EXCEEDED if the link would have more than 8 snapshots
+  MirrorLink.RecoveryPoint createSnapshot(String namespace, String id, Set<String> retained)
+      throws SkerryException;
+
+  /// Deletes the link's snapshots other than `retained` and this side's recovery point. Needs the
+  /// fence.
+  void releaseSnapshots(String namespace, String id, Set<String> retained) throws SkerryException;
+
+  /// Sets the recovery point and, in the same step, does [#releaseSnapshots]. A REPLICA, whose tree
+  /// must equal the source's snapshot, first takes a snapshot of the same name, and its scheduled
+  /// snapshots that are due. In any other role, the snapshot must exist. Idempotent; does not
+  /// change the revision. Needs the fence.
+  MirrorLink commitRecoveryPoint(
+      String namespace, String id, MirrorLink.RecoveryPoint point, Set<String> retained)
+      throws SkerryException;
+
+  /// Replaces the status report without changing the revision. Report at least every 30 seconds;
+  /// after two minutes more than the link's interval, the service counts as silent. Needs the
+  /// fence.
+  ///
+  /// @return the current state of the side
+  MirrorLink report(String namespace, String id, MirrorReport report) throws SkerryException;
+
+  /// Deletes a side and its snapshots. The files stay, and the link no longer restricts writes.
+  void delete(String namespace, String id) throws SkerryException;
+}

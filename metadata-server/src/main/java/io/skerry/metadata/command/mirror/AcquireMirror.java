@@ -1,0 +1,26 @@
+package io.skerry.metadata.command.mirror;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+
+/// Gives the fence of a link to the calling client. A new mirror identity replaces the link's.
+public record AcquireMirror(MirrorAccess access) implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Mirror link = access.find(state);
+    Caller caller = access.caller();
+    if (caller.isMirror() && link.role() == MirrorConfig.Role.PROMOTING) {
+      throw MirrorAccess.fenced(link);
+    }
+    if (!MirrorAccess.mayUse(caller, link)) {
+      link = link.withConfig(link.config().withPrincipal(caller.principal()), link.promotion());
+    }
+    state.put(link.withFence(access.newFence()));
+    return Outcome.done();
+  }
+}

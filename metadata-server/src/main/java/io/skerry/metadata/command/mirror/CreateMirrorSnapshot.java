@@ -1,0 +1,43 @@
+package io.skerry.metadata.command.mirror;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+
+/// Takes a snapshot for a link and releases its others, except for `retained` and the recovery
+/// point. Outcome: see [#result].
+public record CreateMirrorSnapshot(long nowNanos, MirrorAccess access, List<String> retained)
+    implements Command {
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuuMMdd-HHmmss.SSS").withZone(ZoneOffset.UTC);
+
+  public CreateMirrorSnapshot {
+    retained = List.copyOf(retained);
+  }
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Mirror link = access.requireHeld(state);
+    long generation = state.counter(Counter.Kind.GENERATION, link.namespace()) + 1;
+    Outcome.Done outcome = new Outcome.Done(List.of(nowNanos, generation), List.of());
+    LinkSnapshots snapshots = new LinkSnapshots(state, link);
+    snapshots.create(result(link, outcome).snapshot(), nowNanos);
+    snapshots.retain(link.snapshots().recoveryPoint(), retained);
+    return outcome;
+  }
+
+  /// Returns the name and time of the snapshot that an outcome describes.
+  public static Mirror.RecoveryPoint result(Mirror link, Outcome.Done outcome) {
+    long nanos = outcome.ids().getFirst();
+    String time = TIME.format(Instant.EPOCH.plusNanos(nanos));
+    return new Mirror.RecoveryPoint(
+        Mirror.SNAPSHOT_PREFIX + link.name() + '-' + time + '-' + outcome.ids().getLast(), nanos);
+  }
+}

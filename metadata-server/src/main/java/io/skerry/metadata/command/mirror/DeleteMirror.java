@@ -1,0 +1,30 @@
+package io.skerry.metadata.command.mirror;
+
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.List;
+import java.util.Optional;
+
+/// Deletes one side of a link and its snapshots.
+public record DeleteMirror(MirrorAccess access) implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Mirror link = access.find(state);
+    // Otherwise the service could create the link again, without the record of the failover.
+    boolean promoted = link.promotion().promoted() || link.role() == MirrorConfig.Role.PROMOTING;
+    if (!MirrorAccess.mayUse(access.caller(), link) || (promoted && access.caller().isMirror())) {
+      throw notPermitted("Only an administrator of this cluster can delete mirror " + link.name());
+    }
+    new LinkSnapshots(state, link).retain(Optional.empty(), List.of());
+    Mirror last = state.mirrors(link.namespace()).getLast();
+    state.put(last.withSlot(link.slot()));
+    state.delete(last.key());
+    return Outcome.done();
+  }
+}

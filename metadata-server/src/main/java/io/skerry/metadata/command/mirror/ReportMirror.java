@@ -1,0 +1,42 @@
+package io.skerry.metadata.command.mirror;
+
+import static io.skerry.metadata.state.RejectedException.invalid;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.util.Optional;
+import java.util.stream.LongStream;
+
+/// Replaces the status report of a link.
+public record ReportMirror(long nowMillis, MirrorAccess access, Mirror.Report report)
+    implements Command {
+  private static final int MAX_PATHS = 20;
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Mirror link = access.requireHeld(state);
+    if (LongStream.of(
+            report.lagMillis(),
+            report.backlogFiles(),
+            report.backlogBytes(),
+            report.conflicts(),
+            report.divergent())
+        .anyMatch(value -> value < 0)) {
+      throw invalid("The lag and the counts in a mirror report must not be negative");
+    }
+    Mirror.Report stored =
+        new Mirror.Report(
+            Math.min(report.lagMillis(), nowMillis),
+            report.backlogFiles(),
+            report.backlogBytes(),
+            report.conflicts(),
+            report.divergent(),
+            report.divergentPaths().stream().limit(MAX_PATHS).map(MirrorRules::printable).toList(),
+            MirrorRules.printable(report.error()));
+    state.put(link.withStatus(new Mirror.Status(Optional.of(stored), nowMillis)));
+    return Outcome.done();
+  }
+}

@@ -1,0 +1,262 @@
+package io.skerry.metadata.rpc.admin;
+
+import io.grpc.BindableService;
+import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.codec.MirrorRows;
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.mirror.AcquireMirror;
+import io.skerry.metadata.command.mirror.CreateMirror;
+import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
+import io.skerry.metadata.command.mirror.DeleteMirror;
+import io.skerry.metadata.command.mirror.MirrorAccess;
+import io.skerry.metadata.command.mirror.ReportMirror;
+import io.skerry.metadata.command.mirror.RetainMirrorSnapshots;
+import io.skerry.metadata.command.mirror.UpdateMirror;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rpc.BlockingPolicy;
+import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.ServiceBuilder;
+import io.skerry.metadata.rpc.audit.Audit;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.Mutations;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.mirror.MirrorConfigInfo;
+import io.skerry.proto.mirror.RecoveryPointInfo;
+import io.skerry.proto.rpc.CreateMirrorRequest;
+import io.skerry.proto.rpc.GetMirrorRequest;
+import io.skerry.proto.rpc.ListMirrorsReply;
+import io.skerry.proto.rpc.ListMirrorsRequest;
+import io.skerry.proto.rpc.MirrorInfo;
+import io.skerry.proto.rpc.MirrorMutation;
+import io.skerry.proto.rpc.MirrorServiceGrpc;
+import io.skerry.proto.rpc.MirrorSnapshotRequest;
+import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.ReportMirrorRequest;
+import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
+import io.skerry.proto.rpc.UpdateMirrorRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// gRPC handlers for mirror links. The calls that every round makes are not audited.
+public final class MirrorHandlers implements BindableService {
+  private final RequestResolver resolver;
+  private final GroupCalls calls;
+  private final Mutations mutations;
+
+  public MirrorHandlers(HandlerDependencies shared) {
+    this.resolver = shared.resolver();
+    this.calls = shared.calls();
+    this.mutations = shared.mutations();
+  }
+
+  @Override
+  public ServerServiceDefinition bindService() {
+    return new ServiceBuilder(MirrorServiceGrpc.getServiceDescriptor())
+        .unary(MirrorServiceGrpc.getListMirrorsMethod(), this::list)
+        .unary(MirrorServiceGrpc.getGetMirrorMethod(), this::get)
+        .unary(MirrorServiceGrpc.getCreateMirrorMethod(), this::create)
+        .unary(MirrorServiceGrpc.getUpdateMirrorMethod(), this::update)
+        .unary(MirrorServiceGrpc.getAcquireMirrorMethod(), this::acquire)
+        .unary(MirrorServiceGrpc.getCreateMirrorSnapshotMethod(), this::createSnapshot)
+        .unary(MirrorServiceGrpc.getRetainMirrorSnapshotsMethod(), this::retain)
+        .unary(MirrorServiceGrpc.getReportMirrorMethod(), this::report)
+        .unary(MirrorServiceGrpc.getDeleteMirrorMethod(), this::delete)
+        .build();
+  }
+
+  private ListMirrorsReply list(ListMirrorsRequest request) {
+    Caller caller = caller();
+    String only = request.getNamespace();
+    var fence = new Mirror.Fence(caller.principal(), request.getMirrorFence());
+    List<MirrorInfo> links = new ArrayList<>();
+    for (GroupReplica replica :
+        only.isEmpty() ? resolver.groups().data() : List.of(resolver.locate(only).replica())) {
+      links.addAll(
+          calls.read(
+              replica,
+              view ->
+                  view.scanAll(Mirror.all()).stream()
+                      .filter(it -> MirrorAccess.mayUse(caller, it))
+                      .map(it -> info(view, it, fence))
+                      .filter(it -> only.isEmpty() || it.getNamespace().equals(only))
+                      .toList()));
+    }
+    links.sort(Comparator.comparing(MirrorInfo::getName).thenComparing(MirrorInfo::getNamespace));
+    return ListMirrorsReply.newBuilder().addAllLinks(links).build();
+  }
+
+  private MirrorInfo get(GetMirrorRequest request) {
+    Side side =
+        resolve(
+            MirrorMutation.newBuilder()
+                .setNamespace(request.getNamespace())
+                .setLinkId(request.getLinkId())
+                .setId(RequestId.newBuilder().setMirrorFence(request.getMirrorFence()))
+                .build());
+    return calls.read(side.replica(), view -> info(view, side.access()));
+  }
+
+  private MirrorInfo create(CreateMirrorRequest request) {
+    Side side = resolve(request.getLink());
+    MirrorConfig config = config(request.getConfig());
+    CreateMirror command =
+        new CreateMirror(
+            mutations.nowMillis(),
+            side.access(),
+            request.getName(),
+            config,
+            request.getLeaf(),
+            request.getAllowLeavingSites());
+    for (GroupReplica other : resolver.groups().data()) {
+      if (other.group() != side.replica().group()) {
+        calls.read(
+            other,
+            view -> {
+              command.requireUnique(view);
+              return true;
+            });
+      }
+    }
+    return Audit.recordChange(
+        "CreateMirror " + side.describe() + describe(config), () -> apply(side, command));
+  }
+
+  private MirrorInfo update(UpdateMirrorRequest request) {
+    Side side = resolve(request.getLink());
+    MirrorConfig config = config(request.getConfig());
+    Command command = new UpdateMirror(side.access(), request.getRevision(), config);
+    return Audit.recordChange(
+        "UpdateMirror " + side.describe() + describe(config), () -> apply(side, command));
+  }
+
+  private MirrorInfo acquire(MirrorMutation request) {
+    Side side = resolve(request);
+    return Audit.recordChange(
+        "AcquireMirror " + side.describe(), () -> apply(side, new AcquireMirror(side.access())));
+  }
+
+  private RecoveryPointInfo createSnapshot(MirrorSnapshotRequest request) {
+    Side side = resolve(request.getLink());
+    GroupCalls.Applied applied =
+        submit(
+            side,
+            new CreateMirrorSnapshot(
+                mutations.nowNanos(), side.access(), request.getRetainedList()));
+    Mirror link = calls.readApplied(side.replica(), side.access()::find);
+    return MirrorRows.message(CreateMirrorSnapshot.result(link, applied.outcome()));
+  }
+
+  private MirrorInfo retain(RetainMirrorSnapshotsRequest request) {
+    Side side = resolve(request.getLink());
+    Optional<Mirror.RecoveryPoint> point =
+        request.hasRecoveryPoint()
+            ? Optional.of(MirrorRows.point(request.getRecoveryPoint()))
+            : Optional.empty();
+    return apply(
+        side,
+        new RetainMirrorSnapshots(
+            mutations.nowNanos(), side.access(), point, request.getRetainedList()));
+  }
+
+  private MirrorInfo report(ReportMirrorRequest request) {
+    Side side = resolve(request.getLink());
+    Mirror.Report report = MirrorRows.report(request.getReport());
+    return apply(side, new ReportMirror(mutations.nowMillis(), side.access(), report));
+  }
+
+  private MutationReply delete(MirrorMutation request) {
+    Side side = resolve(request);
+    return Audit.recordChange(
+        "DeleteMirror " + side.describe(),
+        () -> submit(side, new DeleteMirror(side.access())).toReply());
+  }
+
+  private record Side(MirrorMutation request, GroupReplica replica, MirrorAccess access) {
+    String describe() {
+      return "/" + request.getNamespace() + ' ' + RequestMapper.sanitize(access.id());
+    }
+  }
+
+  private Side resolve(MirrorMutation request) {
+    Caller caller = caller();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    return new Side(
+        request,
+        location.replica(),
+        new MirrorAccess(
+            caller,
+            request.getId().getMirrorFence(),
+            location.namespace().id(),
+            request.getLinkId()));
+  }
+
+  private Caller caller() {
+    BlockingPolicy.requireBlockingThread();
+    Caller caller = resolver.caller();
+    return caller.isMirror() ? caller : resolver.requireAdmin();
+  }
+
+  private GroupCalls.Applied submit(Side side, Command command) {
+    return mutations.submit(
+        side.replica(), side.access().caller(), side.request().getId(), command);
+  }
+
+  private MirrorInfo apply(Side side, Command command) {
+    submit(side, command);
+    return calls.readApplied(side.replica(), view -> info(view, side.access()));
+  }
+
+  private static MirrorConfig config(MirrorConfigInfo info) {
+    try {
+      return MirrorRows.config(info);
+    } catch (IllegalArgumentException e) {
+      throw RpcException.invalid("unknown mirror role, freeze reason or request");
+    }
+  }
+
+  private static String describe(MirrorConfig config) {
+    return " role=%s epoch=%d paused=%s request=%s principal=%s peer=%s"
+        .formatted(
+            config.role(),
+            config.epoch(),
+            config.settings().paused(),
+            config.request().map(it -> it.kind() + ":" + it.state()).orElse("none"),
+            RequestMapper.sanitize(config.principal()),
+            RequestMapper.sanitize(config.peer().describe()));
+  }
+
+  private MirrorInfo info(StateReader view, MirrorAccess access) throws RejectedException {
+    return info(
+        view, access.find(view), new Mirror.Fence(access.caller().principal(), access.token()));
+  }
+
+  private MirrorInfo info(StateReader view, Mirror link, Mirror.Fence fence) {
+    long now = mutations.nowMillis();
+    MirrorInfo.Builder info =
+        MirrorInfo.newBuilder()
+            .setNamespace(view.get(Namespace.key(link.namespace())).orElseThrow().name())
+            .setLinkId(link.id())
+            .setName(link.name())
+            .setRevision(link.revision())
+            .setConfig(MirrorRows.message(link.config()))
+            .setPromoted(link.promotion().promoted())
+            .setHeld(link.fence().equals(fence))
+            .setReport(
+                MirrorRows.message(link.report()).toBuilder().setLagMillis(link.lagMillis(now)))
+            .setSilent(link.isSilent(now));
+    link.snapshots().recoveryPoint().ifPresent(it -> info.setRecoveryPoint(MirrorRows.message(it)));
+    link.status().report().ifPresent(_ -> info.setReportAgeMillis(link.reportAgeMillis(now)));
+    return info.build();
+  }
+}
