@@ -413,6 +413,7 @@ final class RowDecoder {
         r.getRevokedAtMillis(),
         r.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
-            .toList());
+            .toList(),
+        r.getLinkDeleted());
   }
 }

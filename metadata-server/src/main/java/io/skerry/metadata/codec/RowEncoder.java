@@ -425,6 +425,7 @@ final class RowEncoder {
         .setGid(r.gid())
         .addAllGroups(r.groups())
         .setRevokedAtMillis(r.revokedAtMillis())
+        .setLinkDeleted(r.linkDeleted())
         .addAllImpersonationRanges(r.impersonatedUids().stream().map(RowEncoder::range).toList())
         .build();
   }

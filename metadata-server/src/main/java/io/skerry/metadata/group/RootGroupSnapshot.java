@@ -41,6 +41,8 @@ public final class RootGroupSnapshot {
   private final Optional<ClusterIdentity> cluster;
   private final long mapVersion;
   private final Map<String, User> users = new TreeMap<>();
+  private final Map<String, User> mirrorIdentities = new TreeMap<>();
+  private final List<Token> mirrorTokens;
   private final List<User> revokedUsers;
   private final Map<Integer, User> usersByUid = new HashMap<>();
   private final Map<String, UserGroup> groups = new TreeMap<>();
@@ -66,11 +68,10 @@ public final class RootGroupSnapshot {
     this.index = index;
     cluster = state.get(ClusterIdentity.singletonKey());
     mapVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
-    for (User user : all(state, User.all())) {
-      users.put(user.name(), user);
-      usersByUid.put(user.uid(), user);
-    }
-    revokedUsers = users.values().stream().filter(user -> user.revokedAtMillis() > 0).toList();
+    List<User> accounts = all(state, User.all());
+    accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
+    users.values().forEach(user -> usersByUid.put(user.uid(), user));
+    revokedUsers = accounts.stream().filter(user -> user.revokedAtMillis() > 0).toList();
     for (UserGroup group : all(state, UserGroup.all())) {
       groups.put(group.name(), group);
       groupNames.put(group.gid(), group.name());
@@ -80,9 +81,11 @@ public final class RootGroupSnapshot {
     nodes.values().forEach(row -> nodesByName.putIfAbsent(row.role() + "/" + row.name(), row));
     all(state, PlacementGroup.all()).forEach(row -> placementGroups.put(row.id(), row));
     peers = List.copyOf(all(state, Peer.all()));
+    List<Token> tokens = all(state, Token.all());
+    mirrorTokens = tokens.stream().filter(token -> token.role() == Role.MIRROR).toList();
     unregisteredTokens =
         RevokeUnregisteredNode.unregisteredTokens(
-            state, all(state, Token.all()).stream().filter(it -> it.use().isPresent()).toList());
+            state, tokens.stream().filter(it -> it.use().isPresent()).toList());
     all(state, MetadataGroup.all()).forEach(row -> metadataGroups.put(row.number(), row));
     backups = List.copyOf(all(state, Backup.all()));
     revokedTokens = List.copyOf(all(state, RevokedToken.all()));
@@ -126,6 +129,21 @@ public final class RootGroupSnapshot {
 
   public Optional<User> user(String name) {
     return Optional.ofNullable(users.get(name));
+  }
+
+  /// Looks up the user or mirror identity that a client's certificate names.
+  public Optional<User> account(Role role, String name) {
+    return Optional.ofNullable((role == Role.MIRROR ? mirrorIdentities : users).get(name));
+  }
+
+  /// Includes revoked identities.
+  public List<User> mirrorIdentities() {
+    return List.copyOf(mirrorIdentities.values());
+  }
+
+  /// Returns the unexpired mirror tokens that are unused or whose pairing has not ended.
+  public List<Token> mirrorTokens(long nowMillis) {
+    return mirrorTokens.stream().filter(token -> token.expiresAtMillis() > nowMillis).toList();
   }
 
   /// Returns whether users and user groups are unchanged since an earlier snapshot.

@@ -63,7 +63,8 @@ class P5UnauthorizedLocksTest {
   @Test
   void impersonatingUserNeedsOnlyReaderRole() {
     long session = lockInNewSession(BOB, "x", true);
-    User gateway = new User("bob", BOB.uid(), BOB.gid(), List.of(), 0, List.of(new IdRange(5, 9)));
+    User gateway =
+        new User("bob", BOB.uid(), BOB.gid(), List.of(), 0, List.of(new IdRange(5, 9)), false);
 
     assertEquals(Set.of(), unauthorizedSessions(gateway, READ_ONLY));
     assertEquals(Set.of(session), unauthorizedSessions(gateway, NO_ACCESS));

@@ -7,7 +7,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,7 +27,7 @@ public final class IncompleteRequestLimiter implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     PeerIdentity caller = PeerIdentity.CALLER.get();
-    if (caller.role() != Role.USER) {
+    if (!caller.role().isLimited()) {
       return next.startCall(call, headers);
     }
     Semaphore permits = users.computeIfAbsent(caller.name(), name -> new Semaphore(maxCalls));

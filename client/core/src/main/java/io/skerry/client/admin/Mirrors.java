@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
@@ -74,5 +75,26 @@ public interface Mirrors {
   MirrorLink report(String namespace, String id, MirrorReport report) throws SkerryException;
 
   /// Deletes a side and its snapshots. The files stay, and the link no longer restricts writes.
+  /// Revokes the side's mirror identity, unless that identity is the caller and is still pairing.
   void delete(String namespace, String id) throws SkerryException;
+
+  /// Creates a single-use token for a new mirror identity. For administrators only.
+  ///
+  /// @param namespace the only namespace that the identity can access; it must exist
+  /// @param ttl how long the token can be used to pair; at most 30 days
+  /// @return the token's text, which is a secret
+  String createToken(String namespace, Duration ttl) throws SkerryException;
+
+  /// Lists the valid mirror identities and unused tokens. For administrators only.
+  List<MirrorIdentity> identities() throws SkerryException;
+
+  /// Permanently revokes a mirror identity or its unused token. Its calls fail with UNAUTHENTICATED
+  /// within a minute. A mirror identity may revoke itself and, while pairing, its predecessor.
+  ///
+  /// @throws SkerryException NOT_FOUND if the identity is unknown
+  void revoke(String principal) throws SkerryException;
+
+  /// Gives up the calling mirror identity's authority to create or take over a link, which
+  /// otherwise lasts until its token expires. Idempotent.
+  void endPairing() throws SkerryException;
 }

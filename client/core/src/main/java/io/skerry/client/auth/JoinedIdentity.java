@@ -8,7 +8,7 @@ import java.util.TreeMap;
 
 /// The credentials and server addresses obtained by joining a cluster.
 ///
-/// @param role `metadata`, `storage`, `worker`, `user` or `admin`
+/// @param role `metadata`, `storage`, `worker`, `user`, `admin` or `mirror`
 /// @param certificateChain PEM, leaf certificate first
 /// @param privateKey PEM, PKCS #8; generated locally and never transmitted
 /// @param ca the cluster's CA certificate, as PEM

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Persists leader hints as lines of `address scope`, plus `=version address,address` for the
 /// server list. I/O errors are ignored, because a lost or corrupt file costs only a round trip.
-final class LeaderHintFile implements LeaderHints {
+public final class LeaderHintFile implements LeaderHints {
   private static final int MAX_SCOPES = 64;
 
   private final Path path;
@@ -21,7 +21,8 @@ final class LeaderHintFile implements LeaderHints {
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
   private volatile Servers servers = new Servers(0, List.of());
 
-  LeaderHintFile(Path path) {
+  /// Loads the hints in a file, if it exists. The result is thread-safe.
+  public LeaderHintFile(Path path) {
     this.path = path;
     try {
       for (String line : Files.readAllLines(path)) {

@@ -31,7 +31,7 @@ record RestoreContext(
   }
 
   private boolean isAdministrator() {
-    return caller.role().equals("admin");
+    return caller.role().equals("admin") || caller.role().equals("mirror");
   }
 
   boolean controls(FileStatus entry) {

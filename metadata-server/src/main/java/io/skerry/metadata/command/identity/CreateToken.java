@@ -36,7 +36,9 @@ public record CreateToken(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    AccountName.requireAccount(name);
+    if (role != Role.MIRROR) {
+      AccountName.requireAccount(name);
+    }
     if (hash.length != HASH_BYTES) {
       throw invalid("A token hash must be 32 bytes long");
     }
@@ -47,7 +49,7 @@ public record CreateToken(
     if (role.isServer()) {
       requireNameUnusedByOtherRoles(state);
     }
-    if (!role.isServer() && state.get(User.key(name)).isEmpty()) {
+    if (!role.isServer() && role != Role.MIRROR && state.get(User.key(name)).isEmpty()) {
       throw notFound("No such user: " + name);
     }
     state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty()));

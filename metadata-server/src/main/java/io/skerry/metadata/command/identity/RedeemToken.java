@@ -3,10 +3,12 @@ package io.skerry.metadata.command.identity;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
 import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +36,9 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
       return Outcome.done();
     }
     state.put(token.get().usedBy(new Token.Use(applicant, nowMillis)));
+    if (token.get().role() == Role.MIRROR && state.get(User.key(token.get().name())).isEmpty()) {
+      state.put(new User(token.get().name(), 0, 0, List.of()));
+    }
     deleteExpired(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
     return Outcome.done();
   }

@@ -21,7 +21,11 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
+    User user =
+        state
+            .get(User.key(name))
+            .filter(row -> !row.isMirror())
+            .orElseThrow(() -> notFound("No such user: " + name));
     if (caller.principal().endsWith("/" + name)) {
       throw notPermitted(
           "You cannot revoke your own credentials; create a token for another administrator and run"

@@ -28,7 +28,11 @@ public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
+    User user =
+        state
+            .get(User.key(name))
+            .filter(row -> !row.isMirror())
+            .orElseThrow(() -> notFound("No such user: " + name));
     if (ranges.size() > MAX_RANGES) {
       throw invalid("At most " + MAX_RANGES + " uid ranges are allowed");
     }

@@ -26,7 +26,11 @@ public record SetUserGroups(Caller caller, String name, List<String> groups) imp
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    User user = state.get(User.key(name)).orElseThrow(() -> notFound("No such user: " + name));
+    User user =
+        state
+            .get(User.key(name))
+            .filter(row -> !row.isMirror())
+            .orElseThrow(() -> notFound("No such user: " + name));
     state.put(user.withGroups(resolveGids(state, groups)));
     return Outcome.done();
   }

@@ -38,7 +38,9 @@ public record CreateMirror(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Caller caller = access.caller();
-    Permissions.requireSuperuser(caller);
+    if (!caller.isMirror()) {
+      Permissions.requireSuperuser(caller);
+    }
     if (state.clusterIdentity().formatLevel() < FormatLevel.MIRRORS) {
       throw notPermitted("Mirrors need a newer format; run: skerry upgrade --finalize");
     }

@@ -84,7 +84,10 @@ public record CreateNamespace(
   }
 
   private User user(Overlay state) throws RejectedException {
-    return state.get(User.key(owner)).orElseThrow(() -> notFound("No such user: " + owner));
+    return state
+        .get(User.key(owner))
+        .filter(row -> !row.isMirror())
+        .orElseThrow(() -> notFound("No such user: " + owner));
   }
 
   private int gid(Overlay state) throws RejectedException {

@@ -51,7 +51,11 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
       return namespace.roles().withDefaultRole(role);
     }
     if (grantee.startsWith(USER)) {
-      User user = state.get(User.key(account(USER))).orElseThrow(this::unknown);
+      User user =
+          state
+              .get(User.key(account(USER)))
+              .filter(row -> !row.isMirror())
+              .orElseThrow(this::unknown);
       if (user.uid() == namespace.uid()) {
         throw invalid(
             "Cannot change the role of " + user.name() + ", the namespace's permanent owner");

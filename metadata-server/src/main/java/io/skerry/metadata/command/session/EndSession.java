@@ -50,7 +50,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   }
 
   private boolean mayEnd(Session row) {
-    return caller.superuser() || caller.owns(row);
+    return caller.isAdministrator() || caller.owns(row);
   }
 
   /// Releases a batch of locks. A step that releases any does nothing else.

@@ -19,7 +19,7 @@ public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name n
     SnapshotRules.requireAvailable(state, namespace, name);
     SnapshotRules.requireSlot(state, row, 0);
     // A restore starts with a snapshot, and must be possible after ransomware has filled history.
-    if (!caller.superuser()) {
+    if (!caller.isAdministrator()) {
       SnapshotRules.requireSpace(state, row);
     }
     Snapshot snapshot =

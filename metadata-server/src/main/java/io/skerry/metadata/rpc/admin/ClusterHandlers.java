@@ -29,6 +29,7 @@ import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.identity.JoinTokenIssuer;
+import io.skerry.metadata.rpc.identity.MirrorIdentityCalls;
 import io.skerry.metadata.rpc.identity.UserCertificates;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
@@ -71,6 +72,7 @@ public final class ClusterHandlers implements BindableService {
   private final Mutations mutations;
   private final JoinTokenIssuer tokens;
   private final UserCertificates certificates;
+  private final MirrorIdentityCalls mirrors;
   private final ClusterStatus status;
   private final NodeCalls nodes;
   private final JobCalls jobs;
@@ -90,6 +92,7 @@ public final class ClusterHandlers implements BindableService {
     this.status = status;
     this.tokens = new JoinTokenIssuer(shared, status.servers());
     this.certificates = new UserCertificates(shared);
+    this.mirrors = new MirrorIdentityCalls(shared);
     this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
     this.jobs = new JobCalls(resolver, mutations);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
@@ -116,6 +119,9 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getSetUserGroupsMethod(), this::setUserGroups)
         .unary(ClusterServiceGrpc.getCreateGroupMethod(), this::createGroup)
         .unary(ClusterServiceGrpc.getCreateTokenMethod(), this::createToken)
+        .unary(ClusterServiceGrpc.getListMirrorIdentitiesMethod(), query(mirrors::list))
+        .unary(ClusterServiceGrpc.getRevokeMirrorIdentityMethod(), mirrors::revoke)
+        .unary(ClusterServiceGrpc.getEndMirrorPairingMethod(), mirrors::endPairing)
         .unary(ClusterServiceGrpc.getDrainNodeMethod(), audited("DrainNode", nodes::drain))
         .unary(ClusterServiceGrpc.getResumeNodeMethod(), audited("ResumeNode", nodes::resume))
         .unary(
@@ -143,7 +149,7 @@ public final class ClusterHandlers implements BindableService {
   private UserReply whoAmI(RootGroupSnapshot rows) {
     PeerIdentity identity = RequestResolver.identity();
     UserInfo user =
-        rows.user(identity.name())
+        rows.account(identity.role(), identity.name())
             .map(row -> ClusterReplies.user(row, identity.role().label(), rows))
             .orElseGet(() -> ClusterReplies.worker(identity.name()));
     return UserReply.newBuilder().setUser(user).build();

@@ -43,6 +43,7 @@ import io.skerry.proto.rpc.ReportMirrorRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
+import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -109,6 +110,10 @@ public final class MirrorHandlers implements BindableService {
 
   private MirrorInfo create(CreateMirrorRequest request) {
     Side side = resolve(request.getLink());
+    if (hasPaired(side)) {
+      throw new RpcException(
+          ErrorCode.NOT_PERMITTED, "creating a link requires a new mirror token");
+    }
     MirrorConfig config = config(request.getConfig());
     CreateMirror command =
         new CreateMirror(
@@ -142,6 +147,11 @@ public final class MirrorHandlers implements BindableService {
 
   private MirrorInfo acquire(MirrorMutation request) {
     Side side = resolve(request);
+    if (hasPaired(side)
+        && !MirrorAccess.mayUse(
+            side.access().caller(), calls.read(side.replica(), side.access()::find))) {
+      throw new RpcException(ErrorCode.FENCED, "the link is paired with another identity");
+    }
     return Audit.recordChange(
         "AcquireMirror " + side.describe(), () -> apply(side, new AcquireMirror(side.access())));
   }
@@ -199,6 +209,11 @@ public final class MirrorHandlers implements BindableService {
             request.getId().getMirrorFence(),
             location.namespace().id(),
             request.getLinkId()));
+  }
+
+  /// Returns whether the caller is a mirror identity that can no longer obtain a link.
+  private boolean hasPaired(Side side) {
+    return side.access().caller().isMirror() && !resolver.isPairing(mutations.nowMillis());
   }
 
   private Caller caller() {

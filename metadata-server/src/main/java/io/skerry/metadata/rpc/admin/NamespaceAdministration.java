@@ -40,6 +40,7 @@ import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -98,7 +99,11 @@ final class NamespaceAdministration {
   ListNamespacesReply list() {
     RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
-    for (Namespace row : rows.namespaces()) {
+    List<Namespace> visible =
+        RequestResolver.mirrorNamespace()
+            .map(name -> rows.namespace(name).stream().toList())
+            .orElseGet(rows::namespaces);
+    for (Namespace row : visible) {
       reply.addNamespaces(
           ClusterReplies.namespace(row, rows).toBuilder()
               .setHistoryBytes(readCounter(Counter.Kind.HISTORY_BYTES, row))

@@ -15,7 +15,6 @@ import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
-import io.skerry.proto.types.Role;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.PeerIdentity;
 import java.net.InetSocketAddress;
@@ -74,7 +73,7 @@ public final class AdmissionControl implements ServerInterceptor {
   private static Optional<String> user(ServerCall<?, ?> call) {
     @Nullable PeerIdentity identity = PeerIdentity.CALLER.get();
     if (identity != null) {
-      return identity.role() == Role.USER ? Optional.of(identity.name()) : Optional.empty();
+      return identity.role().isLimited() ? Optional.of(identity.name()) : Optional.empty();
     }
     @Nullable SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
     return Optional.of(remote instanceof InetSocketAddress address ? address.getHostString() : "");

@@ -5,7 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
@@ -88,7 +87,7 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
       user =
           PeerCertificate.of(call.getAttributes())
               .flatMap(PeerCertificate::identity)
-              .filter(identity -> identity.role() == Role.USER)
+              .filter(identity -> identity.role().isLimited())
               .map(PeerIdentity::name);
     }
 

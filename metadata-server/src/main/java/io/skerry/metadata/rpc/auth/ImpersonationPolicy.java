@@ -26,7 +26,7 @@ final class ImpersonationPolicy {
     if (claim.uid() == 0) {
       throw notPermitted(authenticated, "uid 0, the initial administrator");
     }
-    if (!authenticated.superuser() && !user.mayImpersonate(claim.uid())) {
+    if (!authenticated.isAdministrator() && !user.mayImpersonate(claim.uid())) {
       throw notPermitted(authenticated, "uid " + Integer.toUnsignedLong(claim.uid()));
     }
     Optional<User> impersonated = rows.userByUid(claim.uid());

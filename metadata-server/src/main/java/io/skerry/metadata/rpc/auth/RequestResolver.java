@@ -96,13 +96,10 @@ public final class RequestResolver {
       return new Caller(identity.principal(), 0, 0, List.of(), true);
     }
     User user =
-        find(rows -> rows.user(identity.name()))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " does not exist"));
+        find(rows -> rows.account(identity.role(), identity.name()))
+            .orElseThrow(() -> RevocationCheck.unknownAccount(identity));
     requireNotRevoked();
-    boolean superuser = identity.role() == Role.ADMIN;
+    boolean superuser = identity.role() == Role.ADMIN || identity.role() == Role.MIRROR;
     Caller authenticated =
         new Caller(
             identity.principal(),
@@ -114,6 +111,19 @@ public final class RequestResolver {
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
         .orElse(authenticated);
+  }
+
+  /// Returns the only namespace that the caller may access, if it is a mirror identity.
+  public static Optional<String> mirrorNamespace() {
+    return TokenScopeCheck.mirrorNamespace();
+  }
+
+  /// Returns whether the caller is a mirror identity whose token still authorizes it to pair.
+  public boolean isPairing(long nowMillis) {
+    PeerIdentity identity = identity();
+    return identity.role() == Role.MIRROR
+        && snapshot().mirrorTokens(nowMillis).stream()
+            .anyMatch(token -> token.name().equals(identity.name()));
   }
 
   /// Rejects revoked certificates and those of removed storage nodes and workers.

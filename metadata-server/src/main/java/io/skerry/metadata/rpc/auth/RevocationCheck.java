@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedToken;
@@ -20,6 +21,17 @@ final class RevocationCheck {
   /// empty.
   static Optional<RpcException> check(RootGroupSnapshot rows, PeerCertificate certificate) {
     PeerIdentity identity = certificate.identity().orElseThrow();
+    if (identity.role() == Role.MIRROR) {
+      return rows.account(Role.MIRROR, identity.name())
+          .filter(account -> account.revokedAtMillis() > 0)
+          .map(
+              account ->
+                  account.linkDeleted()
+                      ? new RpcException(
+                          ErrorCode.MIRROR_DELETED,
+                          "the link of " + identity.principal() + " was deleted")
+                      : mirrorRefusal(identity, "was revoked"));
+    }
     return identity.role().isServer()
         ? rows.nodeIncludingRemoved(identity.role(), identity.name())
             .flatMap(node -> check(node, certificate))
@@ -57,6 +69,21 @@ final class RevocationCheck {
               + user.name());
     }
     return Optional.empty();
+  }
+
+  static RpcException unknownAccount(PeerIdentity identity) {
+    return identity.role() == Role.MIRROR
+        ? mirrorRefusal(identity, "was revoked, or lost in a restore")
+        : new RpcException(
+            ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " does not exist");
+  }
+
+  private static RpcException mirrorRefusal(PeerIdentity identity, String reason) {
+    return new RpcException(
+        ErrorCode.UNAUTHENTICATED,
+        ("the credential %s of cluster %s %s; unless the link was moved to another host,"
+                + " pair it again with skerry mirror token and skerry mirror create")
+            .formatted(identity.principal(), identity.cluster(), reason));
   }
 
   private static Optional<RpcException> refusal(ErrorCode code, String reason) {

@@ -9,13 +9,16 @@ import io.skerry.metadata.command.identity.RevokeAccessToken;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.PeerCertificate;
+import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.PresentedToken;
 import java.util.Optional;
 
-/// Enforces the scope of the caller's access token. Certificates that were not obtained with an
-/// access token have full scope.
+/// Enforces the scope of the caller's access token or mirror identity. Other certificates have full
+/// scope.
 final class TokenScopeCheck {
   private static final int ROOT_GROUP = 0;
 
@@ -34,7 +37,19 @@ final class TokenScopeCheck {
     return scope.equals(TokenScope.FULL) ? "" : scope.toString();
   }
 
+  static Optional<String> mirrorNamespace() {
+    return Optional.ofNullable(PeerIdentity.CALLER.get())
+        .filter(identity -> identity.role() == Role.MIRROR)
+        .map(identity -> MirrorAccount.parse(identity.name()).orElseThrow().namespace());
+  }
+
   static void requireNamespace(String name) {
+    Optional<String> mirrored = mirrorNamespace();
+    if (mirrored.isPresent() && !mirrored.get().equals(name)) {
+      throw new RpcException(
+          ErrorCode.PERMISSION_DENIED,
+          "the mirror identity is restricted to namespace \"" + mirrored.get() + "\"");
+    }
     TokenScope scope = currentScope();
     if (!scope.covers(name)) {
       throw new RpcException(

@@ -190,7 +190,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     RootGroupSnapshot before = authorizedSnapshot.orElseThrow();
     RootGroupSnapshot current = resolver.snapshot();
     boolean canImpersonate =
-        caller.superuser()
+        caller.isAdministrator()
             || before
                 .userByUid(caller.uid())
                 .filter(it -> !it.impersonatedUids().isEmpty())

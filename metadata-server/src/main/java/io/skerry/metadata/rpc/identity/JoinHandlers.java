@@ -126,7 +126,9 @@ public final class JoinHandlers implements BindableService {
             .filter(row -> row.isRedeemableBy(keyHash, mutations.nowMillis()))
             .orElseThrow(() -> refusal(found, keyHash));
     checkHosts(request, token);
-    if (!token.role().isServer() && resolver.snapshot().user(token.name()).isEmpty()) {
+    if (!token.role().isServer()
+        && token.role() != Role.MIRROR
+        && resolver.snapshot().user(token.name()).isEmpty()) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
     mutations.submitWithoutSession(

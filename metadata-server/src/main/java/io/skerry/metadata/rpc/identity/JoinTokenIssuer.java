@@ -15,9 +15,12 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.MirrorToken;
 import java.time.Duration;
+import java.util.Optional;
 
 /// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
@@ -51,20 +54,26 @@ public final class JoinTokenIssuer {
     long expiresAtMillis = mutations.nowMillis() + ttl.toMillis();
     Node.Location location =
         new Node.Location(label(request.getSite(), "a"), label(request.getRack(), "r1"));
+    byte[] hash = JoinHandlers.sha256(secret);
+    Optional<MirrorAccount> mirror =
+        role == Role.MIRROR
+            ? Optional.of(MirrorAccount.of(hash, request.getName()))
+            : Optional.empty();
     mutations.submit(
         root,
         caller,
         request.getId(),
         new CreateToken(
             caller,
-            JoinHandlers.sha256(secret),
+            hash,
             role,
-            request.getName(),
+            mirror.map(MirrorAccount::name).orElse(request.getName()),
             location,
             expiresAtMillis));
     JoinToken token = servers.joinToken(secret);
     return CreateTokenReply.newBuilder()
-        .setToken(token.text())
+        .setToken(
+            mirror.map(account -> new MirrorToken(account, token).text()).orElseGet(token::text))
         .setExpiresAtMillis(expiresAtMillis)
         .build();
   }
@@ -82,7 +91,11 @@ public final class JoinTokenIssuer {
       throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
     }
-    if (!role.isServer() && resolver.snapshot().user(request.getName()).isEmpty()) {
+    if (role == Role.MIRROR) {
+      if (resolver.find(rows -> rows.namespace(request.getName())).isEmpty()) {
+        throw RpcException.notFound("unknown namespace \"" + request.getName() + '"');
+      }
+    } else if (!role.isServer() && resolver.snapshot().user(request.getName()).isEmpty()) {
       throw RpcException.notFound("unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;

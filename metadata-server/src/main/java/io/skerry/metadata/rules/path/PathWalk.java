@@ -340,6 +340,9 @@ public final class PathWalk {
         throw new RejectedException(
             ErrorCode.PERMISSION_DENIED, "Only the owner may access a file by its inode ID");
       }
+      if (caller.isMirror() && start.id().isLive() && !hasReachableLink(start)) {
+        throw RejectedException.stale(start.id()); // it could otherwise overwrite the trash
+      }
       return;
     }
     Inode current = start;

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
 import io.skerry.metadata.model.Session;
+import io.skerry.proto.types.Role;
 import java.util.List;
 
 /// The authenticated identity behind a request, resolved from the client certificate by the RPC
@@ -8,12 +9,14 @@ import java.util.List;
 ///
 /// @param principal for example "user/alice"
 /// @param groups supplementary gids
-/// @param superuser true for administrators and for the service itself
+/// @param superuser true for administrators, mirror identities and the service itself
 /// @param scope the access token's scope as text; empty if unrestricted
 public record Caller(
     String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
+
+  private static final String MIRROR_PREFIX = Role.MIRROR.label() + '/';
 
   public Caller {
     groups = List.copyOf(groups);
@@ -36,9 +39,15 @@ public record Caller(
     return scope < 0 ? sessionOwner : sessionOwner.substring(0, scope);
   }
 
-  /// Returns whether this is the identity of a mirror service.
+  /// Returns whether this is a mirror identity, which is a superuser only for files. The RPC layer
+  /// confines it to its namespace.
   public boolean isMirror() {
-    return principal.startsWith("mirror/");
+    return principal.startsWith(MIRROR_PREFIX);
+  }
+
+  /// Returns whether the caller's privileges extend beyond file permissions.
+  public boolean isAdministrator() {
+    return superuser && !isMirror();
   }
 
   public boolean owns(Session session) {

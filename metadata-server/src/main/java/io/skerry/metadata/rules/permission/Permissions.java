@@ -133,7 +133,7 @@ public final class Permissions {
   }
 
   public static void requireSuperuser(Caller caller) throws RejectedException {
-    if (!caller.superuser()) {
+    if (!caller.isAdministrator()) {
       throw notPermitted(caller.principal() + " is not a cluster administrator");
     }
   }

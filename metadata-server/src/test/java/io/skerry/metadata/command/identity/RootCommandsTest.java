@@ -248,7 +248,7 @@ class RootCommandsTest {
         ErrorCode.NOT_PERMITTED, new SetUserGroups(MetadataFixture.ALICE, "carol", List.of()));
 
     assertEquals(
-        new User("carol", 2000, 2000, List.of(3001), 70_000, ranges),
+        new User("carol", 2000, 2000, List.of(3001), 70_000, ranges, false),
         root.get(User.key("carol")).orElseThrow());
     runOk(new SetUserGroups(ADMIN, "carol", List.of()));
     assertEquals(List.of(), root.get(User.key("carol")).orElseThrow().groups());

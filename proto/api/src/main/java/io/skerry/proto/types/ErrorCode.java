@@ -84,6 +84,8 @@ public enum ErrorCode {
   READ_ONLY(57, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Read-only file system"),
   /// Another mirror service or a failover has taken over the mirror link.
   FENCED(58, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Mirror link taken over"),
+  /// The caller is a mirror identity that was revoked because its link was deleted.
+  MIRROR_DELETED(59, "EACCES", Status.Code.PERMISSION_DENIED, false, "Mirror link deleted"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

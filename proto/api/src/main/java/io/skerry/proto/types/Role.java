@@ -14,7 +14,9 @@ public enum Role {
   /// A human user or an application.
   USER(4),
   /// An administrator: superuser of every namespace and allowed to change the cluster.
-  ADMIN(5);
+  ADMIN(5),
+  /// A mirror service: superuser for the files of the namespace in its [MirrorAccount].
+  MIRROR(6);
 
   private final int number;
 
@@ -35,6 +37,11 @@ public enum Role {
   /// Returns whether the holder is a server process.
   public boolean isServer() {
     return this == METADATA || this == STORAGE || this == WORKER;
+  }
+
+  /// Returns whether per-user limits on calls and memory apply to the holder.
+  public boolean isLimited() {
+    return this == USER || this == MIRROR;
   }
 
   /// Returns the role with this [#label], if any.

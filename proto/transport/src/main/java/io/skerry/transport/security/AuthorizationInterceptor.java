@@ -77,7 +77,11 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     }
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
     Set<Role> allowed = ROLES.getOrDefault(service, Set.of());
-    if (!allowed.contains(caller.role())) {
+    boolean permitted =
+        caller.role() == Role.MIRROR
+            ? MirrorMethods.isAllowed(call.getMethodDescriptor().getFullMethodName())
+            : allowed.contains(caller.role());
+    if (!permitted) {
       String reason =
           allowed.equals(ADMINS)
               ? caller.principal() + " is not an administrator of this cluster"

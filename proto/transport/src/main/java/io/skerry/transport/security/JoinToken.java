@@ -34,6 +34,10 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
   /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static JoinToken parse(String text) {
     String trimmed = text.strip();
+    if (trimmed.startsWith(MirrorToken.PREFIX)) {
+      throw new IllegalArgumentException(
+          "this is a mirror token; use it with skerry mirror create");
+    }
     if (!trimmed.startsWith(PREFIX)) {
       throw new IllegalArgumentException("not a join token: it must begin with " + PREFIX);
     }

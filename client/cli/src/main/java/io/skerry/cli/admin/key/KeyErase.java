@@ -21,7 +21,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Cannot be undone. File names remain until you delete them. To store new files afterward,"
             + " run skerry key rotate NAMESPACE. The output lists the backups that still contain"
-            + " the key.",
+            + " the key. Mirrors and synced devices have their own copies, which are not erased.",
     footer = {"  skerry --as admin key erase /old-project --confirm old-project"})
 public final class KeyErase extends AdminCommand {
   @Option(
@@ -70,5 +70,6 @@ public final class KeyErase extends AdminCommand {
     printLine("To complete the erasure, replace the master key (skerry key add, key rotate");
     printLine("--master, key drop), create a new backup, and destroy every copy of the retired");
     printLine("master key. Alternatively, destroy the backups and disks listed above.");
+    printLine("Erasure does not reach mirrors or synced devices; erase their copies separately.");
   }
 }

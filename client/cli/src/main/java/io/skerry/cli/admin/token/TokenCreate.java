@@ -92,6 +92,7 @@ public final class TokenCreate extends Subcommand {
     }
     Role requested =
         Role.parse(role)
+            .filter(it -> it != Role.MIRROR)
             .orElseThrow(
                 () ->
                     CommandException.usage(

@@ -93,7 +93,7 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public Mirrors mirrors() {
-    return new MirrorCalls(calls);
+    return new MirrorCalls(calls, this);
   }
 
   @Override

@@ -1,24 +1,35 @@
 package io.skerry.client.internal.admin;
 
 import io.grpc.MethodDescriptor;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.MirrorIdentity;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateMirrorRequest;
+import io.skerry.proto.rpc.EndMirrorPairingRequest;
 import io.skerry.proto.rpc.GetMirrorRequest;
+import io.skerry.proto.rpc.ListMirrorIdentitiesRequest;
 import io.skerry.proto.rpc.ListMirrorsRequest;
+import io.skerry.proto.rpc.MirrorIdentityInfo;
 import io.skerry.proto.rpc.MirrorMutation;
 import io.skerry.proto.rpc.MirrorServiceGrpc;
 import io.skerry.proto.rpc.MirrorSnapshotRequest;
 import io.skerry.proto.rpc.ReportMirrorRequest;
 import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
+import io.skerry.proto.rpc.RevokeMirrorIdentityRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorAccount;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -26,9 +37,11 @@ import java.util.function.Function;
 /// Implements [Mirrors] with requests to the leader of each namespace's metadata group.
 final class MirrorCalls implements Mirrors {
   private final MetadataCalls calls;
+  private final ClusterAdmin cluster;
   private final long fence;
 
-  MirrorCalls(MetadataCalls calls) {
+  MirrorCalls(MetadataCalls calls, ClusterAdmin cluster) {
+    this.cluster = cluster;
     this.calls = calls;
     this.fence = calls.sessions().mirrorFence();
   }
@@ -53,8 +66,12 @@ final class MirrorCalls implements Mirrors {
   public MirrorLink get(String namespace, String id) throws SkerryException {
     var request =
         GetMirrorRequest.newBuilder().setNamespace(namespace).setLinkId(id).setMirrorFence(fence);
-    return MirrorMapper.link(
-        calls.queryGroup(namespace, MirrorServiceGrpc.getGetMirrorMethod(), request.build()));
+    try {
+      return MirrorMapper.link(
+          calls.queryGroup(namespace, MirrorServiceGrpc.getGetMirrorMethod(), request.build()));
+    } catch (SkerryException e) {
+      throw notFoundIfDeleted(e);
+    }
   }
 
   @Override
@@ -149,7 +166,67 @@ final class MirrorCalls implements Mirrors {
 
   @Override
   public void delete(String namespace, String id) throws SkerryException {
+    String principal = get(namespace, id).principal();
+    boolean own = cluster.whoAmI().role().equals(Role.MIRROR.label());
+    // Where possible, revoke first: after a crash, only the row would remember the identity.
+    if (!own && MirrorAccount.parse(principal).isPresent()) {
+      revoke(principal, /* linkDeleted= */ true);
+    }
     mutate(namespace, id, MirrorServiceGrpc.getDeleteMirrorMethod(), it -> it);
+    if (own) {
+      revoke(principal, /* linkDeleted= */ true);
+    }
+  }
+
+  private static SkerryException notFoundIfDeleted(SkerryException e) {
+    return e.errorCode() == ErrorCode.MIRROR_DELETED
+        ? new SkerryException(ErrorCode.NOT_FOUND, "", String.valueOf(e.getMessage()), e)
+        : e;
+  }
+
+  @Override
+  public String createToken(String namespace, Duration ttl) throws SkerryException {
+    return cluster.createJoinToken(Role.MIRROR.label(), namespace, "", "", ttl);
+  }
+
+  @Override
+  public List<MirrorIdentity> identities() throws SkerryException {
+    var reply =
+        calls.queryCluster(
+            ClusterServiceGrpc.getListMirrorIdentitiesMethod(),
+            ListMirrorIdentitiesRequest.getDefaultInstance());
+    return reply.getIdentitiesList().stream().map(MirrorCalls::identity).toList();
+  }
+
+  private static MirrorIdentity identity(MirrorIdentityInfo info) {
+    MirrorAccount account = MirrorAccount.parse(info.getName()).orElseThrow();
+    return new MirrorIdentity(
+        account.principal(),
+        account.namespace(),
+        Optional.of(info.getTokenExpiresAtMillis())
+            .filter(it -> it > 0)
+            .map(Instant::ofEpochMilli));
+  }
+
+  @Override
+  public void revoke(String principal) throws SkerryException {
+    revoke(principal, /* linkDeleted= */ false);
+  }
+
+  private void revoke(String principal, boolean linkDeleted) throws SkerryException {
+    var request =
+        RevokeMirrorIdentityRequest.newBuilder()
+            .setPrincipal(principal)
+            .setLinkDeleted(linkDeleted);
+    calls.administer(
+        ClusterServiceGrpc.getRevokeMirrorIdentityMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public void endPairing() throws SkerryException {
+    calls.administer(
+        ClusterServiceGrpc.getEndMirrorPairingMethod(),
+        id -> EndMirrorPairingRequest.newBuilder().setId(id).build());
   }
 
   private <Q, R> R mutate(
@@ -161,6 +238,8 @@ final class MirrorCalls implements Mirrors {
     var link = MirrorMutation.newBuilder().setNamespace(namespace).setLinkId(id);
     try {
       return calls.administer(namespace, method, it -> request.apply(link.setId(it).build()));
+    } catch (SkerryException e) {
+      throw notFoundIfDeleted(e);
     } finally {
       calls.invalidateUndelegated(namespace);
     }

@@ -1,0 +1,46 @@
+package io.skerry.transport.security;
+
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The RPCs that a mirror identity may call. Each is listed by name, so that a new RPC is denied
+/// until it is known to stay within the caller's namespace.
+final class MirrorMethods {
+  private static final Set<String> ALLOWED =
+      Stream.of(
+              methods("Call", "Multiplex"),
+              methods("Chunk", "Write Relay Put Read"),
+              methods("Cluster", "WhoAmI ListServers ListNamespaces ListUsers ListGroups"),
+              methods("Cluster", "RenewCertificate RevokeMirrorIdentity EndMirrorPairing"),
+              methods("Session", "OpenSession RenewSession EndSession Delegate"),
+              methods("Session", "LeaseFiles LeaseChunks CloseForWrite ReleaseAllocations"),
+              methods("Namespace", "Stat List OpenFile StatFileSystem SummarizeTree FindQuota"),
+              methods("Namespace", "CreateFile OpenForWrite AllocateChunks CommitFile Truncate"),
+              methods("Namespace", "StageFile ExtendStagedFile PublishStagedFile"),
+              methods("Namespace", "ReplaceWithStagedFile DiscardStagedFile ApplyBatch"),
+              methods("Namespace", "CreateDirectory CreateSymbolicLink CreateHardLink"),
+              methods("Namespace", "CreateSpecialFile SetAttributes PunchHole CloneFile"),
+              methods("Namespace", "CloneRange CloneTree Rename Unlink RemoveDirectory DeleteTree"),
+              methods("Attribute", "ListExtendedAttributes GetExtendedAttribute GetAcl"),
+              methods("Attribute", "SetExtendedAttribute RemoveExtendedAttribute SetAcl"),
+              methods("Snapshot", "CreateSnapshot ListSnapshots"),
+              methods("Snapshot", "DiffSnapshots CompareExtents"),
+              methods("Mirror", "ListMirrors GetMirror CreateMirror UpdateMirror DeleteMirror"),
+              methods("Mirror", "AcquireMirror ReportMirror"),
+              methods("Mirror", "CreateMirrorSnapshot RetainMirrorSnapshots"),
+              methods("Feed", "Watch"))
+          .flatMap(Function.identity())
+          .collect(Collectors.toUnmodifiableSet());
+
+  private MirrorMethods() {}
+
+  private static Stream<String> methods(String service, String names) {
+    return Stream.of(names.split(" ")).map(name -> "skerry.rpc.v1." + service + "Service/" + name);
+  }
+
+  static boolean isAllowed(String fullMethodName) {
+    return ALLOWED.contains(fullMethodName);
+  }
+}
