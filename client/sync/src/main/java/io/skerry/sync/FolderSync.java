@@ -45,6 +45,7 @@ import org.jspecify.annotations.Nullable;
 /// need the cluster throw [OfflineException] while it is unreachable, and can be called again.
 public final class FolderSync implements SyncLoop.Target, Closeable {
   private static final String DATABASE = "state.db";
+  private static final int SEARCH_BY_OTHERS = 011;
 
   /// Modifies [#open].
   public enum Flag {
@@ -65,6 +66,8 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   private final Set<Flag> flags;
   private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
   private final @Nullable ClusterEndpoint cluster;
+  private final @Nullable Skerry client;
+  private final SyncListener listener;
   private final SyncPair pair;
   private volatile Optional<FolderBinding> binding = Optional.empty();
   private boolean connected;
@@ -72,6 +75,8 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   private FolderSync(
       @Nullable Skerry client, FolderSettings settings, Set<Flag> flags, SyncListener listener)
       throws IOException {
+    this.client = client;
+    this.listener = listener;
     this.settings = settings;
     this.folder = settings.folder();
     this.flags = Set.copyOf(flags);
@@ -83,7 +88,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       if (!exists && client != null) {
         createFolder(client);
       }
-      pair = flags.contains(Flag.READ_ONLY) ? openReadOnly(listener) : openLocked(listener);
+      pair = flags.contains(Flag.READ_ONLY) ? openReadOnly() : openLocked();
     } catch (IOException | RuntimeException e) {
       try {
         close();
@@ -173,7 +178,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     }
   }
 
-  private SyncPair openLocked(SyncListener listener) throws IOException {
+  private SyncPair openLocked() throws IOException {
     Path directory = folder.resolve(TreePath.STATE_DIRECTORY);
     boolean fresh = Files.notExists(directory, LinkOption.NOFOLLOW_LINKS);
     Endpoint local = own(FolderEndpoint.open(folder, settings.device(), listener::notice));
@@ -183,11 +188,14 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     }
     SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
     resources.push(state::close);
+    if (state.wasDamaged()) {
+      listener.notice("the sync state was damaged; combining both sides without deleting anything");
+    }
     Endpoint remote = cluster == null ? new OfflineEndpoint() : cluster;
     return new SyncPair(local, remote, state, settings.options(), listener);
   }
 
-  private SyncPair openReadOnly(SyncListener listener) throws IOException {
+  private SyncPair openReadOnly() throws IOException {
     Endpoint local = own(FolderEndpoint.openReadOnly(folder));
     Endpoint remote = binding.isPresent() ? cluster() : cluster().missingAsEmpty();
     SyncState state = binding.isPresent() ? copyState() : SyncState.inMemory();
@@ -254,7 +262,23 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       current.write();
       binding = Optional.of(current);
     }
+    if (writable) {
+      warnIfOnlyLocallyPrivate();
+    }
     connected = true;
+  }
+
+  /// The roots keep their own permissions, because other users may share the cluster directory.
+  private void warnIfOnlyLocallyPrivate() throws IOException {
+    if (client != null
+        && settings.direction() != Direction.DOWN
+        && (LocalRoot.mode(folder) & SEARCH_BY_OTHERS) == 0
+        && (client.files().stat(settings.path(), LinkPolicy.FOLLOW).mode() & SEARCH_BY_OTHERS)
+            != 0) {
+      listener.notice(
+          "%s is private, but %s is not; to restrict it, run: skerry chmod 700 %2$s"
+              .formatted(folder, settings.path()));
+    }
   }
 
   private IOException vanished() {

@@ -63,23 +63,29 @@ final class Pass {
     if (name.isEmpty() || !mayHaveChanged) {
       return Selection.read(pair, Side.LOCAL);
     }
-    ItemTree tree =
-        reader.withDigests(scan(new Selection(pair.options(), new byte[0]), side -> Set.of(name)));
-    List<Step> download =
-        plan(tree).steps().stream()
-            .filter(
-                step ->
-                    step.kind() == Step.Kind.COPY
-                        && step.target() == Side.LOCAL
-                        && step.path().equals(name))
-            .toList();
-    if (!download.isEmpty()) {
-      if (mode == Mode.DRY_RUN) {
-        return Selection.read(pair, Side.REMOTE);
-      }
-      execute(download);
+    if (planDownloads(Set.of(name)).isEmpty()) {
+      return Selection.read(pair, Side.LOCAL);
     }
+    if (mode == Mode.DRY_RUN) {
+      return Selection.read(pair, Side.REMOTE);
+    }
+    Set<String> copies = new HashSet<>(pair.remote().list("").keySet());
+    copies.removeIf(path -> path.equals(name) || !Selection.isIgnoreFile(pair.options(), path));
+    execute(planDownloads(copies));
+    execute(planDownloads(Set.of(name)));
     return Selection.read(pair, Side.LOCAL);
+  }
+
+  private List<Step> planDownloads(Set<String> paths) throws IOException {
+    ItemTree tree =
+        reader.withDigests(scan(new Selection(pair.options(), List.of()), side -> paths));
+    return plan(tree).steps().stream()
+        .filter(
+            step ->
+                step.kind() == Step.Kind.COPY
+                    && step.target() == Side.LOCAL
+                    && paths.contains(step.path()))
+        .toList();
   }
 
   /// @param dirty subtrees to scan on both sides
@@ -162,7 +168,8 @@ final class Pass {
     ItemTree tree = scanned;
     for (int round = 0; round < MAX_MOVE_ROUNDS; round++) {
       List<Move> planned = MovePlanner.plan(tree, pair.options().direction(), rejectedMoves);
-      List<Move> moves = planned.isEmpty() ? breakCycles(selection, tree) : confirmed(planned);
+      List<Move> moves =
+          planned.isEmpty() ? breakCycles(selection, tree) : confirmed(selection, planned);
       if (planned.isEmpty() && moves.isEmpty()) {
         break;
       }
@@ -185,13 +192,13 @@ final class Pass {
     return tree;
   }
 
-  private List<Move> confirmed(List<Move> planned) throws IOException {
+  private List<Move> confirmed(Selection selection, List<Move> planned) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (Move move : planned) {
       boolean settled =
           tracker.unsettled().keySet().stream()
               .noneMatch(path -> TreePath.isWithin(path, move.from().path()));
-      if (settled && reader.confirms(move)) {
+      if (settled && reader.confirms(move) && !exposesIgnored(selection, move)) {
         moves.add(move);
       } else {
         rejectedMoves.add(move.to().path());
@@ -200,13 +207,26 @@ final class Pass {
     return moves;
   }
 
+  /// Another device's rename must not carry a local file out of the reach of its ignore rule.
+  private boolean exposesIgnored(Selection selection, Move move) throws IOException {
+    try {
+      return move.target() == Side.LOCAL
+          && !move.isDone()
+          && move.from().on(Side.LOCAL).isDirectory()
+          && selection.isExposedByMove(pair.local(), move.from().path(), move.to().path());
+    } catch (IOException e) {
+      pair.describe(move.from().path(), e);
+      return true;
+    }
+  }
+
   private List<Move> breakCycles(Selection selection, ItemTree tree) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
       Move aside = MovePlanner.aside(cycle.get(0));
       if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
           && !selection.excludes(aside.to().path(), aside.from().on(aside.target()))
-          && confirmed(cycle).size() == cycle.size()) {
+          && confirmed(selection, cycle).size() == cycle.size()) {
         moves.add(aside);
       }
     }

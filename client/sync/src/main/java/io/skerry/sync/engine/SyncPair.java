@@ -236,8 +236,10 @@ public final class SyncPair implements SyncLoop.Target {
     String known = state.properties(GROUP).get(ROOTS);
     if (rolledBack || !roots.equals(known)) {
       if (known != null) {
+        boolean sameLocal = roots.lines().findFirst().equals(known.lines().findFirst());
         listener.notice(
-            "one side was replaced or restored; combining both sides without deleting anything");
+            (sameLocal ? "the remote" : "the local")
+                + " side was replaced or restored; combining both without deleting anything");
       }
       state.update(
           () -> {

@@ -50,7 +50,10 @@ public final class Planner {
       forget(item);
       if (local.isPresent() || remote.isPresent()) {
         report(
-            item, Problem.Kind.ERROR, "the other side has an ignored or special file of this name");
+            item,
+            Problem.Kind.ERROR,
+            (local.isPresent() ? "the remote" : "the local")
+                + " entry is ignored or a special file");
       }
     } else if (local.isAbsent() && remote.isAbsent()) {
       forget(item);

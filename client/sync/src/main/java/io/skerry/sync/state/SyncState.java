@@ -49,6 +49,7 @@ public final class SyncState implements Closeable {
   private final Optional<Path> file;
   private final RecordCipher cipher;
   private volatile Database database;
+  private volatile boolean wasDamaged;
 
   private SyncState(Optional<Path> file, RecordCipher cipher) throws IOException {
     this.file = file;
@@ -58,6 +59,7 @@ public final class SyncState implements Closeable {
       opened = Database.open(file, FORMAT, SCHEMA);
     } catch (Database.CorruptException e) {
       opened = replace(file);
+      wasDamaged = true;
     }
     database = opened;
   }
@@ -72,6 +74,11 @@ public final class SyncState implements Closeable {
   /// Returns an empty state that ends when it is closed.
   public static SyncState inMemory() throws IOException {
     return new SyncState(Optional.empty(), RecordCipher.NONE);
+  }
+
+  /// Returns whether [#open] replaced a damaged file.
+  public boolean wasDamaged() {
+    return wasDamaged;
   }
 
   /// Starts afresh after a [Database.CorruptException]. No other call may be in progress.

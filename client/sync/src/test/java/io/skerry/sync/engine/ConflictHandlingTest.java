@@ -1,6 +1,7 @@
 package io.skerry.sync.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -128,6 +129,35 @@ class ConflictHandlingTest extends TwoClientFixture {
     cluster.write("f", "later");
     laptop.trySync();
     assertTrue(cluster.contents().containsValue("later"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"KEEP_BOTH", "LOCAL", "MERGE"})
+  void conflictingIgnoreFilesBothApply(ConflictPolicy policy) throws IOException {
+    desktop.restart(desktop.options.withConflicts(path -> policy));
+    laptop.disk.write(".skerryignore", "key\n");
+    laptop.disk.write("key", "secret");
+    desktop.disk.write(".skerryignore", "token\n");
+    desktop.disk.write("token", "secret");
+    for (int i = 0; i < 2; i++) {
+      laptop.sync();
+      desktop.sync();
+      desktop.pair.reset();
+    }
+    assertEquals(1, copiesOf(".skerryignore").size());
+    assertFalse(cluster.contents().containsValue("secret"));
+  }
+
+  @Test
+  void anIncomingRenameLeavesAnIgnoredFileUnderItsRule() throws IOException {
+    laptop.disk.write(".skerryignore", "/d/key\n");
+    converge();
+    desktop.disk.write("d/key", "secret");
+    cluster.rename("d", "e");
+    desktop.sync();
+    assertEquals("child", desktop.disk.read("e/g"));
+    assertEquals("secret", desktop.disk.read("d/key"));
+    assertFalse(cluster.contents().containsValue("secret"));
   }
 
   private SyncReport provokeConflict(ConflictPolicy policy) throws IOException {
