@@ -50,7 +50,7 @@ public final class ClusterEndpoint implements Endpoint {
 
   private final FileSystem files;
   private final String root;
-  private final Fidelity fidelity;
+  private final boolean exact;
   private final MergeInputs mergeInputs;
   private final Observations seen = new Observations();
   private final List<Thread> watchers = new CopyOnWriteArrayList<>();
@@ -68,6 +68,13 @@ public final class ClusterEndpoint implements Endpoint {
 
   /// Keeps the inputs of merges outside the cluster.
   public interface MergeInputs {
+    /// Fails every merge.
+    MergeInputs REFUSED =
+        (path, content) -> {
+          throw new IOException(
+              "a cluster cannot keep the inputs of a merge; use another conflict policy");
+        };
+
     /// See [Endpoint#retain].
     void retain(String path, byte[] content) throws IOException;
   }
@@ -77,11 +84,11 @@ public final class ClusterEndpoint implements Endpoint {
   /// @param client remains open when the endpoint is closed
   /// @param path the root, `/NAMESPACE` or a directory below it; links in this path are followed
   public ClusterEndpoint(Skerry client, String path) {
-    this(client, path, Fidelity.USER, ClusterEndpoint::refuseMerge);
+    this(client, path, /* exact= */ false, MergeInputs.REFUSED);
   }
 
-  private ClusterEndpoint(Skerry client, String path, Fidelity fidelity, MergeInputs mergeInputs) {
-    this.fidelity = fidelity;
+  private ClusterEndpoint(Skerry client, String path, boolean exact, MergeInputs mergeInputs) {
+    this.exact = exact;
     this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
@@ -92,16 +99,12 @@ public final class ClusterEndpoint implements Endpoint {
   /// attributes change in one atomic step. A change fails for its path if it names an unknown user
   /// or group, or an ID that has a name here.
   ///
+  /// A change never affects the other hard links of a file, and a new entry is stale if its
+  /// directory was replaced since it was observed.
+  ///
   /// @param client must have the rights of a superuser in the namespace
-  public static ClusterEndpoint exact(Skerry client, String path) {
-    return new ClusterEndpoint(client, path, Fidelity.EXACT, ClusterEndpoint::refuseMerge);
-  }
-
-  /// Like [#exact], for a tree that users change concurrently. A change never affects the other
-  /// hard links of a file, and a new entry is stale if its directory was replaced since it was
-  /// observed.
-  public static ClusterEndpoint peer(Skerry client, String path, MergeInputs mergeInputs) {
-    return new ClusterEndpoint(client, path, Fidelity.PEER, mergeInputs);
+  public static ClusterEndpoint exact(Skerry client, String path, MergeInputs mergeInputs) {
+    return new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
   }
 
   private static Thread daemon(Runnable task, String name) {
@@ -154,7 +157,7 @@ public final class ClusterEndpoint implements Endpoint {
 
   private ClusterTree locate() throws SkerryException {
     try (ChangeFeed feed = files.watch(root)) {
-      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user(), fidelity, seen);
+      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user(), exact, seen);
       if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
         throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
       }
@@ -328,7 +331,7 @@ public final class ClusterEndpoint implements Endpoint {
 
   @Override
   public Source openLatest(String path, Entry expected) throws IOException {
-    return ClusterSource.open(tree(), path, expected, fidelity == Fidelity.PEER);
+    return ClusterSource.open(tree(), path, expected, exact);
   }
 
   @Override
@@ -355,11 +358,6 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public void retain(String path, byte[] content) throws IOException {
     mergeInputs.retain(path, content);
-  }
-
-  private static void refuseMerge(String path, byte[] content) throws IOException {
-    throw new IOException(
-        "a cluster cannot keep the inputs of a merge; use another conflict policy");
   }
 
   @Override

@@ -29,12 +29,13 @@ import java.util.function.Consumer;
 ///
 /// @param root normalized absolute path
 /// @param user the client's user
+/// @param isExact see [ClusterEndpoint#exact]
 record ClusterTree(
     FileSystem files,
     String root,
     ChangeFeed.Root identity,
     PosixUser user,
-    Fidelity fidelity,
+    boolean isExact,
     Observations seen) {
   static final int PERMISSIONS = 0777;
 
@@ -45,10 +46,6 @@ record ClusterTree(
   private static final int MAX_LINKS = 1_000;
 
   private static final int OBSERVE_ATTEMPTS = 3;
-
-  boolean isExact() {
-    return fidelity != Fidelity.USER;
-  }
 
   String absolute(String path) {
     return path.isEmpty() ? root : root + '/' + path;
@@ -63,8 +60,8 @@ record ClusterTree(
     return confine(absolute(path));
   }
 
-  /// Like [#resolve], for a new name. In a peer, the parent must be the directory that was
-  /// observed: a user could otherwise put a directory in its place to receive another's files.
+  /// Like [#resolve], for a new name. If exact, the parent must be the directory that was observed:
+  /// a user could otherwise put a directory in its place to receive another's files.
   String resolveNew(String path) throws IOException {
     Optional<Long> parent = seen.directory(TreePath.parent(path));
     return parent.isPresent() ? PinnedPath.inDirectory(resolve(path), parent.get()) : resolve(path);
@@ -108,17 +105,17 @@ record ClusterTree(
   }
 
   /// Returns whether a change of this name must leave the inode's other names alone. The other side
-  /// of a peer has separate files there, which different users may be able to replace.
+  /// of a mirror has separate files there, which different users may be able to replace.
   boolean isSharedInode(FileStatus status) {
-    return fidelity == Fidelity.PEER && !status.isDirectory() && status.links() > 1;
+    return isExact && !status.isDirectory() && status.links() > 1;
   }
 
-  /// Returns whether new content goes into an existing inode. In a peer, a file of another owner
+  /// Returns whether new content goes into an existing inode. If exact, a file of another owner
   /// gets a new one, to which no open handle or lock of the previous owner applies.
   boolean writesInPlace(FileStatus old, Attributes attributes) {
     return old.isRegular()
         && !isSharedInode(old)
-        && (fidelity != Fidelity.PEER || old.owner().equals(attributes.metadata().owner()));
+        && (!isExact || old.owner().equals(attributes.metadata().owner()));
   }
 
   /// Returns whether [#observe] sends requests.
@@ -151,7 +148,7 @@ record ClusterTree(
   }
 
   void rememberDirectory(String path, long inode) {
-    if (fidelity == Fidelity.PEER) {
+    if (isExact) {
       seen.addDirectory(path, inode);
     }
   }

@@ -99,6 +99,16 @@ public record Entry(
         && (!isFile() || (digest != null && digest.equals(other.digest)));
   }
 
+  /// Returns whether this is another inode than `earlier` that must not be treated as its next
+  /// version: a directory with other permissions, or a file or link of another owner.
+  public boolean displaces(Entry earlier) {
+    return type == earlier.type
+        && id != earlier.id
+        && (isDirectory()
+            ? attributes.differsInAccess(earlier.attributes)
+            : attributes.differsInOwner(earlier.attributes));
+  }
+
   /// Returns a copy with another digest.
   public Entry withDigest(@Nullable Digest newDigest) {
     return new Entry(type, id, stamp, size, attributes, detail, newDigest);

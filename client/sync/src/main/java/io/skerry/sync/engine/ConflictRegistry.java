@@ -37,16 +37,21 @@ final class ConflictRegistry {
   List<Conflict> list() throws IOException {
     Map<String, String> localCopies = state.properties(LOCAL_COPIES);
     Set<String> decided = state.properties(DECISIONS).keySet();
-    Set<String> known = new TreeSet<>(state.conflictCopies());
+    Set<String> agreed = state.conflictCopies();
+    Map<String, Problem> problems = state.problems();
+    Set<String> known = new TreeSet<>(agreed);
     known.addAll(localCopies.keySet());
     List<Conflict> conflicts = new ArrayList<>();
     for (String copy : known) {
-      if (existsLocally(copy)) {
+      // In a cluster, each lookup would take a request.
+      if (pair.local().isHashing()
+          ? existsLocally(copy)
+          : agreed.contains(copy) || problems.containsKey(copy)) {
         String path = localCopies.getOrDefault(copy, ConflictName.original(copy).orElse(copy));
         conflicts.add(new Conflict(path, Optional.of(copy), localCopies.containsKey(copy)));
       }
     }
-    for (Problem problem : state.problems().values()) {
+    for (Problem problem : problems.values()) {
       String path = problem.path();
       if (problem.kind() == Problem.Kind.CONFLICT && !decided.contains(path)) {
         conflicts.add(new Conflict(path, Optional.empty(), false));
@@ -108,6 +113,11 @@ final class ConflictRegistry {
       discard(copy);
     } else {
       if (choice != Conflict.Choice.BOTH) {
+        // Anyone who can create a file in the directory can name it like a conflict copy.
+        if (pair.local().stat(destination).attributes().differsInOwner(entry.attributes())) {
+          throw new IOException(
+              copy + " and " + destination + " have different owners; keep both, or delete one");
+        }
         discard(destination);
       }
       pair.apply(Side.LOCAL, copy, entry, new Operation.Move(destination));

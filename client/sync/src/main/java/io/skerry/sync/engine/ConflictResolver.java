@@ -8,6 +8,7 @@ import io.skerry.sync.endpoint.Digest;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.AttributeMerge;
 import io.skerry.sync.plan.ConflictName;
 import io.skerry.sync.plan.ConflictPolicy;
 import io.skerry.sync.plan.Entries;
@@ -145,6 +146,7 @@ final class ConflictResolver {
   private boolean isCopyOfLoser(Step step, String copy, Entry entry) throws IOException {
     return entry.isFile()
         && entry.size() == step.expected().size()
+        && !entry.attributes().differsInAccess(step.expected().attributes())
         && reader
             .hash(step.target(), copy, entry)
             .digest()
@@ -160,6 +162,7 @@ final class ConflictResolver {
     if (base.isEmpty()
         || !local.isFile()
         || !remote.isFile()
+        || local.attributes().differsInAccess(remote.attributes())
         || Math.max(local.size(), remote.size()) > TextMerge.MAX_BYTES) {
       return false;
     }
@@ -173,7 +176,8 @@ final class ConflictResolver {
     pair.local().retain(path, ours);
     pair.local().retain(path, theirs);
     Attributes attributes =
-        step.attributes().withMtime(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
+        AttributeMerge.withoutSetId(step.attributes())
+            .withMtime(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()));
     // Until the outcome is known, the old base no longer describes the local file's ancestor.
     state.putIntent(new Intent(path, Side.LOCAL, local, Entry.ABSENT));
     Entry written =

@@ -46,10 +46,11 @@ final class FileCopier {
   }
 
   /// Reads a small file for a batch, or else copies the file and returns empty.
-  Optional<Ready> prepareOrCopy(Step step) throws IOException {
-    Side side = step.target().other();
-    Entry entry = step.source();
-    try (Source source = pair.on(side).open(step.path(), entry)) {
+  Optional<Ready> prepareOrCopy(Step planned) throws IOException {
+    Side side = planned.target().other();
+    try (Source source = pair.on(side).openLatest(planned.path(), planned.source())) {
+      Entry entry = source.newer().orElse(planned.source());
+      Step step = new Step(planned.kind(), planned.target(), planned.item().with(side, entry));
       boolean small = entry.size() <= SMALL_BYTES;
       byte[] bytes = null;
       Layout layout = source.layout().orElse(null);
@@ -115,8 +116,8 @@ final class FileCopier {
     Digest fingerprint = layout.fingerprint();
     String tag = fingerprint + "-" + step.source().id() + "-" + step.source().stamp();
     Digest digest = step.source().digest();
-    if (digest == null && (pair.on(side).isHashing() || !target.isHashing())) {
-      digest = fingerprint; // Between two clusters, this merely identifies the version.
+    if (digest == null && pair.on(side).isHashing()) {
+      digest = fingerprint;
     }
     try (Sink sink = target.create(step.path(), step.expected(), step.attributes(), tag)) {
       tracker.advance(0, sink.position());
@@ -129,6 +130,10 @@ final class FileCopier {
             "copied " + sink.position() + " of " + step.source().size() + " bytes");
       }
       digest = sink.finish().orElse(digest);
+      if (!pair.on(side).isHashing() && !target.isHashing() && digest == null) {
+        // Nothing has read the whole file. The target's layout identifies this version instead.
+        digest = sink.layout().orElse(layout).fingerprint();
+      }
       AgreedContent content = AgreedContent.NONE.with(side, layout);
       journal.begin(List.of(new Journal.Prepared(step, digest, content)));
       Outcome.Applied applied = sink.commit();

@@ -191,9 +191,13 @@ final class Journal {
             : pair.on(intent.target()).stat(intent.movedTo());
       }
       boolean comparable = entry.size() == intent.source().size() && !changesOnlyAttributes(intent);
-      return entry.isFile() && comparable && !entry.sameVersion(intent.expected())
-          ? entry.withDigest(reader.hash(intent.target(), intent.path(), entry).digest())
-          : entry;
+      if (!entry.isFile() || !comparable || entry.sameVersion(intent.expected())) {
+        return entry;
+      }
+      ContentReader.Hashed hashed = reader.hash(intent.target(), intent.path(), entry);
+      Digest ofLayout = hashed.layout().fingerprint();
+      return entry.withDigest(
+          ofLayout.equals(intent.source().digest()) ? ofLayout : hashed.digest());
     } catch (IOException e) {
       return tracker.unreadable(intent.path(), e);
     }
@@ -216,7 +220,9 @@ final class Journal {
       if (found.attributes().equals(step.attributes())) {
         complete(step, expected.withAttributes(found.attributes()), reader);
       }
-    } else if (found.isPresent() && found.sameContent(intent.source())) {
+    } else if (found.isPresent()
+        && found.sameContent(intent.source())
+        && !found.attributes().differsInOwner(intent.source().attributes())) {
       complete(new Step(Step.Kind.COPY, intent.target(), item), found, reader);
     } else if (!found.sameVersion(expected)) {
       state.remove(path);
@@ -228,9 +234,13 @@ final class Journal {
     boolean rehash = result.isFile() && pair.on(step.target().other()).isHashing();
     Entry source = rehash ? step.source().withoutStamp() : step.source();
     if (hasParentInBase(step.path())) {
+      Entry agreed = withoutOwnChanges(step, result);
+      if (result.attributes().hasOwner()) {
+        agreed = result.withAttributes(source.attributes()); // A user may have changed them since.
+      }
       state.put(
           step.path(),
-          Entries.of(step.target(), withoutOwnChanges(step, result), source),
+          Entries.of(step.target(), agreed, source),
           reader.agreedContent(step.item().with(step.target(), result)));
     }
   }

@@ -77,8 +77,7 @@ final class Pass {
   }
 
   private List<Step> planDownloads(Set<String> paths) throws IOException {
-    ItemTree tree =
-        reader.withDigests(scan(new Selection(pair.options(), List.of()), side -> paths));
+    ItemTree tree = reader.withDigests(scan(new Selection(pair, List.of()), side -> paths));
     return plan(tree).steps().stream()
         .filter(
             step ->

@@ -88,7 +88,9 @@ final class PassTracker {
     Problem.Kind kind =
         failure instanceof StaleEntryException ? Problem.Kind.BUSY : Problem.Kind.ERROR;
     problem(item.problem(kind, unreadable(item.path(), failure).detail()));
-    if (!item.on(Side.LOCAL).sameContent(item.on(Side.REMOTE))) {
+    Entry local = item.on(Side.LOCAL);
+    Entry remote = item.on(Side.REMOTE);
+    if (!local.sameContent(remote) || local.attributes().differsInAccess(remote.attributes())) {
       failed.add(item.path());
     }
   }
@@ -101,7 +103,7 @@ final class PassTracker {
     return Entry.unknown(pair.describe(path, failure));
   }
 
-  /// Returns whether this round failed to create the path or an ancestor.
+  /// Returns whether this round failed to create or protect the path or an ancestor.
   synchronized boolean isBlocked(String path) {
     return !failed.isEmpty() && TreePath.isWithinAny(path, failed);
   }

@@ -162,11 +162,12 @@ final class Scanner {
       differences.put(path, new Item(path, base, base.with(side, entry)));
     }
     if (entry.isDirectory() || (agreed.isDirectory() && (entry.isPresent() || entry.isAbsent()))) {
+      // A displaced directory is removed first. A later round scans the one that took its place.
       return Optional.of(
           new Visit(
               path,
               base,
-              entry.isDirectory(),
+              entry.isDirectory() && !entry.displaces(agreed),
               whole || scope.contains(path) || !entry.sameVersion(agreed)));
     }
     return Optional.empty();

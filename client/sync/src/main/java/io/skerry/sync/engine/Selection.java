@@ -23,12 +23,14 @@ final class Selection {
   private static final int MAX_RULE_BYTES = 1 << 20;
 
   private final SyncOptions options;
+  private final boolean hasStateDirectory;
   private final List<String> texts;
   private final List<IgnoreNode> ruleSets = new ArrayList<>();
 
   /// @param texts ignore files; a path is ignored if any of them says so
-  Selection(SyncOptions options, List<String> texts) throws IOException {
-    this.options = options;
+  Selection(PairContext pair, List<String> texts) throws IOException {
+    this.options = pair.options();
+    this.hasStateDirectory = pair.local().isHashing();
     this.texts = texts;
     for (String text : texts) {
       IgnoreNode rules = new IgnoreNode();
@@ -56,7 +58,7 @@ final class Selection {
         }
       }
     }
-    return new Selection(pair.options(), texts);
+    return new Selection(pair, texts);
   }
 
   private static Optional<String> readText(Endpoint endpoint, String name) throws IOException {
@@ -101,7 +103,7 @@ final class Selection {
 
   /// Returns whether to skip an entry whose parent is synchronized.
   boolean excludes(String path, Entry entry) {
-    if (TreePath.name(path).equalsIgnoreCase(TreePath.STATE_DIRECTORY)) {
+    if (hasStateDirectory && TreePath.name(path).equalsIgnoreCase(TreePath.STATE_DIRECTORY)) {
       return true;
     }
     if (entry.isAbsent() || path.equals(options.ignoreFile())) {

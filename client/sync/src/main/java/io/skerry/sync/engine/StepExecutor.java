@@ -1,9 +1,11 @@
 package io.skerry.sync.engine;
 
+import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.AttributeMerge;
 import io.skerry.sync.plan.Entries;
 import io.skerry.sync.plan.Move;
 import io.skerry.sync.plan.Side;
@@ -58,7 +60,8 @@ final class StepExecutor {
       run(level);
     }
     // A directory that became private is protected before new content arrives in it.
-    run(select(steps, Step.Kind.ATTRIBUTES));
+    List<Step> attributes = select(steps, Step.Kind.ATTRIBUTES);
+    run(attributes.stream().filter(step -> !opensDirectory(step)).toList());
     pair.workers()
         .map(contested, CONCURRENT_BATCHES, conflicts::handle)
         .forEach(copy -> copy.ifPresent(copies::add));
@@ -75,6 +78,15 @@ final class StepExecutor {
         byDepth(stillDeleted(select(steps, Step.Kind.DELETE))).descendingMap().values()) {
       run(level.stream().filter(step -> !tracker.postponeRemoval(step.item())).toList());
     }
+    run(attributes.stream().filter(StepExecutor::opensDirectory).toList());
+  }
+
+  /// Such a step comes last: the owner may have removed or protected entries before it.
+  private static boolean opensDirectory(Step step) {
+    Attributes old = step.expected().attributes();
+    return step.expected().isDirectory()
+        && step.attributes().differsInAccess(old)
+        && AttributeMerge.includes(step.attributes(), old);
   }
 
   /// Repeats renames and returns those that failed.
@@ -131,6 +143,11 @@ final class StepExecutor {
             () -> {
               for (int i = 0; i < steps.size(); i++) {
                 Step step = steps.get(i);
+                if (step.kind() == Step.Kind.FORGET
+                    && (step.item().isDisplaced(Side.LOCAL)
+                        || step.item().isDisplaced(Side.REMOTE))) {
+                  tracker.revisit(step.path());
+                }
                 pair.state()
                     .put(
                         step.path(),

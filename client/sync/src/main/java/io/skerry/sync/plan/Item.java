@@ -1,5 +1,6 @@
 package io.skerry.sync.plan;
 
+import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Entry;
 
 /// One path in the three trees.
@@ -24,7 +25,30 @@ public record Item(String path, Entries base, Entries current) {
 
   /// Returns whether the type or content on a side may differ from the base.
   public boolean changed(Side side) {
-    return !on(side).sameContent(base.on(side));
+    return !on(side).sameContent(base.on(side)) || isDisplaced(side);
+  }
+
+  /// Returns whether the entry on a side [displaces][Entry#displaces] that of the base.
+  public boolean isDisplaced(Side side) {
+    return on(side).displaces(base.on(side));
+  }
+
+  /// Returns whether the sides hold entries that must stay apart even if their content is equal,
+  /// because combining them would hand one user's data to another.
+  boolean holdsUnrelatedEntries() {
+    boolean displaced = isDisplaced(Side.LOCAL) || isDisplaced(Side.REMOTE);
+    return (displaced && current.local().isDirectory())
+        || ((displaced || base.local().type() != current.local().type())
+            && current.local().attributes().differsInOwner(current.remote().attributes()));
+  }
+
+  /// Returns whether a directory needs a round for each side before its permissions agree.
+  boolean hasContestedAccess() {
+    Attributes merged = new Step(Step.Kind.ATTRIBUTES, Side.LOCAL, this).attributes();
+    return current.local().isDirectory()
+        && current.remote().isDirectory()
+        && !current.local().attributes().equals(merged)
+        && merged.differsInAccess(current.remote().attributes());
   }
 
   /// Returns a problem at this path.

@@ -1,5 +1,6 @@
 package io.skerry.sync.plan;
 
+import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.TreePath;
 import java.util.ArrayList;
@@ -121,7 +122,9 @@ public final class MovePlanner {
       // A new file under the old name is an editor's save with a backup: the name keeps its
       // history.
       if (from != null
-          && (from.on(source).isAbsent() || departed.containsKey(from.on(source).id()))) {
+          && (from.on(source).isAbsent()
+              || from.isDisplaced(source)
+              || departed.containsKey(from.on(source).id()))) {
         Move move = new Move(source.other(), from, to);
         if (isSameEntry(tree, move, source) && isPossible(tree, move)) {
           moves.add(move);
@@ -157,6 +160,8 @@ public final class MovePlanner {
     Entry agreed = move.from().base().on(target);
     Entry found = move.isDone() ? move.to().on(target) : move.from().on(target);
     if (found.type() != agreed.type()
+        || found.displaces(agreed)
+        || exposes(move)
         || TreePath.isWithin(move.to().path(), move.from().path())
         || (move.isDone()
             && (found.id() != agreed.id() || move.from().on(target).id() == agreed.id()))) {
@@ -166,7 +171,20 @@ public final class MovePlanner {
         && tree.ancestors(move.to().path()).stream()
             .allMatch(
                 parent ->
-                    parent.on(target).isDirectory()
+                    (parent.on(target).isDirectory()
+                            && !parent.holdsUnrelatedEntries()
+                            && !parent.hasContestedAccess())
                         || (parent.on(target).isAbsent() && !parent.hasBase()));
+  }
+
+  /// Returns whether an entry would enter another directory before a restriction has reached it.
+  private static boolean exposes(Move move) {
+    Side source = move.target().other();
+    Attributes before = move.from().base().on(source).attributes();
+    Attributes after = move.to().on(source).attributes();
+    return !move.isDone()
+        && after.differsInAccess(before)
+        && !AttributeMerge.includes(after, before)
+        && !TreePath.parent(move.from().path()).equals(TreePath.parent(move.to().path()));
   }
 }

@@ -57,9 +57,15 @@ public final class Planner {
       }
     } else if (local.isAbsent() && remote.isAbsent()) {
       forget(item);
-    } else if (local.sameContent(remote)) {
+    } else if (item.isDisplaced(Side.LOCAL)
+        && item.isDisplaced(Side.REMOTE)
+        && local.isDirectory()) {
+      forget(item); // The next round compares the two new directories.
+    } else if (local.sameContent(remote) && !item.holdsUnrelatedEntries()) {
       planAttributes(item);
-      planChildren(item.path());
+      if (!item.hasContestedAccess()) {
+        planChildren(item.path());
+      }
     } else if (!hasEdits(item, Side.LOCAL) && item.changed(Side.REMOTE)) {
       propagate(item, Side.LOCAL);
     } else if (!hasEdits(item, Side.REMOTE) && item.changed(Side.LOCAL)) {
@@ -110,6 +116,10 @@ public final class Planner {
   }
 
   private void planEditAgainstDeletion(Item item, Side deleted) {
+    if (item.isDisplaced(deleted.other()) && item.on(deleted.other()).isDirectory()) {
+      forget(item); // Its entries have not been scanned.
+      return;
+    }
     propagate(item, deleted);
     if (!direction.modifies(deleted)) {
       planChildren(item.path()); // The deletions of unchanged entries still travel.
@@ -128,6 +138,8 @@ public final class Planner {
       add(Step.Kind.ATTRIBUTES, target, item);
     } else if (differ && attributesChanged(item, target)) {
       add(Step.Kind.ATTRIBUTES, target.other(), item);
+    } else if (differ && item.on(target).attributes().hasOwner()) {
+      add(Step.Kind.ATTRIBUTES, target, item); // An earlier attempt ended after AGREE.
     } else if (!item.current().equals(item.base())) {
       plan.steps().add(new Step(Step.Kind.AGREE, target, item));
     }
@@ -135,9 +147,10 @@ public final class Planner {
 
   /// Without a base, neither side's mode is known to be newer, so a private entry stays private.
   private static boolean adoptsAttributes(Attributes target, Attributes source) {
-    return !target.withMtime(0).equals(source.withMtime(0))
-        && (!source.extended().isEmpty()
-            || (source.mode() & ~target.mode() & GROUP_AND_OTHERS) == 0);
+    return source.hasOwner()
+        ? !target.equals(source)
+        : target.mode() != source.mode()
+            && (source.mode() & ~target.mode() & GROUP_AND_OTHERS) == 0;
   }
 
   private static boolean attributesChanged(Item item, Side side) {

@@ -40,12 +40,38 @@ public record Step(Kind kind, Side target, Item item) {
 
   /// Returns the attributes to give the target: the source's changes, on top of the target's own.
   public Attributes attributes() {
-    return withSourceChanges(expected().attributes());
+    return source().attributes().hasOwner()
+        ? withOwner()
+        : withSourceChanges(expected().attributes());
+  }
+
+  private Attributes withOwner() {
+    Entry before = item.base().on(target.other());
+    Entry agreed = item.base().on(target);
+    Attributes own = expected().attributes();
+    Attributes after = source().attributes();
+    if (expected().type() != source().type()) {
+      return after;
+    }
+    if (before.type() != source().type() || !before.attributes().equals(agreed.attributes())) {
+      return kind == Kind.ATTRIBUTES ? AttributeMerge.intersection(own, after) : after;
+    }
+    Attributes merged = AttributeMerge.merge(before.attributes(), own, after);
+    if (kind == Kind.ATTRIBUTES) {
+      return merged;
+    }
+    if (before.id() != source().id() || agreed.id() != expected().id()) {
+      // What was granted on one file does not apply to the content of another.
+      merged = own.differsInOwner(after) ? after : AttributeMerge.intersection(after, merged);
+    }
+    return AttributeMerge.forContent(merged, after).withMtime(after.mtime());
   }
 
   /// Returns the attributes that the target would get if it had no changes of its own.
   public Attributes agreedAttributes() {
-    return withSourceChanges(item.base().on(target).attributes());
+    return source().attributes().hasOwner()
+        ? source().attributes()
+        : withSourceChanges(item.base().on(target).attributes());
   }
 
   private Attributes withSourceChanges(Attributes attributes) {

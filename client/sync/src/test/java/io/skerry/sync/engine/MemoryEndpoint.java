@@ -159,7 +159,7 @@ final class MemoryEndpoint implements Endpoint {
     }
     if (action instanceof Operation.Link link) {
       checkReplaceable(path, operation.expected());
-      return tree.link(path, link.target());
+      return tree.link(path, link.target(), link.attributes());
     }
     if (action instanceof Operation.MakeDirectory make) {
       assertTrue(old.entry().isAbsent(), path);
@@ -340,6 +340,11 @@ final class MemoryEndpoint implements Endpoint {
     public Optional<Digest> finish() {
       byte[] bytes = staged.content().toString().getBytes(ISO_8859_1);
       return tree.isDisk ? Optional.of(Chunker.split(bytes).fingerprint()) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Layout> layout() {
+      return Optional.of(new Layout(staged.segments()));
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.skerry.sync.endpoint.Digest;
 import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Layout;
+import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.TreePath;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// A simulated disk or cluster, as its users see it. Content is a string with one character per
 /// byte. The engine accesses it through a [MemoryEndpoint]. Not thread-safe.
@@ -28,10 +30,15 @@ final class MemoryTree {
     static final Node ABSENT = new Node(Entry.ABSENT, "", Layout.EMPTY);
   }
 
+  private static final AtomicInteger TREES = new AtomicInteger();
+
   final boolean isDisk;
   boolean ignoresCase;
   boolean givesHints = true;
   boolean mounted = true;
+
+  /// The user who creates entries; empty if the tree has no owners.
+  String user = "";
 
   private TreeMap<String, Node> nodes = new TreeMap<>();
   private final Set<Long> unreadable = new HashSet<>();
@@ -42,6 +49,7 @@ final class MemoryTree {
   private int rolledBackAt;
   private int incarnation;
   private long clock;
+  private final int chunkSpace = TREES.incrementAndGet();
 
   private MemoryTree(boolean isDisk) {
     this.isDisk = isDisk;
@@ -109,23 +117,37 @@ final class MemoryTree {
   /// Writes a file in place, creating it and its parents if necessary.
   void write(String path, String content) {
     makeDirectories(TreePath.parent(path));
-    int mode = entry(path).isFile() ? entry(path).attributes().mode() : 0644;
-    putFile(path, content, new Attributes(mode, ++clock, ""), chunk(content.length()), true);
+    Attributes attributes = entry(path).isFile() ? entry(path).attributes() : created(0644);
+    putFile(path, content, attributes.withMtime(++clock), chunk(content.length()), true);
   }
 
   void makeDirectories(String path) {
     if (!isDirectory(path)) {
       makeDirectories(TreePath.parent(path));
-      putDirectory(path, new Attributes(0755, 0, ""));
+      putDirectory(path, created(0755));
     }
   }
 
   void chmod(String path, int mode) {
-    setAttributes(path, new Attributes(mode, entry(path).attributes().mtime(), ""));
+    setAttributes(path, entry(path).attributes().withMode(mode));
+  }
+
+  /// Returns the attributes of a new entry of [#user].
+  Attributes created(int mode) {
+    return new Attributes(
+        mode,
+        0,
+        user.isEmpty()
+            ? ""
+            : new PosixMetadata(user, user, List.of(), List.of(), Map.of()).encode());
   }
 
   Node link(String path, String target) {
-    return put(path, new Node(Entry.link(newInode(), target, Attributes.NONE), "", Layout.EMPTY));
+    return link(path, target, created(0));
+  }
+
+  Node link(String path, String target, Attributes attributes) {
+    return put(path, new Node(Entry.link(newInode(), target, attributes), "", Layout.EMPTY));
   }
 
   Node putDirectory(String path, Attributes attributes) {
@@ -133,7 +155,10 @@ final class MemoryTree {
   }
 
   Node putFile(String path, String content, Attributes attributes, Layout chunks, boolean inPlace) {
-    long id = inPlace && entry(path).isFile() ? entry(path).id() : newInode();
+    long id =
+        inPlace && entry(path).isFile() && !entry(path).attributes().differsInOwner(attributes)
+            ? entry(path).id()
+            : newInode();
     Layout layout = isDisk ? Chunker.split(content.getBytes(ISO_8859_1)) : chunks;
     Entry entry = Entry.file(id, ++clock, content.length(), attributes);
     return put(path, new Node(entry, content, layout));
@@ -141,7 +166,7 @@ final class MemoryTree {
 
   /// Returns the layout of newly written bytes in a cluster.
   Layout chunk(int length) {
-    Digest id = new Digest(1, 0, 0, ++clock);
+    Digest id = new Digest(1, chunkSpace, 0, ++clock);
     return length == 0 ? Layout.EMPTY : new Layout(List.of(new Layout.Segment(id, 0, length)));
   }
 

@@ -3,6 +3,7 @@ package io.skerry.sync.engine;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.OfflineException;
 import io.skerry.sync.engine.MemoryTree.Node;
 import io.skerry.sync.engine.SimulatedClient.Crash;
@@ -44,6 +45,11 @@ final class Simulation implements AutoCloseable {
 
   private final Random random;
   private final boolean concurrent;
+  private final boolean sites;
+
+  /// The owners of the files in which users have put each line.
+  private final Set<String> ownedLines = new HashSet<>();
+
   private final SimulatedUser user;
   private final MemoryTree cluster = MemoryTree.cluster();
   private final List<SimulatedClient> clients = new ArrayList<>();
@@ -57,16 +63,19 @@ final class Simulation implements AutoCloseable {
   private int calls;
   private int changes;
 
-  Simulation(long seed, Workload workload) throws IOException {
+  /// @param sites whether the clients are clusters too, with files of several users
+  Simulation(long seed, Workload workload, boolean sites) throws IOException {
+    this.sites = sites;
     random = new Random(new SplittableRandom(seed).nextLong());
     concurrent = workload == Workload.CONCURRENT;
     user = new SimulatedUser(random);
     for (String name : List.of("x", "y", "z")) {
-      SimulatedClient client = new SimulatedClient(name, MemoryTree.disk(), cluster);
+      SimulatedClient client =
+          new SimulatedClient(name, sites ? MemoryTree.cluster() : MemoryTree.disk(), cluster);
       client.local.interceptor = (call, path) -> intercept(client, false, call, path);
       client.remote.interceptor = (call, path) -> intercept(client, true, call, path);
       client.disk.givesHints = random.nextBoolean();
-      client.disk.ignoresCase = random.nextInt(4) == 0;
+      client.disk.ignoresCase = !sites && random.nextInt(4) == 0;
       ConflictPolicy policy = pick(List.of(ConflictPolicy.values()));
       client.restart(client.options.withConflicts(path -> policy));
       log(client, policy + ", hints: " + client.disk.givesHints);
@@ -96,12 +105,39 @@ final class Simulation implements AutoCloseable {
   private void edit() {
     checkWriterUntouched();
     String name = concurrent ? pick(List.copyOf(trees.keySet())) : writer;
-    trace.add("user of " + name + ": " + user.edit(tree(name)));
+    checkOwners();
+    tree(name).user = sites ? pick(List.of("alice", "bob")) : "";
+    trace.add("user " + tree(name).user + " of " + name + ": " + user.edit(tree(name)));
+    ownedLines.addAll(ownedLines(tree(name)));
     expected = describe(tree(writer));
   }
 
+  private static Set<String> ownedLines(MemoryTree tree) {
+    Set<String> lines = new HashSet<>();
+    tree.subtree("")
+        .forEach(
+            (path, node) -> {
+              Attributes attributes = node.entry().attributes();
+              if (node.entry().isFile() && attributes.hasOwner()) {
+                SimulatedUser.lines(tree, path)
+                    .forEach(line -> lines.add(line + " " + attributes.metadata().owner()));
+              }
+            });
+    return lines;
+  }
+
+  private void checkOwners() {
+    for (MemoryTree tree : trees.values()) {
+      Set<String> leaked = ownedLines(tree);
+      leaked.removeAll(ownedLines);
+      assertEquals(Set.of(), leaked, "content changed its owner");
+    }
+  }
+
   private void disturb(SimulatedClient client) throws IOException {
-    switch (random.nextInt(concurrent ? 10 : 3)) {
+    int event = random.nextInt(concurrent ? 10 : 3);
+    // A mirror has no ignore file, direction or selection.
+    switch (sites && Set.of(3, 6, 7).contains(event) ? 0 : event) {
       case 0 -> cluster.trimFeed();
       case 1 -> {
         String name = pick(List.copyOf(trees.keySet()));
@@ -244,6 +280,7 @@ final class Simulation implements AutoCloseable {
   }
 
   private void checkInvariants() throws IOException {
+    checkOwners();
     for (SimulatedClient client : clients) {
       log(client, "is checked");
       client.disk.cutPower(0);
@@ -262,13 +299,16 @@ final class Simulation implements AutoCloseable {
     }
   }
 
-  /// Omits modes after concurrent edits: entries that meet without a base keep different modes
-  /// rather than widen access.
+  /// Omits modes after concurrent edits on disks: entries that meet without a base keep different
+  /// modes rather than widen access.
   private Map<String, String> describe(MemoryTree tree) {
     Map<String, String> contents = tree.contents();
     contents.replaceAll(
         (path, content) ->
-            (concurrent ? "" : Integer.toOctalString(tree.entry(path).attributes().mode()))
+            (sites ? tree.entry(path).attributes().metadata().owner() : "")
+                + (concurrent && !sites
+                    ? ""
+                    : Integer.toOctalString(tree.entry(path).attributes().mode()))
                 + " "
                 + (content.length() < 99 ? content.replace("\n", "") : content.hashCode()));
     return contents;

@@ -1,0 +1,156 @@
+package io.skerry.sync.mirror.replication;
+
+import io.skerry.sync.cluster.ClusterEndpoint;
+import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncLoop;
+import io.skerry.sync.engine.SyncOptions;
+import io.skerry.sync.engine.SyncPair;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.plan.Direction;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.state.RecordCipher;
+import io.skerry.sync.state.SyncState;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// Synchronizes two writable namespaces, with owners, ACLs and extended attributes. Hard links
+/// become separate files, and special files are skipped. Thread-safe; errors are as in [SyncPair].
+///
+/// In options, reports and conflicts, the first namespace is REMOTE and the second is LOCAL.
+public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
+  private final MirrorSide first;
+  private final MirrorSide second;
+  private final SyncState state;
+  private final RootAttributes roots;
+  private final MergeArchive merges;
+  private final ClusterEndpoint local;
+  private final ClusterEndpoint remote;
+  private final SyncPair pair;
+
+  private interface PassCall {
+    SyncReport run() throws IOException;
+  }
+
+  private TwoWayReplicator(
+      MirrorSide first,
+      MirrorSide second,
+      Path stateFile,
+      SyncOptions options,
+      SyncListener listener)
+      throws IOException {
+    this.first = first;
+    this.second = second;
+    state = SyncState.open(stateFile, RecordCipher.NONE);
+    roots = new RootAttributes(first, second, state, listener);
+    merges = new MergeArchive(stateFile.resolveSibling("merged"), listener);
+    local = ClusterEndpoint.exact(second.client(), "/" + second.namespace(), merges);
+    remote = ClusterEndpoint.exact(first.client(), "/" + first.namespace(), merges);
+    SyncOptions everything =
+        new SyncOptions(
+            Direction.BOTH,
+            options.conflicts(),
+            List.of(),
+            "",
+            options.bytesPerSecond(),
+            options.localName(),
+            options.remoteName(),
+            options.concurrent());
+    pair = new SyncPair(local, remote, state, everything, listener);
+  }
+
+  /// Opens or creates the state, without contacting a cluster. The clients stay open after
+  /// [#close].
+  ///
+  /// @param first the side whose version keeps the name in a conflict, by default
+  /// @param stateFile in a private directory; the inputs of merges are kept beside it, in `merged`
+  /// @param options the direction, subtrees and ignore file do not apply
+  public static TwoWayReplicator open(
+      MirrorSide first,
+      MirrorSide second,
+      Path stateFile,
+      SyncOptions options,
+      SyncListener listener)
+      throws IOException {
+    return new TwoWayReplicator(first, second, stateFile, options, listener);
+  }
+
+  private synchronized SyncReport run(PassCall pass) throws IOException {
+    merges.expire();
+    roots.reconcile();
+    SyncReport report = pass.run();
+    roots.store();
+    return report;
+  }
+
+  @Override
+  public SyncReport sync(SyncPair.Scan scan) throws IOException {
+    return run(() -> pair.sync(scan));
+  }
+
+  /// Runs a pass that carries out a mass deletion.
+  public SyncReport confirmDeletions() throws IOException {
+    return run(pair::confirmDeletions);
+  }
+
+  /// Runs a pass that undoes a mass deletion by copying the files back.
+  public SyncReport restoreDeletions() throws IOException {
+    return run(pair::restoreDeletions);
+  }
+
+  /// Like [TreeComparison#compare], and then runs a pass, so that changes that were only waiting
+  /// for one do not count as differences.
+  public SyncPair.Verification verify(long bytesPerSecond, SyncListener listener)
+      throws IOException {
+    return new TreeComparison(first, second, Optional.empty(), bytesPerSecond, listener)
+        .run(() -> sync(SyncPair.Scan.RETRY));
+  }
+
+  /// Counts the unsent changes of the second namespace.
+  @Override
+  public SyncPair.Backlog localBacklog() throws IOException {
+    return pair.localBacklog();
+  }
+
+  /// Counts the unsent changes of one namespace, without contacting the other.
+  public SyncPair.Backlog backlog(Side side) throws IOException {
+    return pair.backlog(side);
+  }
+
+  /// Returns the unresolved conflicts as of the last pass, without contacting a cluster.
+  @Override
+  public List<Conflict> conflicts() throws IOException {
+    return pair.conflicts();
+  }
+
+  /// Resolves a conflict and runs a pass. A discarded version is deleted like any other file.
+  ///
+  /// @param path the contested path or its conflict copy, relative to the namespace
+  /// @throws IllegalArgumentException unless the path identifies exactly one conflict
+  /// @throws IOException if a conflict copy would replace a file of another owner
+  public synchronized SyncReport resolve(String path, Conflict.Choice choice) throws IOException {
+    pair.resolve(path, choice);
+    return sync(SyncPair.Scan.RETRY);
+  }
+
+  @Override
+  public void watch(Runnable onChange) {
+    pair.watch(onChange);
+  }
+
+  @Override
+  public void cancel() {
+    pair.cancel();
+  }
+
+  /// Releases the state. No other call may be in progress.
+  @Override
+  public void close() throws IOException {
+    local.close();
+    remote.close();
+    state.close();
+  }
+}

@@ -1,0 +1,87 @@
+package io.skerry.testkit.mirror;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.NewEntry;
+import io.skerry.proto.types.FileType;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.mirror.replication.MirrorSide;
+import io.skerry.sync.mirror.replication.TreeComparison;
+import io.skerry.sync.plan.Problem;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class TreeComparisonTest extends TwoNamespaces {
+  @Test
+  void findsEveryKindOfDifferenceBetweenSnapshots() throws IOException {
+    for (String root : List.of(a, b)) {
+      boolean odd = root.equals(b);
+      for (String name :
+          List.of("same", "ACL", "extended attributes", "access time", "modification time")) {
+        put(root + name, "x", "alice", 0640);
+      }
+      files.createLink(root + "same too", root + "same");
+      put(root + "content", odd ? "x" : "y", "alice", 0600);
+      put(root + "mode", "", "alice", odd ? 04700 : 0700);
+      put(root + "owner, group", "", odd ? "bob" : "alice", 0600);
+      put(root + "holes", odd ? "\0" : "", "alice", 0600);
+      files.truncate(root + "holes", 1L << 40);
+      resetTimes(root + "holes");
+      create(NewEntry.symbolicLink(root + "link target", root, owned("bob", 0)));
+      create(
+          NewEntry.special(
+              root + "type", odd ? FileType.FIFO : FileType.SOCKET, 0, owned("bob", 0600)));
+      put(root + "hard links1", "", "bob", 0600);
+    }
+    files.createLink(a + "hard links2", a + "hard links1");
+    put(b + "hard links2", "", "bob", 0600);
+    files.attributes().setAcl(b + "ACL", BOB_READS);
+    tag(b + "extended attributes", "user.a");
+    files.setTimes(b + "access time", Optional.of(Instant.now()), Optional.empty());
+    files.setTimes(b + "modification time", Optional.empty(), Optional.of(Instant.now()));
+    for (MirrorSide side : List.of(first, second)) {
+      resetTimes("/" + side.namespace());
+      files.snapshots().create(side.namespace(), "s");
+    }
+    edit(a + "same", "later");
+
+    List<Problem> found =
+        TreeComparison.compare(first, second, Optional.of("s"), 0, SyncListener.NONE).differences();
+    found.forEach(
+        it -> assertEquals("differs in " + it.path().replaceAll("\\d", ""), it.message()));
+    assertEquals(11, found.size(), found.toString());
+    assertThrows(
+        IOException.class,
+        () -> TreeComparison.compare(first, second, Optional.of("none"), 0, SyncListener.NONE));
+  }
+
+  @Test
+  void anInterruptEndsAThrottledComparison() throws IOException {
+    for (String root : List.of(a, b)) {
+      put(root + "empty", "", "bob", 0600);
+      put(root + "slow", "x".repeat(10_000), "bob", 0600);
+    }
+    Thread caller = Thread.currentThread();
+    SyncListener interrupter =
+        new SyncListener() {
+          @Override
+          public void progress(long entries, long totalEntries, long bytes, long totalBytes) {
+            caller.interrupt();
+          }
+        };
+    assertThrows(
+        InterruptedIOException.class,
+        () -> TreeComparison.compare(first, second, Optional.empty(), 1, interrupter));
+    assertTrue(Thread.interrupted());
+  }
+
+  private void resetTimes(String path) throws IOException {
+    files.setTimes(path, Optional.of(Instant.EPOCH), Optional.of(Instant.EPOCH));
+  }
+}
