@@ -2,12 +2,10 @@ package io.skerry.sync;
 
 import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.engine.SyncOptions;
-import io.skerry.sync.plan.ConflictPolicy;
+import io.skerry.sync.plan.ConflictRules;
 import io.skerry.sync.plan.Direction;
-import io.skerry.transfer.PathFilter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Properties;
 
@@ -38,7 +36,7 @@ public record FolderSettings(
             .withBytesPerSecond(bytesPerSecond)
             .withSubtrees(subtrees)
             .subtrees();
-    conflictRules.forEach(Rule::parse);
+    ConflictRules.parse(conflictRules);
     if (!path.startsWith("/") || !TreePath.isValid(path.substring(1))) {
       throw new IllegalArgumentException(path + ": expected /NAMESPACE/PATH, without . or ..");
     }
@@ -51,45 +49,17 @@ public record FolderSettings(
     }
   }
 
-  private record Rule(PathFilter filter, ConflictPolicy policy) {
-    static Rule parse(String text) {
-      int separator = text.lastIndexOf('=');
-      String name = text.substring(separator + 1);
-      if (text.startsWith("!")) {
-        throw new IllegalArgumentException("conflict rule '" + text + "' cannot be negated");
-      }
-      List<String> patterns = separator < 0 ? List.of() : List.of(text.substring(0, separator));
-      for (ConflictPolicy policy : ConflictPolicy.values()) {
-        if (policy.name().replace('_', '-').equalsIgnoreCase(name)) {
-          return new Rule(new PathFilter(List.of(), patterns), policy);
-        }
-      }
-      throw new IllegalArgumentException(
-          "unknown conflict policy '" + name + "'; use keep-both, local, remote, merge or manual");
-    }
-  }
-
   /// Returns the settings for an unrestricted two-way sync that keeps both versions in a conflict.
   public static FolderSettings of(Path folder, String path, String device) {
     return new FolderSettings(folder, path, Direction.BOTH, List.of(), List.of(), 0, device);
   }
 
   SyncOptions options() {
-    List<Rule> rules =
-        conflictRules.stream()
-            .map(Rule::parse)
-            .sorted(Comparator.comparing(rule -> !rule.filter().isEmpty()))
-            .toList();
     return SyncOptions.defaults(device)
         .withDirection(direction)
         .withSubtrees(subtrees)
         .withBytesPerSecond(bytesPerSecond)
-        .withConflicts(
-            file ->
-                rules.stream()
-                    .filter(rule -> !rule.filter().skips(file, false))
-                    .map(Rule::policy)
-                    .reduce(ConflictPolicy.KEEP_BOTH, (earlier, later) -> later));
+        .withConflicts(ConflictRules.parse(conflictRules));
   }
 
   /// Returns the form that [#fromProperties] accepts.

@@ -77,7 +77,9 @@ public record MirrorConfig(
     public enum Kind {
       SWITCHOVER,
       FAILBACK,
-      VERIFY
+      VERIFY,
+      /// Carries out or undoes a mass deletion that a two-way link is holding back.
+      CONFIRM
     }
 
     /// Whether and how the operation has ended.
@@ -91,7 +93,8 @@ public record MirrorConfig(
   /// Returns the ID of a pending switchover or failback.
   public Optional<String> pendingRoleChange() {
     return request
-        .filter(it -> it.state == Request.State.PENDING && it.kind != Request.Kind.VERIFY)
+        .filter(it -> it.state == Request.State.PENDING)
+        .filter(it -> it.kind == Request.Kind.SWITCHOVER || it.kind == Request.Kind.FAILBACK)
         .map(Request::id);
   }
 

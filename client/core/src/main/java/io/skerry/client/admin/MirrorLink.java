@@ -92,13 +92,16 @@ public record MirrorLink(
   /// An operation that the service is asked to execute.
   ///
   /// @param id chosen by the requester, to recognize the result; of the same form as a link's ID
-  /// @param result the outcome or the error; at most 16,384 characters
+  /// @param result the arguments while pending, then the outcome or the error; at most 16,384
+  ///   characters
   public record Request(String id, Kind kind, State state, String result) {
     /// The requested operation.
     public enum Kind {
       SWITCHOVER,
       FAILBACK,
-      VERIFY
+      VERIFY,
+      /// Carries out or undoes a mass deletion that a two-way link is holding back.
+      CONFIRM
     }
 
     /// Whether and how the operation has ended.

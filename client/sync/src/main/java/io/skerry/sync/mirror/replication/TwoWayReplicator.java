@@ -146,9 +146,9 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
     pair.cancel();
   }
 
-  /// Releases the state. No other call may be in progress.
+  /// Waits for a running pass and releases the state.
   @Override
-  public void close() throws IOException {
+  public synchronized void close() throws IOException {
     local.close();
     remote.close();
     state.close();
