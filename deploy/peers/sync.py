@@ -3,83 +3,21 @@
 
 Runs as root in a network namespace that has only a loopback interface. See README.md for what each section measures.
 """
-import argparse
 import contextlib
 import copy
-import fcntl
 import http.client
 import json
 import os
 import random
 import shutil
-import signal
-import statistics
-import subprocess
 import sys
 import tempfile
 import time
-from collections import defaultdict
 from pathlib import Path
 from xml.etree import ElementTree
 
-DEPLOY = Path(__file__).resolve().parent.parent
-SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", DEPLOY / "target/skerry"), "bin/skerry")
-WORK = Path(os.environ.get("PEERS_WORK", Path(tempfile.gettempdir(), "peers-data"))).resolve()
-LOCK = os.environ.get("PEERS_LOCK", Path(tempfile.gettempdir(), "bench.lock"))
-TIMEOUT = 900
-MIB = 1 << 20
-results = defaultdict(list)
-running = []
-
-
-def run(*command):
-    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
-    if result.returncode != 0:
-        sys.exit(f"failed: {' '.join(map(str, command))}\n{(result.stdout + result.stderr)[-2000:]}")
-    return result.stdout
-
-
-def log_of(name):
-    return WORK / f"logs/sync-{name}.log"
-
-
-@contextlib.contextmanager
-def spawn(name, *command):
-    with open(log_of(name), "w") as log:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-    running.append((name, process))
-    try:
-        yield process
-    finally:
-        running.remove((name, process))
-        process.kill()
-        process.wait()
-
-
-def wait_for(description, condition, interval=0.1):
-    deadline = time.monotonic() + TIMEOUT
-    while True:
-        with contextlib.suppress(FileNotFoundError, ConnectionError):
-            if condition():
-                return
-        for name, process in running:
-            if process.poll() is not None:
-                sys.exit(f"{name} has exited; see {log_of(name)}")
-        if time.monotonic() > deadline:
-            sys.exit(f"timed out waiting for {description}")
-        time.sleep(interval)
-
-
-def record(metric, system, value):
-    results[metric, system.name].append(value)
-    print(f"{time.strftime('%T')} {metric}: {system.name} {value:.3f}", file=sys.stderr)
-
-
-@contextlib.contextmanager
-def measure(metric, system, counter=time.monotonic):
-    before = counter()
-    yield
-    record(metric, system, counter() - before)
+from harness import (DEPLOY, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, measure, memory_mib,
+                     parse_options, record, run, sizes, spawn, wait_for)
 
 
 def loopback_mib():
@@ -89,14 +27,6 @@ def loopback_mib():
 def cpu_seconds(process):
     fields = Path(f"/proc/{process.pid}/stat").read_text().rsplit(")", 1)[1].split()
     return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
-
-
-def memory_mib(process, field):
-    return int(Path(f"/proc/{process.pid}/status").read_text().split(field + ":")[1].split()[0]) / 1024
-
-
-def sizes(root):
-    return {path.relative_to(root): path.stat().st_size for path in root.rglob("*") if path.is_file()}
 
 
 class Pair(contextlib.ExitStack):
@@ -238,21 +168,11 @@ def selected(*systems):
     return [system for system in systems if system.name.split()[0] in options.systems]
 
 
-def generate_tree(count):
-    tree = Path(tempfile.mkdtemp(dir=scratch))
-    for number in range(count):
-        directory = tree / f"d{number // 10_000}/d{number // 100}"
-        if number % 100 == 0:
-            directory.mkdir(parents=True)
-        (directory / f"f{number}").write_bytes(os.urandom(200))
-    return tree
-
-
 def measure_saves(pair, count):
     for _ in range(options.saves):
         time.sleep(random.uniform(0.5, 1.5))  # avoids locking to the phase of a timer
         number, data = random.randrange(count), os.urandom(4096)
-        path = f"data/d{number // 10_000}/d{number // 100}/f{number}"
+        path = f"data/{generated_path(number)}"
         with measure(f"save to arrival, {count} files, s", pair):
             (pair.a / path).write_bytes(data)
             wait_for(path, lambda: (pair.b / path).read_bytes() == data, 0.005)
@@ -285,7 +205,7 @@ def first():
 
 
 def latency():
-    tree = generate_tree(100)
+    tree = generate_tree(scratch, 100)
     for system in selected(Skerry, Syncthing):
         with system() as pair:
             pair.preload(tree)
@@ -327,7 +247,7 @@ def delta():
 
 def large():
     count = options.large_files
-    tree = generate_tree(count)
+    tree = generate_tree(scratch, count)
     for system in selected(Skerry, Unison, Syncthing):
         with system() as pair:
             pair.preload(tree)
@@ -345,60 +265,19 @@ def large():
 
 
 SECTIONS = {section.__name__: section for section in (first, latency, delta, large)}
-
-
-def positive(text):
-    if int(text) < 1:
-        raise ValueError(text)
-    return int(text)
-
-
-def parse_options():
-    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
-    for name, choices in ("sections", list(SECTIONS)), ("systems", ["skerry", "syncthing", "unison"]):
-        parser.add_argument("--" + name, nargs="+", choices=choices, default=choices, help=f"the {name} to run")
-    for name, default, meaning in [
-        ("files", 10_000, "real files in the first sync"),
-        ("large-files", 100_000, "files in the large tree"),
-        ("size-mib", 1024, "size of the file in the delta section"),
-        ("rounds", 3, "first syncs and passes over unchanged files"),
-        ("saves", 9, "saves per latency measurement"),
-        ("insertions", 1, "rounds of the delta section"),
-        ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
-    ]:
-        parser.add_argument("--" + name, type=positive, default=default, metavar="N", help=meaning)
-    parser.add_argument("--no-warm", action="store_true", help="skip skerry warm")
-    return parser.parse_args()
-
-
-def report():
-    print("| measurement | system | median | range | samples |\n|---|---|---|---|---|")
-    for (metric, system), values in sorted(results.items()):
-        print(f"| {metric} | {system} | {statistics.median(values):.2f} | {min(values):.2f} to {max(values):.2f} "
-              f"| {len(values)} |")
-
-
-options = parse_options()
-for program in ["unshare", "ip", "ss", *(SKERRY if name == "skerry" else name for name in options.systems)]:
-    if not shutil.which(program):
-        sys.exit(f"{program}: not found")
-if os.environ.get("PEERS_ISOLATED") != str(os.getpid()):
-    os.environ["PEERS_ISOLATED"] = str(os.getpid())
-    os.execvp("unshare", ["unshare", "--net", sys.executable, *sys.argv])
-run("ip", "link", "set", "lo", "up")
-signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
-(WORK / "logs").mkdir(parents=True, exist_ok=True)
-with contextlib.ExitStack() as stack:
-    fcntl.flock(stack.enter_context(open(LOCK, "a")), fcntl.LOCK_EX)
-    scratch = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix="sync-", dir=WORK)))
-    for variable in "SKERRY_CLUSTER", "SKERRY_AS", "SKERRY_CONFIG":
-        os.environ.pop(variable, None)
-    os.environ.update(SKERRY_DIR=str(scratch / "server"), UNISON=str(scratch / "unison"))
+options = parse_options(__doc__, list(SECTIONS), ["skerry", "syncthing", "unison"], [
+    ("files", 10_000, "real files in the first sync"),
+    ("large-files", 100_000, "files in the large tree"),
+    ("size-mib", 1024, "size of the file in the delta section"),
+    ("rounds", 3, "first syncs and passes over unchanged files"),
+    ("saves", 9, "saves per latency measurement"),
+    ("insertions", 1, "rounds of the delta section"),
+    ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
+])
+with isolated(options, ["ss", *(SKERRY if name == "skerry" else name for name in options.systems)]) as (stack, scratch):
+    os.environ["UNISON"] = str(scratch / "unison")
     if "skerry" in options.systems:
-        if not options.no_warm:
-            run(SKERRY, "warm")
         stack.enter_context(spawn("server", SKERRY, "server", "standalone", "--demo"))
         wait_for("the server", lambda: "ready" in log_of("server").read_text())
-    stack.callback(report)
     for section_name in dict.fromkeys(options.sections):
         SECTIONS[section_name]()

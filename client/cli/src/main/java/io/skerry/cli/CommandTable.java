@@ -37,6 +37,7 @@ import io.skerry.cli.file.TouchCommand;
 import io.skerry.cli.file.TrashCommand;
 import io.skerry.cli.file.VersionCommand;
 import io.skerry.cli.file.WatchCommand;
+import io.skerry.cli.mirror.MirrorCommand;
 import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
@@ -134,6 +135,7 @@ final class CommandTable {
                   new Entry("job", JobCommand::new),
                   new Entry("fsck", FsckCommand::new),
                   new Entry("backup", BackupCommand::new),
+                  new Entry("mirror", MirrorCommand::new),
                   new Entry("upgrade", UpgradeCommand::new))),
           new Group(
               "Servers and setup",

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /// A command that applies an action to each path argument. As in coreutils, a failure on one path
 /// or tree entry prints an error and sets the exit code, and processing continues.
-abstract class PathCommand extends Subcommand {
+public abstract class PathCommand extends Subcommand {
   /// Errors that affect only one entry, so that a traversal can continue.
   private static final Set<ErrorCode> PER_ENTRY_ERRORS =
       EnumSet.of(
@@ -43,7 +43,7 @@ abstract class PathCommand extends Subcommand {
           ErrorCode.KEY_DESTROYED);
 
   /// The action applied to each path.
-  interface Action {
+  protected interface Action {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
 
@@ -58,7 +58,7 @@ abstract class PathCommand extends Subcommand {
   private boolean stopped;
 
   /// Runs the action on each path and returns the exit code.
-  int forEachPath(List<String> paths, Action action) {
+  protected int forEachPath(List<String> paths, Action action) {
     return forEachMatch(
         paths, (files, path) -> action.accept(files, Operands.resolve(files, path)));
   }
@@ -145,7 +145,7 @@ abstract class PathCommand extends Subcommand {
 
   /// Runs a command that streams a JSON array if `json` is set, and returns its exit code. The
   /// array is terminated even if the command throws.
-  int withJsonArray(boolean json, IntSupplier command) {
+  protected int withJsonArray(boolean json, IntSupplier command) {
     try {
       int result = command.getAsInt();
       if (json && !arrayStarted) {
@@ -160,7 +160,7 @@ abstract class PathCommand extends Subcommand {
   }
 
   /// Prints the next element of the array; see [#withJsonArray].
-  void printJson(Map<String, Object> element) {
+  protected void printJson(Map<String, Object> element) {
     printJsonText(Json.text(element));
   }
 

@@ -15,9 +15,9 @@ import java.util.Iterator;
 ///
 /// @param command receives errors for directories that cannot be listed
 /// @param maxDepth maximum number of levels below the start
-record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
+public record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
   /// Callback for each entry.
-  interface Visitor {
+  public interface Visitor {
     void visit(FileStatus status, int depth) throws IOException;
 
     /// Returns whether to omit an entry and its descendants.
@@ -41,7 +41,7 @@ record TreeVisitor(PathCommand command, int maxDepth, Visitor visitor) {
 
   /// Visits `start` and its descendants without following symbolic links. Listings are prefetched,
   /// so the visitor must not modify the tree.
-  void walk(FileSystem files, FileStatus start) throws IOException {
+  public void walk(FileSystem files, FileStatus start) throws IOException {
     Deque<Level> stack = new ArrayDeque<>();
     if (enter(stack, start)) {
       command.runEntry(

@@ -3,6 +3,7 @@ package io.skerry.cli.setup;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.shell.Terminal;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ClientConfigFile;
@@ -12,14 +13,11 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.security.JoinToken;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +116,7 @@ public final class JoinCommand extends Subcommand {
       throw CommandException.usage("a port must be between 1 and " + InitialServers.MAX_PORT);
     }
     if (token.equals("-")) {
-      token = firstLine();
+      token = Terminal.readFirstLine();
     }
     try {
       JoinToken.parse(token);
@@ -230,16 +228,5 @@ public final class JoinCommand extends Subcommand {
             identity.cluster(), identity.metadataServers(), identity.name(), dir));
     printLine("joined " + identity.cluster() + " as " + identity.name());
     printLine("configuration file: " + config);
-  }
-
-  /// Reads only the first non-empty line, so that a pasted token does not need to be followed by
-  /// EOF.
-  private static String firstLine() {
-    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
-        .lines()
-        .map(String::strip)
-        .filter(line -> !line.isEmpty())
-        .findFirst()
-        .orElse("");
   }
 }

@@ -52,6 +52,15 @@ public record CommandContext(
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
   }
 
+  /// Returns the directory for the user's persistent state, by default `~/.local/state/skerry`.
+  public Path stateDirectory() {
+    Path user = variable("HOME").map(this::normalizedPath).orElse(home);
+    return variable("XDG_STATE_HOME")
+        .map(this::normalizedPath)
+        .orElseGet(() -> user.resolve(".local/state"))
+        .resolve("skerry");
+  }
+
   /// Returns the installation directory, which is required to start servers.
   public Path distributionOrFail() {
     return distribution.orElseThrow(

@@ -1,9 +1,11 @@
 package io.skerry.cli.shell;
 
 import java.io.BufferedOutputStream;
+import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -85,6 +87,31 @@ public final class Terminal {
     flush();
     err.print(replaceControlCharacters(text) + '\n');
     err.flush();
+  }
+
+  /// Prints a sentence and asks whether to continue.
+  ///
+  /// @throws CommandException unless the user agrees
+  public void confirm(String sentence) throws IOException {
+    note(sentence + " Continue? [y/N]");
+    String answer = input().readLine();
+    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+      throw CommandException.of("cancelled; nothing was changed");
+    }
+  }
+
+  /// Returns the first line of standard input that is not blank, or the empty string.
+  public static String readFirstLine() {
+    return input()
+        .lines()
+        .map(String::strip)
+        .filter(line -> !line.isEmpty())
+        .findFirst()
+        .orElse("");
+  }
+
+  private static BufferedReader input() {
+    return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
   }
 
   public void flush() {

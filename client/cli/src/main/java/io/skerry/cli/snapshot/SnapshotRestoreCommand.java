@@ -6,10 +6,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.transfer.restore.SnapshotRestore;
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -100,11 +97,6 @@ public final class SnapshotRestoreCommand extends Subcommand {
               + " needs confirmation; use --yes, or --dry-run to see the changes");
     }
     terminal().note("Changes to " + target + " since snapshot " + name + " will be undone.");
-    terminal().note("A safety snapshot keeps the present state. Continue? [y/N]");
-    String answer =
-        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
-    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-      throw CommandException.of("cancelled; nothing was changed");
-    }
+    terminal().confirm("A safety snapshot keeps the present state.");
   }
 }

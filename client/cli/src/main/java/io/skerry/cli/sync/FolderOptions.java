@@ -91,7 +91,8 @@ public final class FolderOptions {
     }
   }
 
-  static <E extends Enum<E>> E choice(String option, String text, E[] values) {
+  /// Parses an option's value as the [#label] of a constant.
+  public static <E extends Enum<E>> E choice(String option, String text, E[] values) {
     List<String> names = Stream.of(values).map(FolderOptions::label).toList();
     if (!names.contains(text)) {
       throw CommandException.usage(option + " must be one of: " + String.join(", ", names));

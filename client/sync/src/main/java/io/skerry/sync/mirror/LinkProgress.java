@@ -14,6 +14,10 @@ import java.util.function.Consumer;
 
 /// Combines the change feeds and the progress of rounds into a link's lag and backlog. Thread-safe.
 final class LinkProgress implements SyncListener {
+  /// The time between progress messages of long operations.
+  static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+  private final Stopwatch quiet = new Stopwatch();
   private final List<ChangeTracker> trackers;
   private final Consumer<String> log;
   private final Stopwatch uptime = new Stopwatch();
@@ -47,6 +51,7 @@ final class LinkProgress implements SyncListener {
   }
 
   synchronized void roundStarted() {
+    quiet.restart();
     remaining = remaining.map(unused -> backlog());
     trackers.forEach(ChangeTracker::roundStarted);
   }
@@ -66,6 +71,13 @@ final class LinkProgress implements SyncListener {
 
   @Override
   public synchronized void progress(long entries, long totalEntries, long bytes, long totalBytes) {
+    if ((entries > 0 || bytes > 0) && quiet.exceeds(LOG_INTERVAL)) {
+      quiet.restart();
+      log.accept(
+          "copied %d of %d entries, %d of %d MiB"
+              .formatted(entries, totalEntries, bytes >> 20, totalBytes >> 20));
+    }
+
     remaining =
         Optional.of(
             new Backlog(totalEntries - entries, totalBytes - bytes, Duration.ZERO)

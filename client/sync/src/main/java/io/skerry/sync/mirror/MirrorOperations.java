@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -98,24 +99,31 @@ public final class MirrorOperations {
 
   /// Stops copying within about a second. This also cancels a switchover that is still copying.
   public void pause() throws IOException {
-    setPaused(true);
+    configure(old -> old.withPaused(true));
   }
 
   /// Ends a pause that was requested at either side.
   public void resume() throws IOException {
-    setPaused(false);
+    configure(old -> old.withPaused(false));
   }
 
-  private void setPaused(boolean paused) throws IOException {
-    side.modify(
-        row -> {
-          Settings old = row.settings();
-          // With the time as the version, the later command wins even if the sides were out of
-          // step.
-          long version = Math.max(old.version() + 1, System.currentTimeMillis());
-          return row.withSettings(
-              new Settings(version, paused, old.interval(), old.bytesPerSecond(), old.options()));
-        });
+  /// Changes the settings of both sides, and returns them with a new version.
+  public Settings configure(UnaryOperator<Settings> change) throws IOException {
+    MirrorLink changed =
+        side.modify(
+            row -> {
+              Settings next = change.apply(row.settings());
+              // Using the time lets the later command win even if the sides were out of step.
+              long version = Math.max(row.settings().version() + 1, System.currentTimeMillis());
+              return row.withSettings(
+                  new Settings(
+                      version,
+                      next.paused(),
+                      next.interval(),
+                      next.bytesPerSecond(),
+                      next.options()));
+            });
+    return changed.settings();
   }
 
   /// Ends the link and makes this side writable. A replica first returns to its recovery point. The
@@ -309,6 +317,7 @@ public final class MirrorOperations {
 
   private Request await(Request request) throws IOException {
     Stopwatch waited = new Stopwatch();
+    Stopwatch quiet = new Stopwatch();
     while (true) {
       MirrorLink row = side.refresh();
       Request current =
@@ -329,6 +338,12 @@ public final class MirrorOperations {
           throw new IOException(
               "no service of mirror %1$s reaches this cluster; start skerry mirror run %1$s and repeat the command"
                   .formatted(link.name()));
+        }
+        if (quiet.exceeds(LinkProgress.LOG_INTERVAL)) {
+          quiet.restart();
+          progress.accept(
+              "waiting for the service (%d s); its backlog is %d files"
+                  .formatted(waited.elapsed().toSeconds(), row.status().report().backlogFiles()));
         }
         Thread.sleep(POLL_MILLIS);
       } catch (InterruptedException e) {

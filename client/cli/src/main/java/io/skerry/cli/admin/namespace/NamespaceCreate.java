@@ -137,7 +137,7 @@ public final class NamespaceCreate extends Subcommand {
   }
 
   /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
-  private static boolean isSingleNode(ClusterAdmin cluster) throws IOException {
+  public static boolean isSingleNode(ClusterAdmin cluster) throws IOException {
     List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
     return Collections.frequency(roles, "metadata") == 1
         && Collections.frequency(roles, "storage") == 1;

@@ -31,13 +31,7 @@ record JobStore(Path root) {
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
 
   static JobStore of(CommandContext context) {
-    Path home = context.variable("HOME").map(context::normalizedPath).orElseGet(context::home);
-    return new JobStore(
-        context
-            .variable("XDG_STATE_HOME")
-            .map(context::normalizedPath)
-            .orElseGet(() -> home.resolve(".local/state"))
-            .resolve("skerry/sync"));
+    return new JobStore(context.stateDirectory().resolve("sync"));
   }
 
   /// Resolves symbolic links in the part of an absolute path that exists.

@@ -1,0 +1,72 @@
+package io.skerry.cli.mirror;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.sync.mirror.MirrorService;
+import io.skerry.sync.plan.ConflictRules;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+
+/// The options that `mirror create` and `mirror set` share.
+final class LinkOptions {
+  @Option(
+      names = "--every",
+      paramLabel = "INTERVAL",
+      description = "Time between rounds, such as 15m, or continuous, as for a new link.")
+  private Optional<String> every = Optional.empty();
+
+  @Option(
+      names = "--bwlimit",
+      paramLabel = "RATE",
+      description = "Limit file content to this many bytes per second, such as 2M; 0 for no limit.")
+  private Optional<String> bandwidth = Optional.empty();
+
+  @Option(
+      names = "--conflict",
+      paramLabel = "[PATTERN=]POLICY",
+      description =
+          "For a two-way link: keep-both (default), local, remote or merge, optionally for"
+              + " a gitignore pattern. Local is the cluster that created the link. Can be"
+              + " repeated; the last matching pattern wins.")
+  private List<String> conflicts = List.of();
+
+  boolean isEmpty() {
+    return every.isEmpty() && bandwidth.isEmpty() && conflicts.isEmpty();
+  }
+
+  /// Returns `settings` with the given options.
+  ///
+  /// @throws CommandException if an option is invalid
+  MirrorLink.Settings apply(MirrorLink.Settings settings, boolean twoWay) {
+    Map<String, String> options = new HashMap<>(settings.options());
+    if (!conflicts.isEmpty()) {
+      if (!twoWay) {
+        throw CommandException.usage("--conflict applies only to a two-way link");
+      }
+      String rules = String.join("\n", conflicts);
+      if (rules.lines().anyMatch(rule -> rule.matches("(?i)(.*=)?manual"))) {
+        throw CommandException.usage(
+            "a link has no policy manual; use keep-both and skerry mirror resolve");
+      }
+      try {
+        ConflictRules.parse(List.of(rules.split("\\R", -1)));
+      } catch (IllegalArgumentException e) {
+        throw CommandException.usage(String.valueOf(e.getMessage()));
+      }
+      options.put(MirrorService.CONFLICT_RULES, rules);
+    }
+    return new MirrorLink.Settings(
+        settings.version(),
+        settings.paused(),
+        every
+            .map(it -> it.equals("continuous") ? Duration.ZERO : Quantity.parseDuration(it))
+            .orElse(settings.interval()),
+        bandwidth.map(Quantity::parseBytes).orElse(settings.bytesPerSecond()),
+        options);
+  }
+}

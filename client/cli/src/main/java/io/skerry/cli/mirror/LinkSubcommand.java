@@ -1,0 +1,102 @@
+package io.skerry.cli.mirror;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.sync.mirror.MirrorOperations;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// An administrator's command on this cluster's side of one link.
+abstract class LinkSubcommand extends Subcommand {
+  @Option(
+      names = "--namespace",
+      paramLabel = "NAME",
+      description = "The side to act on, if the link joins two namespaces of this cluster.")
+  private Optional<String> namespace = Optional.empty();
+
+  @Option(names = "--json", description = "Print JSON.")
+  private boolean json;
+
+  @Parameters(paramLabel = "LINK", description = "Name of the link.")
+  private String name = "";
+
+  private int exitCode;
+
+  /// Performs the command and returns its exit code.
+  abstract int run(Skerry admin, MirrorLink link) throws IOException;
+
+  @Override
+  public final Integer call() throws IOException {
+    AdminRunner.run(
+        context(), List.of(), admin -> exitCode = run(admin, select(admin.cluster().mirrors())));
+    return exitCode;
+  }
+
+  private MirrorLink select(Mirrors mirrors) throws IOException {
+    List<MirrorLink> sides =
+        named(
+            name,
+            namespace.isPresent()
+                ? mirrors.list(Namespaces.name(namespace.get()))
+                : mirrors.list());
+    if (sides.size() == 1) {
+      return sides.getFirst();
+    }
+    throw CommandException.usage(
+        "both sides of %s are in this cluster; add --namespace %s or --namespace %s"
+            .formatted(name, sides.getFirst().namespace(), sides.getLast().namespace()));
+  }
+
+  /// Returns the sides of a link.
+  ///
+  /// @throws CommandException if there is none
+  static List<MirrorLink> named(String name, List<MirrorLink> links) {
+    List<MirrorLink> sides = links.stream().filter(link -> link.name().equals(name)).toList();
+    if (sides.isEmpty()) {
+      throw CommandException.of(name + ": no such link; see: skerry mirror list");
+    }
+    return sides;
+  }
+
+  /// Returns the operations that need only this cluster.
+  final MirrorOperations operations(Skerry admin, MirrorLink link) {
+    return new MirrorOperations(admin, link, Optional.empty(), terminal()::note);
+  }
+
+  /// Returns operations that do the service's work if the link is in `root` and no service runs.
+  final MirrorOperations operations(Skerry admin, MirrorLink link, LinkRoot root)
+      throws IOException {
+    return new MirrorOperations(admin, link, root.find(context(), link), terminal()::note);
+  }
+
+  /// Prints a successful result.
+  ///
+  /// @param fields alternating names and values of further JSON fields
+  final int done(String message, Object... fields) {
+    if (json) {
+      Map<String, Object> result = Json.object("name", name, "message", message);
+      result.putAll(Json.object(fields));
+      terminal().json(result);
+    } else {
+      message.lines().forEach(this::printLine);
+    }
+    return ExitCode.DONE;
+  }
+
+  final void confirm(String consequence) throws IOException {
+    if (!terminal().isInteractive()) {
+      throw CommandException.of(consequence + "; confirm with --yes");
+    }
+    terminal().confirm(consequence + ".");
+  }
+}

@@ -1,0 +1,19 @@
+package io.skerry.cli.mirror;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+
+/// Pauses a link.
+@Command(
+    name = "pause",
+    header = "Stop copying until the link is resumed.",
+    footer = {"  skerry mirror pause data"})
+final class MirrorPause extends LinkSubcommand {
+  @Override
+  int run(Skerry admin, MirrorLink link) throws IOException {
+    operations(admin, link).pause();
+    return done("paused %1$s; continue with: skerry mirror resume %1$s".formatted(link.name()));
+  }
+}

@@ -1,0 +1,105 @@
+package io.skerry.cli.mirror;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.sync.FolderOptions;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorReport;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Shows the last reports of links.
+@Command(
+    name = "status",
+    header = "Show lag, backlog, recovery point, conflicts and divergent paths.",
+    description =
+        "Shows what the service last reported to this cluster, and works while the other"
+            + " one is down.",
+    footer = {"  skerry mirror status", "  skerry mirror status data --json"})
+final class MirrorStatus extends Subcommand {
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  @Parameters(arity = "0..1", paramLabel = "LINK", description = "Name of the link (default: all).")
+  private Optional<String> name = Optional.empty();
+
+  @Override
+  public Integer call() throws IOException {
+    return AdminRunner.run(
+        context(),
+        cluster -> {
+          List<MirrorLink> all = cluster.mirrors().list();
+          List<MirrorLink> links = name.map(it -> LinkSubcommand.named(it, all)).orElse(all);
+          if (json) {
+            terminal().json(links.stream().map(LinkText::json).toList());
+          } else if (links.isEmpty()) {
+            printLine("no links; see: skerry mirror create --help");
+          } else {
+            links.forEach(this::print);
+          }
+        });
+  }
+
+  private void print(MirrorLink link) {
+    MirrorReport report = link.status().report();
+    printLine(link.name() + ": " + LinkText.state(link));
+    field(
+        "this side",
+        "/%s, %s, epoch %d".formatted(link.namespace(), LinkText.role(link), link.epoch()));
+    field("other side", LinkText.peer(link));
+    field("schedule", LinkText.schedule(link.settings()));
+    field(
+        "last report",
+        link.status().sinceReport().map(age -> LinkText.duration(age) + " ago").orElse("never"));
+    field("lag", LinkText.duration(report.lag()));
+    field(
+        "backlog", report.backlogFiles() + " files, " + Quantity.formatSize(report.backlogBytes()));
+    if (link.role() != MirrorLink.Role.PEER) {
+      field(
+          "recovery point",
+          LinkText.recoveryPoint(link)
+              + link.recoveryPoint().map(point -> ", snapshot " + point.snapshot()).orElse(""));
+    }
+    field(
+        "conflicts",
+        report.conflicts()
+            + (report.conflicts() == 0
+                ? ""
+                : "; see: skerry mirror conflicts /" + link.namespace()));
+    field("divergent", String.valueOf(report.divergent()));
+    report.divergentPaths().forEach(path -> printLine("    " + path));
+    link.request()
+        .ifPresent(
+            it ->
+                field(
+                    "last request",
+                    FolderOptions.label(it.kind()) + ", " + FolderOptions.label(it.state())));
+    field("error", report.error());
+    field("next step", nextStep(link));
+  }
+
+  private static String nextStep(MirrorLink link) {
+    if (link.role() == MirrorLink.Role.PROMOTING) {
+      return "finish the failover: skerry mirror failover " + link.name();
+    }
+    if (link.settings().paused()) {
+      return "skerry mirror resume " + link.name();
+    }
+    if (link.freezeReason().equals(Optional.of(MirrorLink.FreezeReason.SUPERSEDED))) {
+      return "at the other cluster: skerry mirror failback " + link.name();
+    }
+    boolean absent = link.status().silent() || link.status().sinceReport().isEmpty();
+    return absent ? "check that skerry mirror run is running and can reach this cluster" : "";
+  }
+
+  private void field(String label, String value) {
+    if (!value.isEmpty()) {
+      printLine("  %-16s%s".formatted(label + ':', value));
+    }
+  }
+}

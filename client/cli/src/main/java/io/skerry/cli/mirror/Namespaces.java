@@ -1,0 +1,33 @@
+package io.skerry.cli.mirror;
+
+import io.skerry.cli.admin.namespace.NamespaceCreate;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.NamespaceSpec;
+import java.io.IOException;
+
+/// Handles the namespace operands of the mirror commands.
+final class Namespaces {
+  private Namespaces() {}
+
+  /// Accepts `NAME` and `/NAME`.
+  static String name(String operand) {
+    String name = operand.replaceAll("^/|/$", "");
+    if (name.isEmpty() || name.contains("/")) {
+      throw CommandException.usage(
+          "'" + operand + "' is not a namespace; a link covers a whole namespace");
+    }
+    return name;
+  }
+
+  static void createIfMissing(ClusterAdmin cluster, String name, Terminal terminal)
+      throws IOException {
+    if (cluster.namespaces().stream().noneMatch(namespace -> namespace.name().equals(name))) {
+      NamespaceSpec spec = NamespaceSpec.of(name);
+      cluster.createNamespace(
+          NamespaceCreate.isSingleNode(cluster) ? spec.withReplicas(1, 1) : spec);
+      terminal.note("created /" + name + " with default settings");
+    }
+  }
+}

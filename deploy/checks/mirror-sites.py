@@ -1,0 +1,434 @@
+"""Runs the clusters, writers and faults of the mirror check, and verifies the result.
+
+Usage: mirror-sites.py SKERRY WORK SEED SECONDS true|false one-way|two-way...
+
+WORK/real holds the initial files. The fifth argument enables sabotage. The mirror service runs at site a.
+"""
+import contextlib
+import errno
+import hashlib
+import itertools
+import json
+import os
+import random
+import signal
+import stat
+import subprocess
+import sys
+import threading
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import datetime
+from pathlib import Path
+
+TIMEOUT = 180
+# Sizes that yield an inline file, a chunk, and a file large enough for delta transfer.
+SIZES = [100] * 40 + [70_000] * 8 + [2_000_000]
+launcher, work, seed, seconds = sys.argv[1], Path(sys.argv[2]), sys.argv[3], int(sys.argv[4])
+rng, sabotage = random.Random(seed), sys.argv[5] == "true"
+cleanup = contextlib.ExitStack()
+
+
+def require(condition, message):
+    if not condition:
+        sys.exit(message)
+
+
+def wait_for(description, condition, interval=0.2):
+    deadline = time.monotonic() + TIMEOUT
+    while not condition():
+        require(time.monotonic() < deadline, f"timed out waiting for {description}")
+        time.sleep(interval)
+
+
+class Process:
+    def __init__(self, name, *command):
+        self.name, self.command, self.log = name, command, work / f"{name}.log"
+
+    def start(self, ready=""):
+        with open(self.log, "a") as log:
+            offset = log.tell()
+            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        cleanup.callback(self.process.wait)
+        cleanup.callback(self.process.kill)
+        wait_for(self.name, lambda: self.check() and ready.encode() in self.log.read_bytes()[offset:])
+        return self
+
+    def check(self):
+        require(self.process.poll() is None, f"{self.name} has exited:\n{self.log.read_text()[-2000:]}")
+        return True
+
+    def kill(self, number=signal.SIGKILL):
+        self.check()
+        self.process.send_signal(number)
+        self.process.wait(TIMEOUT)
+
+
+class Site:
+    def __init__(self, name, port, *prefix):
+        self.name = name
+        self.command = *prefix, "env", f"SKERRY_DIR={work / name}", f"XDG_STATE_HOME={work}/state-{name}", launcher
+        self.server = Process(f"server-{name}", *self.command, "server", "standalone", "--port", port).start("ready")
+
+    def skerry(self, *arguments):
+        result = subprocess.run([*self.command, *arguments], capture_output=True, text=True, timeout=TIMEOUT)
+        require(result.returncode == 0, f"{self.name}: {arguments[:3]} failed\n{result.stdout}{result.stderr}")
+        return result.stdout
+
+    def mirror(self, *arguments):
+        return json.loads(self.skerry("mirror", *arguments, "--json"))
+
+    def mount(self, namespace):
+        root = work / f"{namespace}-{self.name}"
+        root.mkdir()
+        mount = Process(root.name, *self.command, "--timeout", "90", "mount", "--foreground", f"/{namespace}", root)
+        cleanup.callback(subprocess.run, ["umount", "--lazy", root])
+        mount.start()
+        wait_for(root, lambda: mount.check() and root.is_mount())
+        return root
+
+
+def digest(data):
+    return hashlib.sha256(data).hexdigest()
+
+
+def contents(root):
+    return {str(path.relative_to(root)): digest(path.read_bytes()) for path in root.rglob("*") if path.is_file()}
+
+
+def attributes(path):
+    status = path.lstat()
+    if stat.S_ISLNK(status.st_mode):
+        return os.readlink(path)
+    extended = sorted((name, os.getxattr(path, name)) for name in os.listxattr(path) if name.startswith("user."))
+    data = (status.st_mtime_ns, status.st_nlink, digest(path.read_bytes())) if stat.S_ISREG(status.st_mode) else ()
+    return status.st_mode, *extended, *data
+
+
+def require_equal(expected, found, description):
+    different = sorted({str(path) for path, _ in expected.items() ^ found.items()})
+    require(not different, f"{description}: {len(different)} paths differ: {different[:10]}")
+
+
+def save(path, data, mode="wb"):
+    with open(path, mode) as file:
+        file.write(data)
+        file.flush()
+        os.fsync(file.fileno())
+
+
+def is_writable(root):
+    try:
+        os.setxattr(root, "user.probe", os.urandom(8))
+        return True
+    except OSError as error:
+        require(error.errno == errno.EROFS, f"{root}: {error}")
+        return False
+
+
+class Writer:
+    """Makes atomic changes to one directory, at whichever root is writable.
+
+    The ledger has an entry for each acknowledged change: its time, and the digests of all files after it. It is
+    computed from the changes, never from what a cluster returns.
+    """
+
+    def __init__(self, directory, *roots):
+        self.directory, self.roots = directory, list(roots)
+        self.rng, self.numbers = random.Random(seed + directory), itertools.count()
+        self.ledger, self.hashes = [(0, {})], {}
+        for name in directory, f"{directory}-staging":
+            (roots[0] / name).mkdir()
+
+    @property
+    def files(self):
+        return self.ledger[-1][1]
+
+    def path(self, name):
+        return self.roots[0] / self.directory / name
+
+    def extend(self, state, data):
+        state.update(data)
+        self.hashes[state.hexdigest()] = state
+        return state.hexdigest()
+
+    def publish(self, name, data):
+        staged = self.roots[0] / f"{self.directory}-staging/{next(self.numbers)}"
+        save(staged, data)
+        self.move(staged, name)
+
+    def move(self, source, name):
+        self.path(name).parent.mkdir(exist_ok=True)
+        source.rename(self.path(name))
+
+    def plan(self):
+        """Returns a random change, and the files that it leaves."""
+        files, new = dict(self.files), f"d{self.rng.randrange(8)}/f{next(self.numbers)}"
+        weights = dict(create=6, replace=3, append=3, rename=3, delete=3, rename_directory=0.3)
+        kind = self.rng.choices(list(weights), list(weights.values()))[0] if files else "create"
+        name = new if kind == "create" else self.rng.choice(sorted(files))
+        if kind in ("create", "replace"):
+            data = self.rng.randbytes(self.rng.choice(SIZES))
+            files[name] = self.extend(hashlib.sha256(), data)
+            return lambda: self.publish(name, data), files
+        if kind == "append":
+            data = self.rng.randbytes(32)
+            files[name] = self.extend(self.hashes[files[name]].copy(), data)
+            return lambda: save(self.path(name), data, "ab"), files
+        if kind == "rename":
+            files[new] = files.pop(name)
+            return lambda: self.move(self.path(name), new), files
+        if kind == "delete":
+            del files[name]
+            return lambda: self.path(name).unlink(), files
+        old, new = name.split("/")[0] + "/", f"r{next(self.numbers)}/"
+        return lambda: self.move(self.path(old), new), {path.replace(old, new): it for path, it in files.items()}
+
+    def change(self):
+        apply, files = self.plan()
+        try:
+            apply()
+        except OSError as error:
+            if error.errno == errno.EROFS:
+                return self.follow_primary()
+            print(f"a change was not acknowledged: {error}")
+            if (found := contents(self.path(""))) != files:
+                return require_equal(self.files, found, "after a failed change")
+        self.ledger.append((time.time(), files))
+
+    def follow_primary(self):
+        require(len(self.roots) == 2, f"{self.roots[0]} is read-only")
+        if is_writable(self.roots[1]):
+            require(not is_writable(self.roots[0]), "both sides are writable")
+            self.roots.reverse()
+
+    def write_until(self, stop):
+        while not stop.wait(0.05):
+            self.change()
+
+    @contextlib.contextmanager
+    def running(self):
+        """Writes in the background. Some changes are acknowledged both before and after the body."""
+        def await_changes():
+            count = len(self.ledger) + 10
+            wait_for("writes", lambda: len(self.ledger) >= count or task.done())
+
+        stop = threading.Event()
+        with ThreadPoolExecutor(1) as pool:
+            task = pool.submit(self.write_until, stop)
+            try:
+                await_changes()
+                yield
+                await_changes()
+            finally:
+                stop.set()
+            task.result()
+
+    def tamper(self):
+        if sabotage:
+            save(self.path(min(self.files)), b"sabotage")
+            print(f"sabotage: altered {min(self.files)}")
+
+    def verify(self, root):
+        require_equal(self.files, contents(root / self.directory), f"{root.name} and the ledger")
+
+
+@contextlib.contextmanager
+def partition():
+    link.process.send_signal(signal.SIGUSR1)
+    yield
+    link.process.send_signal(signal.SIGUSR2)
+
+
+def inject_faults():
+    """Injects each fault at least once."""
+    victims, done = rng.sample([link, service, a.server, b.server], 4), []
+    deadline = time.monotonic() + seconds
+    while len(done) < len(victims) or time.monotonic() < deadline:
+        victim = victims[len(done) % len(victims)]
+        if victim is link:
+            with partition():
+                time.sleep(rng.uniform(2, 6))
+        else:
+            victim.kill()
+            victim.start("" if victim is service else "ready")
+        done.append(victim.name)
+        time.sleep(rng.uniform(2, 5))
+    print("faults: " + ", ".join(done))
+
+
+def pair(namespace, *options):
+    a.skerry("namespace", "create", namespace)
+    a.mirror("create", namespace, "--token", b.mirror("token", namespace)["token"], *options)
+    return a.mount(namespace), b.mount(namespace)
+
+
+def recovery_time(status):
+    point = status["recoveryPoint"]
+    return datetime.fromisoformat(point["time"]).timestamp() if point else 0
+
+
+def await_recovery_point(root):
+    now = time.time()
+    save(root / "marker", str(now).encode())
+    wait_for("a recovery point", lambda: service.check() and recovery_time(b.mirror("status", "one")[0]) >= now, 1)
+
+
+def read_tree(root):
+    return {path.relative_to(root): attributes(path) for path in root.rglob("*")}
+
+
+def copy_initial_files(at_a, at_b):
+    a.skerry("put", "-r", work / "real", "/one/real")
+    with open(at_a / "sparse", "wb") as file:
+        file.seek(8 << 20)
+        file.write(b"end")
+    os.link(at_a / "sparse", at_a / "hard")
+    os.symlink("nowhere", at_a / "soft")
+    os.setxattr(at_a / "sparse", "user.color", b"blue")
+    # The same names get different IDs.
+    for site, users in (a, ["carol", "dave"]), (b, ["dave", "carol"]):
+        for user in users:
+            site.skerry("user", "create", user)
+    a.skerry("setfacl", "-m", "u:dave:r,u:admin:r", "/one/sparse")
+    a.skerry("chown", "carol", "/one/sparse")
+    service.start()
+    wait_for("the first files", lambda: service.check() and any(path.is_file() for path in at_b.rglob("*")))
+    service.kill()
+    service.start()
+    await_recovery_point(at_a)
+    require(not is_writable(at_b), "the replica is writable")
+    require(a.skerry("getfacl", "/one/hard") == b.skerry("getfacl", "/one/hard"), "the owner or ACL differs")
+    with open(at_b / "sparse", "rb") as file:
+        require(os.lseek(file.fileno(), 0, os.SEEK_DATA) > 0, "a hole was filled")
+    print("initial copy: service killed, then completed")
+
+
+def switch_over(writer, site, root):
+    first = len(writer.ledger)
+    with writer.running():
+        site.mirror("switchover", "one")
+    require(writer.roots[0] == root, "the old primary is still writable")
+    writer.verify(root)
+    pause = max(later[0] - earlier[0] for earlier, later in itertools.pairwise(writer.ledger[first:]))
+    print(f"switchover to {site.name}: nothing lost, writes paused for {pause:.1f} s")
+
+
+def fail_over(writer, at_b):
+    """Loses site a during a round. Returns its last files and rewinds the ledger to the recovery point."""
+    with contextlib.ExitStack() as outage:
+        with writer.running():
+            time.sleep(rng.uniform(2, 4))
+            outage.enter_context(partition())
+            time.sleep(1)
+        service.kill()
+        a.server.kill()
+        stated = recovery_time(b.mirror("failover", "one", "--yes"))
+    require(stated, "failover stated no recovery point")
+    found, last = contents(at_b / writer.directory), writer.files
+    matches = [index for index, (_, files) in enumerate(writer.ledger) if files == found]
+    require(matches, "the promoted tree is not a state that the primary ever had")
+    missing = writer.ledger[matches[-1] + 1:]
+    require(missing, "changes crossed a link that was cut")
+    require(missing[0][0] >= stated, "a change from before the stated recovery point is missing")
+    print(f"failover: b has exactly the first {matches[-1]} changes; {len(missing)} followed the recovery point")
+    del writer.ledger[matches[-1] + 1:]
+    writer.roots.reverse()
+    return last
+
+
+def fail_back(writer, at_a, last):
+    stranded = set(last.values()) - set(writer.files.values())
+    with writer.running():
+        a.server.start("ready")
+        service.start()
+        wait_for("the old primary to freeze", lambda: a.mirror("status", "one")[0]["role"] == "frozen", 1)
+        require(not is_writable(at_a), "the old primary is still writable")
+    b.mirror("failback", "one")
+    found = contents(at_a / writer.directory)
+    require_equal(writer.files, {name: found.get(name) for name in writer.files}, "the changes at b after failback")
+    copies = {content for name, content in found.items() if name not in writer.files}
+    require(stranded <= copies, f"failback lost {[name for name in last if last[name] in stranded - copies]}")
+    require(copies <= set(last.values()), "failback produced contents that the old primary did not have")
+    print(f"failback: all changes at b and the {len(stranded)} contents that only a had are present")
+
+
+def one_way():
+    at_a, at_b = pair("one")
+    copy_initial_files(at_a, at_b)
+    writer = Writer("live", at_a, at_b)
+    with writer.running():
+        inject_faults()
+    writer.tamper()
+    await_recovery_point(at_a)
+    writer.verify(at_b)
+    print(f"the replica has all {len(writer.ledger) - 1} changes")
+    switch_over(writer, b, at_b)
+    switch_over(writer, a, at_a)
+    fail_back(writer, at_a, fail_over(writer, at_b))
+    await_recovery_point(at_a)
+    require(not is_writable(at_b), "both sides are writable")
+    require_equal(contents(work / "real"), contents(at_b / "real"), "the initial files")
+    finish("one", at_a, at_b)
+
+
+def await_convergence(at_a, at_b):
+    deadline = time.monotonic() + TIMEOUT
+    while service.check() and time.monotonic() < deadline:
+        with contextlib.suppress(OSError):  # the service is changing the trees
+            if read_tree(at_a) == read_tree(at_b):
+                return
+        time.sleep(2)
+    require_equal(read_tree(at_a), read_tree(at_b), "no convergence")
+
+
+def make_conflicts(at_a, at_b):
+    """Returns the contents that must survive."""
+    (at_a / "deleted").unlink()
+    (at_a / "directory").rename(at_a / "renamed")
+    paths = [at_a / "edited", at_b / "edited", at_a / "new", at_b / "new", at_b / "deleted", at_b / "directory/file"]
+    for path in paths:
+        save(path, bytes(path))
+    return {digest(bytes(path)) for path in paths}
+
+
+def two_way():
+    at_a, at_b = roots = pair("two", "--two-way")
+    service.start()
+    (at_a / "shared/directory").mkdir(parents=True)
+    for name in "edited", "deleted", "directory/file":
+        save(at_a / "shared" / name, name.encode())
+    writers = Writer("from-a", at_a), Writer("from-b", at_b)
+    await_convergence(*roots)
+    with writers[0].running(), writers[1].running():
+        inject_faults()
+    with partition(), writers[0].running(), writers[1].running():
+        expected = make_conflicts(at_a / "shared", at_b / "shared")
+    writers[1].tamper()
+    await_convergence(*roots)
+    for writer, root in itertools.product(writers, roots):
+        writer.verify(root)
+    found = contents(at_a / "shared")
+    require(expected <= set(found.values()), f"a conflicting edit was lost; found {sorted(found)}")
+    print(f"both sites have all {sum(len(it.ledger) - 1 for it in writers)} changes and every conflicting edit")
+    finish("two", *roots)
+
+
+def finish(name, at_a, at_b):
+    tree = read_tree(at_a)
+    require_equal(tree, read_tree(at_b), "the two sites")
+    b.mirror("verify", name)
+    service.kill(signal.SIGTERM)
+    require("\n\tat " not in service.log.read_text(), f"{service.log} contains a stack trace")
+    print(f"{name}-way: both sites hold the same {len(tree)} entries, and mirror verify agrees")
+
+
+os.umask(0o022)
+signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+with cleanup:
+    link = Process("link", sys.executable, Path(__file__).with_name("wan-link.py"), "50", "9500", "9501", "9510")
+    link.start("ready")
+    a, b = Site("a", "9400"), Site("b", "9500", "nsenter", "--net", f"--target={link.process.pid}")
+    service = Process("service", *a.command, "mirror", "run")
+    for part in sys.argv[6:]:
+        {"one-way": one_way, "two-way": two_way}[part]()

@@ -1,0 +1,90 @@
+"""Simulates a distant site: a new network namespace whose loopback ports are reachable from the caller's namespace.
+
+Usage: wan-link.py ROUND_TRIP_MILLIS PORT...
+
+Prints "ready"; `nsenter --net --target PID` then runs a program at the distant site. That site cannot open connections
+to the caller, as if the caller were behind NAT. SIGUSR1 cuts the link silently. SIGUSR2 restores it and resets the old
+connections. Bandwidth limits and TCP slow start are not simulated.
+"""
+import contextlib
+import ctypes
+import queue
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+
+CLONE_NEWNET = 0x40000000
+one_way = int(sys.argv[1]) / 2000
+connected = threading.Event()
+connections = set()
+
+
+def background(function, *arguments):
+    thread = threading.Thread(target=function, args=arguments, daemon=True)
+    thread.start()
+    return thread
+
+
+def shut_down(connection, how=socket.SHUT_RDWR):
+    with contextlib.suppress(OSError):
+        connection.shutdown(how)
+
+
+def receive(source, packets):
+    with contextlib.suppress(OSError):
+        while data := source.recv(256 << 10):
+            packets.put((time.monotonic() + one_way, data))
+    packets.put((time.monotonic() + one_way, b""))
+
+
+def forward(source, target):
+    target.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+    packets = queue.Queue(1024)
+    background(receive, source, packets)
+    while True:
+        due, data = packets.get()
+        time.sleep(max(0, due - time.monotonic()))
+        connected.wait()
+        if not data:
+            return shut_down(target, socket.SHUT_WR)
+        try:
+            target.sendall(data)
+        except OSError:
+            shut_down(source)
+
+
+def relay(client):
+    time.sleep(2 * one_way)  # the TCP handshake
+    with client, contextlib.suppress(OSError), socket.create_connection(client.getsockname()) as server:
+        connections.update((client, server))
+        responses = background(forward, server, client)
+        forward(client, server)
+        responses.join()
+        connections.difference_update((client, server))
+
+
+def accept(listener):
+    while True:
+        background(relay, listener.accept()[0])
+
+
+listeners = [socket.create_server(("127.0.0.1", int(port)), backlog=1024) for port in sys.argv[2:]]
+if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
+    sys.exit("cannot create a network namespace; run as root")
+subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+signals = signal.SIGUSR1, signal.SIGUSR2
+signal.pthread_sigmask(signal.SIG_BLOCK, signals)
+connected.set()
+for each in listeners:
+    background(accept, each)
+print("ready", flush=True)
+while True:
+    if signal.sigwait(signals) == signal.SIGUSR1:
+        connected.clear()
+    else:
+        for each in connections.copy():
+            shut_down(each)
+        connected.set()

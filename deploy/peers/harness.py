@@ -1,0 +1,143 @@
+"""Process control, options and reporting for sync.py and mirror.py."""
+import argparse
+import contextlib
+import fcntl
+import os
+import shutil
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections import defaultdict
+from pathlib import Path
+
+NAME = Path(sys.argv[0]).stem
+DEPLOY = Path(__file__).resolve().parent.parent
+SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", DEPLOY / "target/skerry"), "bin/skerry")
+WORK = Path(os.environ.get("PEERS_WORK", Path(tempfile.gettempdir(), "peers-data"))).resolve()
+LOCK = os.environ.get("PEERS_LOCK", Path(tempfile.gettempdir(), "bench.lock"))
+TIMEOUT = 900
+MIB = 1 << 20
+results = defaultdict(list)
+running = []
+
+
+def run(*command):
+    result = subprocess.run(command, stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=TIMEOUT)
+    if result.returncode != 0:
+        sys.exit(f"failed: {' '.join(map(str, command))}\n{(result.stdout + result.stderr)[-2000:]}")
+    return result.stdout
+
+
+def log_of(name):
+    return WORK / f"logs/{NAME}-{name}.log"
+
+
+@contextlib.contextmanager
+def spawn(name, *command):
+    with open(log_of(name), "w") as log:
+        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+    running.append((name, process))
+    try:
+        yield process
+    finally:
+        running.remove((name, process))
+        process.kill()
+        process.wait()
+
+
+def wait_for(description, condition, interval=0.1):
+    deadline = time.monotonic() + TIMEOUT
+    while True:
+        with contextlib.suppress(FileNotFoundError, ConnectionError):
+            if condition():
+                return
+        for name, process in running:
+            if process.poll() is not None:
+                sys.exit(f"{name} has exited; see {log_of(name)}")
+        if time.monotonic() > deadline:
+            sys.exit(f"timed out waiting for {description}")
+        time.sleep(interval)
+
+
+def record(metric, system, value):
+    results[metric, system.name].append(value)
+    print(f"{time.strftime('%T')} {metric}: {system.name} {value:.3f}", file=sys.stderr)
+
+
+@contextlib.contextmanager
+def measure(metric, system, counter=time.monotonic):
+    before = counter()
+    yield
+    record(metric, system, counter() - before)
+
+
+def memory_mib(process, field):
+    return int(Path(f"/proc/{process.pid}/status").read_text().split(field + ":")[1].split()[0]) / 1024
+
+
+def sizes(root):
+    return {path.relative_to(root): path.stat().st_size for path in root.rglob("*") if path.is_file()}
+
+
+def generated_path(number):
+    return f"d{number // 10_000}/d{number // 100}/f{number}"
+
+
+def generate_tree(parent, count):
+    tree = Path(tempfile.mkdtemp(dir=parent))
+    for number in range(count):
+        path = tree / generated_path(number)
+        if number % 100 == 0:
+            path.parent.mkdir(parents=True)
+        path.write_bytes(os.urandom(200))
+    return tree
+
+
+def positive(text):
+    if int(text) < 1:
+        raise ValueError(text)
+    return int(text)
+
+
+def parse_options(description, sections, systems, numbers):
+    parser = argparse.ArgumentParser(description=description, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    for name, choices in ("sections", sections), ("systems", systems):
+        parser.add_argument("--" + name, nargs="+", choices=choices, default=choices, help=f"the {name} to run")
+    for name, default, meaning in numbers:
+        parser.add_argument("--" + name, type=positive, default=default, metavar="N", help=meaning)
+    parser.add_argument("--no-warm", action="store_true", help="skip skerry warm")
+    return parser.parse_args()
+
+
+def report():
+    print("| measurement | system | median | range | samples |\n|---|---|---|---|---|")
+    for (metric, system), values in sorted(results.items()):
+        print(f"| {metric} | {system} | {statistics.median(values):.2f} | {min(values):.2f} to {max(values):.2f} "
+              f"| {len(values)} |")
+
+
+@contextlib.contextmanager
+def isolated(options, programs):
+    """Restarts the script in a new network namespace, and yields an exit stack and a scratch directory."""
+    for program in "unshare", "ip", *programs:
+        if not shutil.which(program):
+            sys.exit(f"{program}: not found")
+    if os.environ.get("PEERS_ISOLATED") != str(os.getpid()):
+        os.environ["PEERS_ISOLATED"] = str(os.getpid())
+        os.execvp("unshare", ["unshare", "--net", sys.executable, *sys.argv])
+    run("ip", "link", "set", "lo", "up")
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    (WORK / "logs").mkdir(parents=True, exist_ok=True)
+    with contextlib.ExitStack() as stack:
+        fcntl.flock(stack.enter_context(open(LOCK, "a")), fcntl.LOCK_EX)
+        scratch = Path(stack.enter_context(tempfile.TemporaryDirectory(prefix=f"{NAME}-", dir=WORK)))
+        for variable in "SKERRY_CLUSTER", "SKERRY_AS", "SKERRY_CONFIG", "SKERRY_MIRROR_DIR":
+            os.environ.pop(variable, None)
+        os.environ["SKERRY_DIR"] = str(scratch / "server")
+        if "skerry" in options.systems and not options.no_warm:
+            run(SKERRY, "warm")
+        stack.callback(report)
+        yield stack, scratch
