@@ -24,6 +24,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.Revocations;
@@ -147,6 +148,21 @@ class P5IdentityRenewalTest {
   }
 
   @Test
+  void mirrorIdentityRenewsUntilRevoked() throws Exception {
+    try (Skerry admin = cluster.connect("admin")) {
+      MirrorToken token = MirrorToken.parse(admin.cluster().mirrors().createToken("demo", TIMEOUT));
+      String name = JoinClient.join(token.joinToken().text(), List.of(), TIMEOUT).name();
+      assertTrue(IdentityRenewer.renewIfDue(identity(Role.MIRROR, name, 8)));
+      assertEquals(
+          token.account().principal(),
+          PeerIdentity.of(load().tls().chain().getFirst()).orElseThrow().principal());
+      assertNotRenewed(identity(Role.ADMIN, name, 8), "does not exist");
+      admin.cluster().mirrors().revoke(name);
+      assertNotRenewed(identity(Role.MIRROR, name, 8), "was revoked");
+    }
+  }
+
+  @Test
   void recentCertificateNeedsNoConnection() throws Exception {
     assertFalse(
         IdentityRenewer.renewIfDue(identity("alice", 6).withServers(List.of("127.0.0.1:1"))));
@@ -200,8 +216,12 @@ class P5IdentityRenewalTest {
 
   /// Writes an identity whose certificate has this age.
   private ClientConfig identity(String user, int ageDays) throws Exception {
+    return identity(Role.USER, user, ageDays);
+  }
+
+  private ClientConfig identity(Role role, String user, int ageDays) throws Exception {
     KeyPair pair = CertificateAuthority.newKeyPair();
-    PeerIdentity name = new PeerIdentity(cluster.config("admin", "a").cluster(), Role.USER, user);
+    PeerIdentity name = new PeerIdentity(cluster.config("admin", "a").cluster(), role, user);
     X509Certificate certificate = ca.issue(name, pair.getPublic(), List.of(), inDays(-ageDays));
     IdentityFiles files = IdentityFiles.in(directory);
     Files.writeString(files.certificate(), Pem.encode("CERTIFICATE", certificate.getEncoded()));

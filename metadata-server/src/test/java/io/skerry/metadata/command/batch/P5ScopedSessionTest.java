@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +28,14 @@ class P5ScopedSessionTest {
         new MakeDirectory(fixture.tick(), caller, at("d" + session), Mode.of(0755));
     RequestKey request = new RequestKey(session, number, number);
     return fixture.submit(new Submission(caller, Optional.of(request), command));
+  }
+
+  @Test
+  void mirrorIdentityCannotEndOtherSessions() {
+    Caller mirror = new Caller("mirror/0123456789ab@demo", 0, 0, List.of(), true);
+    long session = fixture.openSession(ALICE);
+    fixture.assertRejected(
+        ErrorCode.NOT_PERMITTED, new EndSession(mirror, session, fixture.nowMillis()));
   }
 
   @Test
