@@ -11,6 +11,8 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
+    // Netty needs this only to name channels, and warns if the machine has no network interface.
+    System.setProperty("io.netty.machineId", "02:00:00:00:00:00");
     CommandContext context = CommandContext.ofProcess();
     haltOnHeapExhaustion();
     int exitCode = new CommandLineRunner(context).run(arguments);

@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 
 /// Detects an unreachable cluster long before a request times out. Runs until it is interrupted.
 final class ConnectionMonitor implements Runnable {
-  private static final Duration INTERVAL = Duration.ofSeconds(3);
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final long TIMEOUT_SECONDS = 4;
 
   private final FileSystem files;

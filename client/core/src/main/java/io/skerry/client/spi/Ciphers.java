@@ -1,9 +1,13 @@
 package io.skerry.client.spi;
 
 import io.skerry.client.internal.crypto.AesGcm;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.Provider;
+import java.util.Optional;
 import javax.crypto.Cipher;
 
-/// Gives front ends the fastest available cipher implementation. Thread-safe.
+/// Gives front ends the fastest available cipher and digest. Thread-safe.
 public final class Ciphers {
   private Ciphers() {}
 
@@ -14,5 +18,20 @@ public final class Ciphers {
   /// @param bytes the length of the message
   public static Cipher aesGcm(int mode, int bytes) {
     return AesGcm.SHARED.cipher(mode, bytes);
+  }
+
+  /// Returns a new SHA-256 digest.
+  ///
+  /// @param bytes the amount hashed since the last call; a faster implementation is loaded once
+  ///   that is worthwhile
+  public static MessageDigest sha256(int bytes) {
+    Optional<Provider> provider = AesGcm.SHARED.provider(bytes);
+    try {
+      return provider.isPresent()
+          ? MessageDigest.getInstance("SHA-256", provider.get())
+          : MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
+    }
   }
 }

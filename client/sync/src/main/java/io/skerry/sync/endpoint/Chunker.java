@@ -1,5 +1,6 @@
 package io.skerry.sync.endpoint;
 
+import io.skerry.client.spi.Ciphers;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
@@ -25,7 +26,7 @@ public final class Chunker extends OutputStream {
   }
 
   private final List<Layout.Segment> segments = new ArrayList<>();
-  private final MessageDigest sha256 = Digest.sha256();
+  private MessageDigest sha256 = Ciphers.sha256(0);
   private long rolling;
   private int pieceBytes;
   private boolean allZero = true;
@@ -76,6 +77,7 @@ public final class Chunker extends OutputStream {
   private void endPiece() {
     Digest hash = Digest.read(ByteBuffer.wrap(sha256.digest()));
     segments.add(new Layout.Segment(allZero ? Layout.ZEROS : hash, 0, pieceBytes));
+    sha256 = Ciphers.sha256(pieceBytes);
     rolling = 0;
     pieceBytes = 0;
     allZero = true;

@@ -1,8 +1,7 @@
 package io.skerry.sync.endpoint;
 
+import io.skerry.client.spi.Ciphers;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /// A 256-bit identifier of content, usually a SHA-256 hash, as four big-endian words.
@@ -12,20 +11,12 @@ public record Digest(long first, long second, long third, long fourth) {
 
   /// Returns the SHA-256 hash of `bytes`.
   public static Digest of(byte[] bytes) {
-    return read(ByteBuffer.wrap(sha256().digest(bytes)));
+    return read(ByteBuffer.wrap(Ciphers.sha256(bytes.length).digest(bytes)));
   }
 
   /// Consumes [#BYTES] bytes of a buffer.
   public static Digest read(ByteBuffer buffer) {
     return new Digest(buffer.getLong(), buffer.getLong(), buffer.getLong(), buffer.getLong());
-  }
-
-  static MessageDigest sha256() {
-    try {
-      return MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException(e);
-    }
   }
 
   /// Returns the encoding that [#read] accepts.

@@ -28,6 +28,7 @@ public final class AesGcm {
   private final Supplier<Optional<Provider>> loader;
   private final Executor executor;
   private final AtomicLong bytesUntilLoad = new AtomicLong(LOAD_THRESHOLD_BYTES);
+  private volatile Optional<Provider> loaded = Optional.empty();
 
   /// Creating a cipher costs as much as encrypting 4 KiB.
   private volatile ThreadLocal<Ciphers> ciphers = ciphersOf(Optional.empty());
@@ -45,13 +46,29 @@ public final class AesGcm {
   /// @param mode `Cipher.ENCRYPT_MODE` or `Cipher.DECRYPT_MODE`
   /// @param bytes the length of the message that the cipher will process
   public Cipher cipher(int mode, int bytes) {
+    count(bytes);
+    return mode == Cipher.ENCRYPT_MODE ? ciphers.get().encryption() : ciphers.get().decryption();
+  }
+
+  /// Returns the native provider, once it is loaded, for other algorithms.
+  ///
+  /// @param bytes the amount of data that the caller has processed since its last call
+  public Optional<Provider> provider(int bytes) {
+    count(bytes);
+    return loaded;
+  }
+
+  private void count(int bytes) {
     if (bytesUntilLoad.get() > 0) {
       long remaining = bytesUntilLoad.getAndAdd(-bytes);
       if (remaining > 0 && remaining <= bytes) {
-        executor.execute(() -> ciphers = ciphersOf(loader.get()));
+        executor.execute(
+            () -> {
+              loaded = loader.get();
+              ciphers = ciphersOf(loaded);
+            });
       }
     }
-    return mode == Cipher.ENCRYPT_MODE ? ciphers.get().encryption() : ciphers.get().decryption();
   }
 
   /// Returns empty if the jar is absent, its library cannot be loaded, or the JVM rejects it.
