@@ -43,6 +43,14 @@ groups:
           summary: "Replicas have been missing for six hours"
           description: "Run 'skerry health' to see which storage nodes have pending repairs."
 
+      - alert: SkerryMirrorUnhealthy
+        expr: skerry_mirror_problems > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A mirror link is behind, frozen or failing"
+          description: "Run 'skerry health' and 'skerry mirror status'."
+
       - alert: SkerryStorageLowFreeSpace
         expr: skerry_storage_disk_free_bytes / skerry_storage_disk_capacity_bytes < 0.1
         for: 15m

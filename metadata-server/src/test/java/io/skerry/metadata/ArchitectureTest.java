@@ -185,6 +185,7 @@ class ArchitectureTest {
                 resideInAPackage("io.grpc..")
                     .or(resideInAPackage("com.google.protobuf.."))
                     .or(resideInAPackage("io.skerry.proto.rpc.."))
+                    .or(resideInAPackage("io.skerry.proto.mirror.."))
                     .or(resideInAPackage("io.skerry.proto.stored.."))));
   }
 

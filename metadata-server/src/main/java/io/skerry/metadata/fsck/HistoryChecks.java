@@ -10,6 +10,8 @@ import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.HistoryIndex;
 import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Row;
@@ -22,6 +24,7 @@ import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.history.SuccessorTracker;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,6 +45,7 @@ final class HistoryChecks {
   List<TableScan<?>> passes() {
     return List.of(
         new TableScan<Snapshot>(RowRange.all(Table.SNAPSHOT), this::checkSnapshot),
+        new TableScan<Mirror>(Mirror.all(), this::checkMirror),
         new TableScan<FileVersion>(
             RowRange.all(Table.FILE_VERSION),
             row -> checkRestorePoint(row, CheckedCount.FILE_VERSIONS, row.inode())),
@@ -58,7 +62,34 @@ final class HistoryChecks {
         new TableScan<Tombstone>(RowRange.all(Table.TOMBSTONE), this::checkTombstone));
   }
 
+  private void checkMirror(Mirror row) {
+    String subject = "mirror " + row.name();
+    List<String> names = row.snapshots().names();
+    context.require(
+        context.get(Namespace.key(row.namespace())).isPresent()
+            && context.state().mirrors(row.namespace()).contains(row),
+        subject,
+        "cannot be found from its namespace");
+    for (String name : names) {
+      context.require(
+          RestorePoints.snapshotByName(context.state(), row.namespace(), new Name(name))
+              .isPresent(),
+          subject,
+          "lacks its snapshot " + name);
+    }
+    context.require(
+        row.snapshots().recoveryPoint().stream().allMatch(it -> names.contains(it.snapshot())),
+        subject,
+        "does not retain its recovery point");
+  }
+
   private void checkSnapshot(Snapshot row) {
+    context.require(
+        !row.schedule().equals(Mirror.SNAPSHOT_SCHEDULE)
+            || context.state().mirrors(row.namespace()).stream()
+                .anyMatch(it -> it.snapshots().names().contains(row.name().value())),
+        describe(row.namespace(), row.generation()),
+        "belongs to no mirror link");
     checkRestorePoint(row, CheckedCount.SNAPSHOTS, InodeId.ROOT);
     if (context.state().scan(Snapshot.of(row.namespace()), 1).contains(row)) {
       reconciler.addActual(CheckedCount.NEWEST_SNAPSHOT.of(row.namespace(), 0), row.generation());

@@ -74,7 +74,8 @@ public final class HealthCheck {
       long inconsistent,
       List<String> activities,
       List<String> warnings,
-      SyncJobCounts syncJobs) {
+      SyncJobCounts syncJobs,
+      MirrorHealth mirrors) {
     public Report {
       problems = List.copyOf(problems);
       activities = List.copyOf(activities);
@@ -121,6 +122,8 @@ public final class HealthCheck {
         .ifPresent(problems::add);
     PauseReport pauses = PauseReport.of(rootCache);
     problems.addAll(pauses.problems());
+    MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
+    problems.addAll(mirrors.problems());
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     List<MissingReplica> missingReplicas = missingReplicas();
     addMissingReplicas(
@@ -136,6 +139,7 @@ public final class HealthCheck {
         Stream.of(
                 pauses.activities().stream(),
                 syncJobs.note().stream(),
+                mirrors.activities().stream(),
                 progress.describe().filter(it -> !problems.isEmpty()).stream(),
                 repair.describeRebalance().stream(),
                 repair.describeBlockingWriters().stream(),
@@ -144,7 +148,8 @@ public final class HealthCheck {
             .flatMap(lines -> lines)
             .toList(),
         warnings(snapshot),
-        syncJobs);
+        syncJobs,
+        mirrors);
   }
 
   private Stream<String> backgroundActivities(

@@ -27,9 +27,9 @@ public record Mirror(
   public static final String SNAPSHOT_SCHEDULE = "mirror";
 
   /// A running service reports more often than this.
-  private static final long REPORT_PERIOD_MILLIS = 30_000;
+  private static final long REPORT_PERIOD_MILLIS = 15_000;
 
-  private static final long SILENCE_MILLIS = 120_000;
+  private static final long SILENCE_MILLIS = 60_000;
 
   /// Protects the result of a failover from the service.
   ///

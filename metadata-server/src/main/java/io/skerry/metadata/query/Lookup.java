@@ -2,6 +2,7 @@ package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -30,7 +31,20 @@ public record Lookup(Caller caller, FileTarget target, int requiredPermissions) 
   public Inode execute(StateReader state) throws RejectedException {
     Inode found = new PathWalk(state, caller).lookUp(target);
     Permissions.requireAccess(state, caller, found, requiredPermissions);
+    if ((requiredPermissions & Permissions.WRITE) != 0
+        && !state.mirrors(target.namespace()).isEmpty()) {
+      requireWritableRole(state);
+    }
     return found;
+  }
+
+  /// Reads as for history, which is never delegated, because a change of role recalls nothing.
+  private void requireWritableRole(StateReader state) throws RejectedException {
+    for (Mirror link : state.forHistory().mirrors(target.namespace())) {
+      if (!link.role().isWritable() && !link.fence().principal().equals(caller.principal())) {
+        throw RejectedException.readOnly(link);
+      }
+    }
   }
 
   /// All names in a directory.

@@ -54,6 +54,7 @@ final class Metrics implements AutoCloseable {
 
   void bindHealth(GroupReplica root, HealthCheck health) {
     HealthMetrics gauges = new HealthMetrics(root, health);
+    new MirrorMetrics(metrics, gauges).bind();
     metrics.gauge(
         "skerry_health_status",
         "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the root group leader.",

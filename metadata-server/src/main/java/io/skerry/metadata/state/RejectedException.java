@@ -1,5 +1,6 @@
 package io.skerry.metadata.state;
 
+import io.skerry.metadata.model.Mirror;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 
@@ -43,6 +44,24 @@ public final class RejectedException extends Exception {
         ? new RejectedException(ErrorCode.STALE)
         : new RejectedException(
             ErrorCode.STALE, ErrorCode.STALE.text() + ": the snapshot or file version was deleted");
+  }
+
+  /// Returns the error for a change that the role of a mirror link forbids.
+  public static RejectedException readOnly(Mirror link) {
+    String peer = link.config().peer().describe();
+    String reason =
+        switch (link.role()) {
+          case PROMOTING ->
+              "a failover of mirror %s is in progress; retry when it has finished"
+                  .formatted(link.name());
+          case FROZEN ->
+              "mirror %s is frozen %s; its other side is %s"
+                  .formatted(
+                      link.name(), link.config().freezeReason().orElseThrow().describe(), peer);
+          default ->
+              "the namespace is the replica of mirror %s; write to %s".formatted(link.name(), peer);
+        };
+    return new RejectedException(ErrorCode.READ_ONLY, ErrorCode.READ_ONLY.text() + ": " + reason);
   }
 
   public ErrorCode code() {

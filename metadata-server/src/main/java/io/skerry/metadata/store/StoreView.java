@@ -126,7 +126,7 @@ public final class StoreView implements View {
       iterator.seek(from);
       merge(iterator, range, limit, row -> rows.add((R) row));
       iterator.status();
-      if (range.table() == Table.DENTRY && range.prefix().length > 0) {
+      if (collectsTombstones(range)) {
         database.tombstones().onScan(from, upperBound, rows.size(), startNanos);
       }
     } catch (RocksDBException e) {
@@ -217,5 +217,14 @@ public final class StoreView implements View {
       end[last]++;
       return end;
     }
+  }
+
+  /// Directories can be emptied, and a mirror deletes a snapshot and its history every second.
+  private static boolean collectsTombstones(RowRange<?> range) {
+    return switch (range.table()) {
+      case DENTRY, SNAPSHOT, HISTORY -> range.prefix().length > 0;
+      case DELETED_RESTORE_POINT -> true;
+      default -> false;
+    };
   }
 }

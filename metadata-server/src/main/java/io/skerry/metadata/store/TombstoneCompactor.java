@@ -14,7 +14,7 @@ import org.rocksdb.Slice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps tombstones from slowing down directory listings. RocksDB drops tombstones only when later
+/// Keeps tombstones from slowing down repeated scans. RocksDB drops tombstones only when later
 /// writes trigger a compaction of their range, which may never happen for an emptied directory.
 /// After a slow scan, this class counts the tombstones in the range and compacts it if they are the
 /// cause.
@@ -86,9 +86,7 @@ final class TombstoneCompactor implements AutoCloseable {
           || sample.tombstones() * slowScans.get() >= MIN_TOTAL_SKIPS) {
         slowScans.set(0);
         rocks.compactRange(rocks.getDefaultColumnFamily(), from, sample.end(), compactOptions);
-        LOG.atInfo()
-            .addKeyValue("tombstones", sample.tombstones())
-            .log("compacted dentry tombstones");
+        LOG.atInfo().addKeyValue("tombstones", sample.tombstones()).log("compacted tombstones");
       }
     } catch (RocksDBException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("tombstone compaction failed");

@@ -38,6 +38,8 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.MirrorConfig;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -79,6 +81,7 @@ import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -258,6 +261,31 @@ public final class SampleRows {
           new RetiredKey(3, 1, new byte[0]),
           new MetadataGroup(2, List.of("h:1"), List.of("m1")),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
+          new Mirror(
+              3,
+              1,
+              "id",
+              "dr",
+              4,
+              new MirrorConfig(
+                  MirrorConfig.Role.FROZEN,
+                  Optional.of(MirrorConfig.FreezeReason.SWITCHOVER),
+                  2,
+                  new MirrorConfig.Remote("c", "n", "h:1"),
+                  "mirror/a",
+                  new MirrorConfig.Settings(5, true, 6, 7, Map.of("a", "b", "c", "d")),
+                  Optional.of(
+                      new MirrorConfig.Request(
+                          "r",
+                          MirrorConfig.Request.Kind.VERIFY,
+                          MirrorConfig.Request.State.FAILED,
+                          "x"))),
+              new Mirror.Promotion(true, true),
+              new Mirror.Fence("mirror/b", -8),
+              new Mirror.Snapshots(
+                  List.of("mirror-1"), Optional.of(new Mirror.RecoveryPoint("mirror-1", 9)), true),
+              new Mirror.Status(
+                  Optional.of(new Mirror.Report(1, 2, 3, 4, 5, List.of("p"), "e")), 10)),
           new SyncJob(
               "alice",
               "j1",

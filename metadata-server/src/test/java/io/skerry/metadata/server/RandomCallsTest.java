@@ -34,6 +34,7 @@ import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListTrashRequest;
 import io.skerry.proto.rpc.LockServiceGrpc;
+import io.skerry.proto.rpc.MirrorServiceGrpc;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
@@ -86,6 +87,7 @@ final class RandomCallsTest {
           FeedServiceGrpc.getServiceDescriptor(),
           ClusterServiceGrpc.getServiceDescriptor(),
           AccessTokenServiceGrpc.getServiceDescriptor(),
+          MirrorServiceGrpc.getServiceDescriptor(),
           SyncJobServiceGrpc.getServiceDescriptor(),
           KeyServiceGrpc.getServiceDescriptor(),
           TaskServiceGrpc.getServiceDescriptor(),

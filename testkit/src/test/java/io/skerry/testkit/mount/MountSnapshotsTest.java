@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorSpec;
+import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceSpec;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,6 +25,37 @@ class MountSnapshotsTest extends MountFixture {
         call('link', b'f', b'../../../x'), call('rename', b'f', b'../../../x'),
         call('setxattr', b'f', b'user.a', b'1', long(1), 0)})
       """;
+
+  @Test
+  void mirrorReplicaIsReadOnly() throws Exception {
+    String name = "mounted-replica";
+    remote = "/" + name;
+    try (Skerry admin = cluster.orElseThrow().connect("admin")) {
+      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+      Mirrors mirrors = admin.cluster().mirrors();
+      MirrorLink link =
+          mirrors.create(
+              new MirrorSpec(
+                  name,
+                  name,
+                  name,
+                  MirrorLink.Role.PRIMARY,
+                  new MirrorLink.Peer("c", "far", ""),
+                  "",
+                  MirrorLink.Settings.DEFAULT,
+                  true,
+                  false));
+      try {
+        Path dir = mount("one").dir();
+        Files.writeString(Files.createDirectories(dir.resolve("a/s/d")).resolve("f"), "old");
+        mirrors.update(link.withRole(MirrorLink.Role.REPLICA, 1));
+        assertEquals("{'EROFS'}", python(dir, MUTATIONS.replace(".snapshots", "a")));
+        assertEquals("old", Files.readString(dir.resolve("a/s/d/f")));
+      } finally {
+        mirrors.delete(name, name);
+      }
+    }
+  }
 
   @Test
   void snapshotsAreHiddenReadOnlyAndNeverStale() throws Exception {

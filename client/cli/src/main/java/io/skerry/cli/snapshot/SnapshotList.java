@@ -34,7 +34,10 @@ public final class SnapshotList extends SnapshotSubcommand {
       table.row(
           snapshot.name(),
           snapshot.created().truncatedTo(ChronoUnit.SECONDS),
-          snapshot.schedule().map(it -> it + " schedule").orElse(snapshot.creator()),
+          snapshot
+              .schedule()
+              .map(it -> it.equals("mirror") ? it : it + " schedule")
+              .orElse(snapshot.creator()),
           snapshot.lockedUntil().map(Instant::toString).orElse("-"));
     }
     table.print(terminal());

@@ -119,7 +119,7 @@ public record MirrorLink(
 
   /// The last report, as evaluated by the cluster.
   ///
-  /// @param report its lag includes the age of the report once that exceeds 30 seconds. Before the
+  /// @param report its lag includes the age of the report once that exceeds 15 seconds. Before the
   ///   first report, the lag is the age of the link.
   /// @param sinceReport empty if the service has never reported
   /// @param silent whether a report is overdue

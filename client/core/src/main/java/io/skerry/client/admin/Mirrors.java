@@ -67,9 +67,8 @@ public interface Mirrors {
       String namespace, String id, MirrorLink.RecoveryPoint point, Set<String> retained)
       throws SkerryException;
 
-  /// Replaces the status report without changing the revision. Report at least every 30 seconds;
-  /// after two minutes more than the link's interval, the service counts as silent. Needs the
-  /// fence.
+  /// Replaces the status report without changing the revision. Report at least every 15 seconds;
+  /// after a minute more than the link's interval, the service counts as silent. Needs the fence.
   ///
   /// @return the current state of the side
   MirrorLink report(String namespace, String id, MirrorReport report) throws SkerryException;

@@ -32,6 +32,7 @@ import java.util.Optional;
 /// @param historyBytes data that only snapshots and file versions use; set only in listings
 /// @param historyRows metadata rows kept for snapshots and file versions; set only in listings
 /// @param versions the retention of file versions
+/// @param mirrorRoles the lower-case [MirrorLink.Role] by link name; set only in listings
 public record NamespaceStatus(
     int id,
     String name,
@@ -59,4 +60,5 @@ public record NamespaceStatus(
     HistoryPolicy history,
     long historyBytes,
     long historyRows,
-    VersionPolicy versions) {}
+    VersionPolicy versions,
+    Map<String, String> mirrorRoles) {}

@@ -50,7 +50,7 @@ public final class MirrorGuard {
     for (Mirror link : links) {
       if (!link.role().isWritable()
           && (link.role() == Role.FROZEN || !link.fence().equals(fence))) {
-        throw readOnly(link);
+        throw RejectedException.readOnly(link);
       }
     }
     for (Mirror link : links) {
@@ -106,22 +106,5 @@ public final class MirrorGuard {
     return !(isLocalAdministration(command)
         || command instanceof CreateSnapshot
         || command instanceof DiscardStagedFile);
-  }
-
-  private static RejectedException readOnly(Mirror link) {
-    String peer = link.config().peer().describe();
-    String reason =
-        switch (link.role()) {
-          case PROMOTING ->
-              "a failover of mirror %s is in progress; retry when it has finished"
-                  .formatted(link.name());
-          case FROZEN ->
-              "mirror %s is frozen %s; its other side is %s"
-                  .formatted(
-                      link.name(), link.config().freezeReason().orElseThrow().describe(), peer);
-          default ->
-              "the namespace is the replica of mirror %s; write to %s".formatted(link.name(), peer);
-        };
-    return new RejectedException(ErrorCode.READ_ONLY, ErrorCode.READ_ONLY.text() + ": " + reason);
   }
 }

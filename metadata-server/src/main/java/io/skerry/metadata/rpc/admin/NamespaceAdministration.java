@@ -10,6 +10,7 @@ import io.skerry.metadata.command.policy.UpdateNamespace;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.raft.GroupReplica;
@@ -41,8 +42,10 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -108,10 +111,17 @@ final class NamespaceAdministration {
           ClusterReplies.namespace(row, rows).toBuilder()
               .setHistoryBytes(readCounter(Counter.Kind.HISTORY_BYTES, row))
               .setHistoryRows(readCounter(Counter.Kind.HISTORY_ROWS, row))
+              .putAllMirrorRoles(mirrorRoles(row))
               .setErasureCodedBytes(readCounter(Counter.Kind.ERASURE_CODED_BYTES, row))
               .setPendingTranscodeBytes(readCounter(Counter.Kind.TRANSCODE_REMAINING, row)));
     }
     return reply.build();
+  }
+
+  private Map<String, String> mirrorRoles(Namespace namespace) {
+    return resolver.groups().group(namespace.group()).stream()
+        .flatMap(replica -> replica.readApplied(view -> view.mirrors(namespace.id())).stream())
+        .collect(Collectors.toMap(Mirror::name, link -> link.role().label()));
   }
 
   private long readCounter(Counter.Kind kind, Namespace namespace) {

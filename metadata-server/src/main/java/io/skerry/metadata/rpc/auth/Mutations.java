@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.mirror.MirrorGuard;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
@@ -52,7 +53,7 @@ public final class Mutations {
   public <R> void submit(
       Mutation mutation, Responses.PendingCall<R> call, GroupCalls.ReplyBuilder<R> reply) {
     TokenScopeCheck.requirePermitted(mutation.replica(), mutation.command());
-    if (!TokenScopeCheck.isAllowedReadOnly(mutation.command())) {
+    if (!MirrorGuard.isReadOrCleanup(mutation.command())) {
       mutation.location().requireRole(mutation.caller(), NamespaceRole.WRITER);
     }
     RequestKey request =

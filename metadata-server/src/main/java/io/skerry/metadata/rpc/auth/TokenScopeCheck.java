@@ -1,11 +1,8 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.fs.AcquireLock;
-import io.skerry.metadata.command.fs.CloseForWrite;
-import io.skerry.metadata.command.fs.ReleaseAllocations;
-import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.command.identity.RevokeAccessToken;
+import io.skerry.metadata.command.mirror.MirrorGuard;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
@@ -67,20 +64,11 @@ final class TokenScopeCheck {
     boolean permitted =
         replica.group() == ROOT_GROUP
             ? command instanceof RevokeAccessToken // a scoped token can revoke only itself
-            : !scope.readOnly() || isAllowedReadOnly(command);
+            : !scope.readOnly() || MirrorGuard.isReadOrCleanup(command);
     if (!permitted) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
           "the operation is outside the access token's scope: " + scope);
     }
-  }
-
-  /// Returns whether the command is allowed without write access: shared locks, and cleanup by a
-  /// client that has lost write access.
-  static boolean isAllowedReadOnly(Command command) {
-    return command instanceof ReleaseLocks
-        || command instanceof CloseForWrite
-        || command instanceof ReleaseAllocations
-        || (command instanceof AcquireLock acquire && !acquire.request().exclusive());
   }
 }

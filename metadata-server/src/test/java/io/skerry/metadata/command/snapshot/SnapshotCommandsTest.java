@@ -95,7 +95,7 @@ class SnapshotCommandsTest {
     fixture.runOk(create(ALICE, "a"));
     fixture.assertRejected(ErrorCode.ALREADY_EXISTS, create(ALICE, "b"));
     fixture.assertRejected(ErrorCode.ALREADY_EXISTS, new RenameSnapshot(ALICE, NAMESPACE, A, B));
-    for (String name : List.of("@1", "auto-daily-2030-01-07", "two\nlines")) {
+    for (String name : List.of("@1", "mirror-1", "auto-daily-2030-01-07", "two\nlines")) {
       fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, create(ALICE, name));
       fixture.assertRejected(
           ErrorCode.INVALID_ARGUMENT, new RenameSnapshot(ALICE, NAMESPACE, A, new Name(name)));

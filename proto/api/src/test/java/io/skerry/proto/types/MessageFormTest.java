@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
+import io.skerry.proto.mirror.Mirror;
 import io.skerry.proto.rpc.AccessTokenServiceOuterClass;
 import io.skerry.proto.rpc.AttributeServiceOuterClass;
 import io.skerry.proto.rpc.BackupServiceOuterClass;
@@ -20,6 +21,7 @@ import io.skerry.proto.rpc.Common;
 import io.skerry.proto.rpc.FeedServiceOuterClass;
 import io.skerry.proto.rpc.KeyServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
+import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
@@ -66,6 +68,8 @@ final class MessageFormTest {
           SnapshotServiceOuterClass.getDescriptor(),
           TrashServiceOuterClass.getDescriptor(),
           VersionServiceOuterClass.getDescriptor(),
+          Mirror.getDescriptor(),
+          MirrorServiceOuterClass.getDescriptor(),
           Log.getDescriptor(),
           Rows.getDescriptor());
 

@@ -83,6 +83,8 @@ public final class NamespaceList extends AdminCommand {
         settings,
         "roles",
         roles,
+        "mirrors",
+        namespace.mirrorRoles(),
         "historyBytes",
         namespace.historyBytes(),
         "historyRows",

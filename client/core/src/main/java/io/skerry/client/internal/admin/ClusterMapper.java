@@ -35,6 +35,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// Converts cluster service responses to public API records.
 final class ClusterMapper {
@@ -136,7 +137,8 @@ final class ClusterMapper {
             namespace.getHistoryMaxRows()),
         namespace.getHistoryBytes(),
         namespace.getHistoryRows(),
-        new VersionPolicy(namespace.getVersions(), namespace.getVersionsMaxAgeSeconds()));
+        new VersionPolicy(namespace.getVersions(), namespace.getVersionsMaxAgeSeconds()),
+        Collections.unmodifiableMap(new TreeMap<>(namespace.getMirrorRolesMap())));
   }
 
   private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {

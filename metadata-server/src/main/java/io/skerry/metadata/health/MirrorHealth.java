@@ -1,0 +1,157 @@
+package io.skerry.metadata.health;
+
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.membership.HealthProblem;
+import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.model.Namespace;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+
+/// The state of this cluster's mirror links. Any user may run `health`, so messages contain neither
+/// paths nor the service's error text.
+///
+/// @param links the links of each namespace that has any, by its name
+public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
+  /// A link is behind if its lag exceeds two intervals by this much.
+  private static final long LAG_GRACE_MILLIS = 5 * 60_000;
+
+  /// Reads the links from the local replicas.
+  static MirrorHealth of(RootGroupSnapshot snapshot, LocalGroups groups, long nowMillis) {
+    Map<String, List<Mirror>> links = new TreeMap<>();
+    for (Namespace namespace : snapshot.namespaces()) {
+      groups
+          .group(namespace.group())
+          .map(replica -> replica.readApplied(view -> view.mirrors(namespace.id())))
+          .filter(it -> !it.isEmpty())
+          .ifPresent(it -> links.put(namespace.name(), it));
+    }
+    return new MirrorHealth(links, nowMillis);
+  }
+
+  /// Returns the sum of a value over all links.
+  public double sum(ToDoubleFunction<Mirror> value) {
+    return all().mapToDouble(value).sum();
+  }
+
+  /// Returns the highest lag of any link.
+  public double maxLagSeconds() {
+    return all().mapToLong(it -> it.lagMillis(nowMillis)).max().orElse(0) / 1e3;
+  }
+
+  /// Returns the source time of the oldest recovery point, or NaN if there is none.
+  public double oldestRecoveryPointSeconds() {
+    return all()
+        .flatMap(it -> it.snapshots().recoveryPoint().stream())
+        .mapToDouble(it -> it.sourceNanos() / 1e9)
+        .min()
+        .orElse(Double.NaN);
+  }
+
+  private Stream<Mirror> all() {
+    return links.values().stream().flatMap(List::stream);
+  }
+
+  /// Returns a line for each link. `skerry explain` relies on the `/NAME ` prefix.
+  public List<String> activities() {
+    List<String> lines = new ArrayList<>();
+    links.forEach((name, own) -> own.forEach(link -> lines.add("/" + name + ' ' + describe(link))));
+    return lines;
+  }
+
+  private String describe(Mirror link) {
+    Mirror.Report report = link.report();
+    String point =
+        link.snapshots()
+            .recoveryPoint()
+            .map(
+                it -> ", recovery point " + Instant.ofEpochSecond(it.sourceNanos() / 1_000_000_000))
+            .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
+    return "mirror %s (%s%s): lag %d s, backlog %d file(s) and %d bytes, %d conflict(s), %d divergent%s"
+        .formatted(
+            link.name(),
+            link.role().label(),
+            link.config().settings().paused() ? ", paused" : "",
+            link.lagMillis(nowMillis) / 1_000,
+            report.backlogFiles(),
+            report.backlogBytes(),
+            report.conflicts(),
+            report.divergent(),
+            point);
+  }
+
+  /// Returns what needs an operator, under the subject of each link's namespace.
+  public List<HealthProblem> problems() {
+    List<HealthProblem> problems = new ArrayList<>();
+    links.forEach(
+        (name, own) -> {
+          for (Mirror link : own) {
+            Subject subject = new Subject(name, link);
+            roleProblem(subject).ifPresent(problems::add);
+            serviceProblem(subject).ifPresent(problems::add);
+            if (link.report().divergent() > 0) {
+              problems.add(
+                  subject.problem(
+                      "has " + link.report().divergent() + " divergent path(s)",
+                      "other paths are mirrored",
+                      "status"));
+            }
+          }
+        });
+    return problems;
+  }
+
+  private record Subject(String namespace, Mirror link) {
+    HealthProblem problem(String state, String effect, String command) {
+      return new HealthProblem(
+          "namespace " + namespace,
+          "mirror " + link.name() + ' ' + state,
+          effect,
+          "run: skerry mirror " + command + ' ' + link.name());
+    }
+  }
+
+  private static Optional<HealthProblem> roleProblem(Subject subject) {
+    String effect = "the namespace is read-only";
+    if (subject.link().role() == MirrorConfig.Role.PROMOTING) {
+      return Optional.of(subject.problem("has an unfinished failover", effect, "failover"));
+    }
+    return subject
+        .link()
+        .config()
+        .freezeReason()
+        .map(it -> subject.problem("is frozen " + it.describe(), effect, "status"));
+  }
+
+  private Optional<HealthProblem> serviceProblem(Subject subject) {
+    Mirror link = subject.link();
+    MirrorConfig.Settings settings = link.config().settings();
+    long lag = link.lagMillis(nowMillis);
+    if (settings.paused()) {
+      return Optional.empty();
+    } else if (link.isSilent(nowMillis)) {
+      String retained =
+          link.snapshots().names().isEmpty() ? "" : ", and its snapshots retain deleted data";
+      return Optional.of(
+          subject.problem(
+              "has had no report from its service for "
+                  + link.reportAgeMillis(nowMillis) / 1_000
+                  + " s",
+              "nothing is mirrored" + retained,
+              "run"));
+    } else if (!link.report().error().isEmpty()) {
+      return Optional.of(subject.problem("reports an error", "the service retries", "status"));
+    } else if ((lag - LAG_GRACE_MILLIS) / 2 > settings.intervalMillis()) {
+      return Optional.of(
+          subject.problem("is " + lag / 1_000 + " s behind", "the service is copying", "status"));
+    }
+    return Optional.empty();
+  }
+}
