@@ -148,7 +148,7 @@ record PairingPlan(
           && !request.allowSiteBound()
           && !namespace.sites().isUnconstrained()) {
         throw new IOException(
-            "/%s is bound to the sites %s; to let a mirror copy its data elsewhere, use --ignore-sites"
+            "/%s is bound to the sites %s; to let a mirror copy its data, use --ignore-sites"
                 .formatted(namespace.name(), namespace.sites()));
       }
     }
