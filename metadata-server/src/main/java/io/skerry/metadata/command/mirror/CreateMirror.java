@@ -103,7 +103,7 @@ public record CreateMirror(
     }
     if (!replica && !allowLeavingSites && !namespace.policy().sites().isUnconstrained()) {
       throw notPermitted(
-          "/%s is bound to the sites %s; to let a mirror copy its data elsewhere, use --ignore-sites"
+          "/%s is bound to the sites %s; to let a mirror copy its data, use --ignore-sites"
               .formatted(namespace.name(), namespace.policy().sites()));
     }
   }
