@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests on special file systems. Skipped unless the user may mount them.
+@Tag("e2e")
 class MountedFolderTest {
   private static final String TMPFS = "mount -t tmpfs -o size=4m tmpfs disk";
   @TempDir Path temp;
