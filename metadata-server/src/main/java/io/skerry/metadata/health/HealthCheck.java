@@ -187,6 +187,8 @@ public final class HealthCheck {
         warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
       }
     }
+    List<List<String>> voters = groups.all().stream().map(GroupReplica::voters).toList();
+    warnings.addAll(new SiteLossReport(snapshot, voters).warnings());
     return warnings;
   }
 

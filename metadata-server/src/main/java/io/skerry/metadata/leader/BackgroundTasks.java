@@ -74,6 +74,8 @@ public final class BackgroundTasks {
       Optional<BootstrapMaterial> material,
       Runnable onBootstrapped) {
     runner.every(RootGroupCache.PROBE_INTERVAL, "root group probe", rootCache::readLinearizable);
+    runner.every(
+        TEN_SECONDS, "root group flush", new RootGroupFlusher(groups.root(), rootCache)::run);
     runner.every(SECOND, "node leases", monitor::expire);
     runner.every(HALF_SECOND, "placement", monitor::plan);
     runner.every(HALF_SECOND, "repair", repair::repair);

@@ -10,6 +10,7 @@ import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -149,7 +150,11 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     if (stopped) {
       return;
     }
-    probes.setLearners(root.voters().contains(self.address()) ? root.learners() : List.of());
+    List<String> peers = new ArrayList<>(root.latestVoters());
+    if (peers.remove(self.address())) {
+      peers.addAll(root.learners());
+    }
+    probes.setExtraPeers(peers);
     stepDownIfIsolated(root);
     if (root.isLeader()) {
       clock.useLocalClock();

@@ -24,8 +24,10 @@ import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -134,6 +136,12 @@ public final class GroupReplica implements AutoCloseable {
     return appliedVoters.isEmpty() ? VoterChange.voters(node) : appliedVoters;
   }
 
+  /// Returns the host:port of each voter in the latest configuration received. Unlike [#voters],
+  /// this is current after a restart without a quorum, when the log cannot be applied.
+  public List<String> latestVoters() {
+    return VoterChange.voters(node);
+  }
+
   /// Returns the host:port of each learner in the latest configuration received.
   public List<String> learners() {
     return VoterChange.learners(node);
@@ -160,6 +168,31 @@ public final class GroupReplica implements AutoCloseable {
           .toList();
     } catch (IllegalStateException e) {
       return List.of(); // leadership was lost concurrently
+    }
+  }
+
+  /// Returns whether this replica is the leader and a quorum has recently acknowledged it.
+  public boolean holdsLeaderLease() {
+    return isLeader() && lease.holdsLease(loop.term(), events.otherVoters());
+  }
+
+  /// Returns the time since this replica last heard from a leader or, as leader, from a follower.
+  /// Empty if it has not led or followed since the server started.
+  public Optional<Duration> timeSinceLeaderContact() {
+    return term() == 0 ? Optional.empty() : Optional.of(lease.timeSinceLeaderContact());
+  }
+
+  /// Returns the index of the last entry in the local log, which may not be committed.
+  public long lastLogIndex() {
+    return node.getLastLogIndex();
+  }
+
+  /// Returns when the local log was last written.
+  public Instant logModifiedAt() {
+    try {
+      return RaftFiles.logModifiedAt(settings.directory());
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 

@@ -3,11 +3,13 @@ package io.skerry.metadata.raft;
 import com.alipay.sofa.jraft.entity.LocalStorageOutter;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.storage.io.ProtoBufFile;
+import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 
 /// Checks a replica's Raft log and vote files before its Raft node starts.
 final class RaftFiles {
@@ -31,6 +33,16 @@ final class RaftFiles {
           "metadata state in " + directory + " is missing its Raft log" + REMEDY);
     }
     requireVote(directory, fresh);
+  }
+
+  /// Returns when a replica's log was last written.
+  static Instant logModifiedAt(Path directory) throws IOException {
+    // File.lastModified tolerates a segment that is deleted concurrently.
+    return Instant.ofEpochMilli(
+        Directories.list(directory.resolve(NodeTuning.LOG)).stream()
+            .mapToLong(file -> file.toFile().lastModified())
+            .max()
+            .orElse(0));
   }
 
   static void requireVote(Path directory, boolean fresh) {

@@ -16,7 +16,6 @@ import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.View;
-import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
 import java.io.IOException;
@@ -25,7 +24,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -172,11 +170,7 @@ public final class RecoveredReplica implements AutoCloseable {
 
   /// Describes the replica's origin and log position for the operator.
   public String describe() throws IOException {
-    Instant lastModified = Instant.EPOCH;
-    for (Path file : Directories.list(source.resolve(NodeTuning.LOG))) {
-      lastModified =
-          Collections.max(List.of(lastModified, Files.getLastModifiedTime(file).toInstant()));
-    }
+    Instant lastModified = RaftFiles.logModifiedAt(source);
     return "%s, up to entry %d of term %d, last modified %s"
         .formatted(source, index, term, lastModified.truncatedTo(ChronoUnit.SECONDS));
   }

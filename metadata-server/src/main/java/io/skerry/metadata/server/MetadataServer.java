@@ -43,6 +43,7 @@ import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
 import io.skerry.metadata.rpc.admin.MirrorHandlers;
+import io.skerry.metadata.rpc.admin.ServerDescriber;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
@@ -177,8 +178,9 @@ public final class MetadataServer implements AutoCloseable {
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
     HealthCheck health = tasks.startHealth(state.heartbeats());
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities);
+    var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
-        new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports);
+        new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
     JoinHandlers join = new JoinHandlers(shared, servers);
     List<ServerInterceptor> joinInterceptors =

@@ -69,6 +69,12 @@ class P1DedicatedGroupTest {
       Contents.write(admin.files(), "/lake/second", CONTENT);
       cluster.kill("m4");
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
+      cli.assertReportsFailure(
+          List.of("explain", "/lake/first"),
+          "metadata group 2: no quorum",
+          "unavailable: /lake",
+          "group 2: learner",
+          "site far: 0 of 1");
       Contents.write(admin.files(), "/demo/goes-on", CONTENT);
 
       cluster.restart("m2");

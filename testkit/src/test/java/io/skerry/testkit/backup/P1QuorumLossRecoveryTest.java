@@ -10,6 +10,7 @@ import io.skerry.client.admin.FsckFinding;
 import io.skerry.metadata.server.Main;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,13 +40,14 @@ class P1QuorumLossRecoveryTest {
         LocalCluster.start(
             new ClusterSpec(3, 3, 1, "256m").withProcesses("m2"), directory.resolve("cluster"))) {
       try (Skerry admin = cluster.connect("admin")) {
+        admin.cluster().revokeUser("bob");
         write(admin, 0, FILES / 2);
         cluster.kill("m1"); // from now on, every commit must reach m2
         write(admin, FILES / 2, FILES);
       }
       assertRefused("in use by a running server", () -> recover(cluster, "m2"));
       cluster.kill("m2");
-      cluster.kill("m3");
+      assertHealthDiagnoses(cluster);
       Files.delete(data(cluster, "m3").resolve("group-0/state/identity"));
       Files.delete(data(cluster, "m3").resolve("group-1/state/identity"));
       assertRefused("group 0 cannot be read", () -> recover(cluster, "m3"));
@@ -61,6 +63,24 @@ class P1QuorumLossRecoveryTest {
       cluster.awaitStorageNodesUp(3);
       assertIntact(cluster);
     }
+  }
+
+  /// Requires m3 to be the only survivor, and kills it.
+  private void assertHealthDiagnoses(LocalCluster cluster) throws IOException {
+    CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin", "bob"));
+    CliRun.Result revoked = cli.run(List.of("--as", "bob", "health"));
+    assertEquals("", revoked.out());
+    assertTrue(revoked.err().contains("was revoked"), revoked.err());
+    cluster.kill("m3");
+    cli.assertReportsFailure(List.of("--timeout", "1s", "health"), "no metadata server responded");
+    cluster.restart("m3");
+    cli.assertReportsFailure(
+        List.of("health", "--json"),
+        "\"status\":\"failed\"",
+        "no quorum: 1 of 3 voters",
+        "\"leaderContactSecondsAgo\":null",
+        "--from " + data(cluster, "m3"));
+    cluster.kill("m3");
   }
 
   private static void assertIntact(LocalCluster cluster) throws IOException {

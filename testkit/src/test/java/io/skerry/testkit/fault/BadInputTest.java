@@ -122,8 +122,7 @@ class BadInputTest {
     cluster.pause("m2");
     try {
       awaitLeaseExpiry();
-      for (List<String> command :
-          List.of(List.of("ls", "/demo"), List.of("mkdir", "/demo/m"), List.of("health"))) {
+      for (List<String> command : List.of(List.of("ls", "/demo"), List.of("mkdir", "/demo/m"))) {
         List<String> timed = new ArrayList<>(List.of("--timeout", "3"));
         timed.addAll(command);
         Instant before = Instant.now();
@@ -133,7 +132,14 @@ class BadInputTest {
         assertTrue(
             Duration.between(before, Instant.now()).compareTo(Duration.ofSeconds(15)) < 0,
             command.toString());
+        assertTrue(result.err().contains("run skerry health"), result.err());
       }
+      cli.assertReportsFailure(
+          List.of("health"),
+          "no quorum: 1 of 3 voters",
+          "unreachable (no response)",
+          "last had a leader",
+          "--from DATA_DIR");
     } finally {
       cluster.resume("m1");
       cluster.resume("m2");

@@ -1,6 +1,7 @@
 package io.skerry.testkit.support;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.cli.CommandLineRunner;
 import io.skerry.cli.shell.CommandContext;
@@ -71,6 +72,15 @@ public record CliRun(Path home) {
     context.terminal().flush();
     return new Result(
         exitCode, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  /// Asserts that a command exits with 1 and that its standard output contains all the texts.
+  public void assertReportsFailure(List<String> arguments, String... texts) {
+    Result result = run(arguments);
+    assertEquals(1, result.exitCode(), result.toString());
+    for (String text : texts) {
+      assertTrue(result.out().contains(text), () -> text + " is not in " + result);
+    }
   }
 
   /// Runs a command, asserts that it succeeds, and returns its stripped standard output.

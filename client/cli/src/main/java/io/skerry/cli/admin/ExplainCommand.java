@@ -40,7 +40,8 @@ import picocli.CommandLine.Parameters;
     header = "Diagnose a server, namespace or file and suggest what to do.",
     description =
         "Accepts any subject that skerry health reports (a server, metadata group, placement group"
-            + " or namespace), a file or a user.",
+            + " or namespace), a file or a user. Without a quorum, shows the ways to recover and"
+            + " exits with 1.",
     footer = {
       "  skerry explain s1",
       "  skerry explain node s1",
@@ -55,7 +56,7 @@ public final class ExplainCommand extends Subcommand {
 
   @Option(
       names = "--json",
-      description = "Print a JSON object with the keys subject, lines and problems.")
+      description = "Print a JSON object with the keys subject, lines, problems and outage.")
   private boolean json;
 
   @Parameters(
@@ -74,8 +75,17 @@ public final class ExplainCommand extends Subcommand {
     String subject = String.join(" ", words).replaceFirst("^file (?=/|\\w+://)", "");
     boolean path = subject.startsWith("/") || subject.contains("://");
     List<RemotePath> paths = path ? List.of(RemotePath.parse(subject)) : List.of();
+    String namespace =
+        paths.stream()
+            .flatMap(it -> it.names().stream())
+            .findFirst()
+            .orElse(subject.replaceFirst("^namespace ", ""));
+    Optional<Outage> outage;
     try (Skerry skerry = new Connections(context()).open(paths)) {
-      if (path) {
+      outage = Outage.detect(context(), skerry, paths);
+      if (outage.isPresent() && outage.get().affects(namespace)) {
+        emit(subject + ": details are unavailable without a quorum");
+      } else if (path) {
         explainFile(skerry, Operands.single(skerry.files(), paths.getFirst()));
       } else if (NUMBERED.matcher(subject).matches()) {
         int id = Integer.parseInt(subject.substring(subject.length() - trailingDigits(subject)));
@@ -88,11 +98,30 @@ public final class ExplainCommand extends Subcommand {
         explainName(skerry, subject);
       }
     }
+    outage.ifPresent(this::explainOutage);
     if (json) {
-      Object all = Json.object("subject", subject, "lines", lines, "problems", problems);
+      Object all =
+          Json.object(
+              "subject",
+              subject,
+              "lines",
+              lines,
+              "problems",
+              problems,
+              "outage",
+              outage.map(Outage::json));
       terminal().json(all);
     }
-    return ExitCode.DONE;
+    return outage.isPresent() ? ExitCode.FAILED : ExitCode.DONE;
+  }
+
+  private void explainOutage(Outage outage) {
+    for (HealthReport.Problem problem : outage.problems()) {
+      problems.add(HealthCommand.json(problem));
+      emit(problem.subject() + ": " + problem.description());
+      emit("  operator action: " + problem.operatorAction());
+    }
+    outage.lines().forEach(this::emit);
   }
 
   private void emit(String line) {

@@ -7,6 +7,9 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -14,6 +17,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "health",
     header = "Show cluster health; exit with 1 if the status is failed.",
+    description =
+        "Without a quorum, shows within five seconds which servers are reachable and the ways to"
+            + " recover. If no server is reachable, waits 3 s unless --timeout is given.",
     footer = {"  skerry health", "  skerry health --json"})
 public final class HealthCommand extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
@@ -21,32 +27,40 @@ public final class HealthCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    HealthReport report;
+    Optional<Outage> outage;
+    Optional<HealthReport> report = Optional.empty();
     try (Skerry skerry = new Connections(context()).open()) {
-      report = skerry.cluster().health();
+      outage = Outage.detect(context(), skerry, List.of());
+      if (outage.isEmpty() || outage.get().report().isRootAvailable()) {
+        report = Optional.of(skerry.cluster().health());
+      }
     }
+    String status = outage.isPresent() ? "failed" : report.orElseThrow().status();
+    List<HealthReport.Problem> problems =
+        new ArrayList<>(outage.map(Outage::problems).orElse(List.of()));
+    List<String> diagnosed = problems.stream().map(HealthReport.Problem::subject).toList();
+    report.stream()
+        .flatMap(it -> it.problems().stream())
+        .filter(it -> !diagnosed.contains(it.subject()))
+        .forEach(problems::add);
     if (json) {
-      terminal().json(json(report));
+      terminal()
+          .json(
+              Json.object(
+                  "status", status,
+                  "problems", problems.stream().map(HealthCommand::json).toList(),
+                  "missingReplicas", report.map(HealthReport::missingReplicas),
+                  "inconsistent", report.map(HealthReport::inconsistent),
+                  "activities", report.map(HealthReport::activities).orElse(List.of()),
+                  "warnings", report.map(HealthReport::warnings).orElse(List.of()),
+                  "outage", outage.map(Outage::json)));
     } else {
-      print(report);
+      printLine("status: " + status);
+      report.ifPresent(this::printSummary);
+      printProblems(problems);
+      outage.ifPresent(it -> it.lines().forEach(this::printLine));
     }
-    return report.status().equals("failed") ? ExitCode.FAILED : ExitCode.DONE;
-  }
-
-  private static Object json(HealthReport report) {
-    return Json.object(
-        "status",
-        report.status(),
-        "problems",
-        report.problems().stream().map(HealthCommand::json).toList(),
-        "missingReplicas",
-        report.missingReplicas(),
-        "inconsistent",
-        report.inconsistent(),
-        "activities",
-        report.activities(),
-        "warnings",
-        report.warnings());
+    return status.equals("failed") ? ExitCode.FAILED : ExitCode.DONE;
   }
 
   static Object json(HealthReport.Problem problem) {
@@ -57,13 +71,15 @@ public final class HealthCommand extends Subcommand {
         "operatorAction", problem.operatorAction());
   }
 
-  private void print(HealthReport report) {
-    printLine("status: " + report.status());
+  private void printSummary(HealthReport report) {
     printLine("missing replicas: " + report.missingReplicas());
     printLine("inconsistent replicas: " + report.inconsistent());
     report.warnings().forEach(warning -> printLine("warning: " + warning));
     report.activities().forEach(this::printLine);
-    for (HealthReport.Problem problem : report.problems()) {
+  }
+
+  private void printProblems(List<HealthReport.Problem> problems) {
+    for (HealthReport.Problem problem : problems) {
       printLine("");
       printLine(problem.subject() + ": " + problem.description());
       printAction("automatic action", problem.automaticAction());

@@ -240,9 +240,6 @@ public final class Connections {
     }
     Optional<Integer> seconds = context.globals().timeoutSeconds();
     if (seconds.isPresent()) {
-      if (seconds.get() < 1) {
-        throw CommandException.usage("--timeout must be at least 1");
-      }
       config = config.withCallTimeout(Duration.ofSeconds(seconds.get()));
     }
     return config;

@@ -1,6 +1,7 @@
 package io.skerry.cli.shell;
 
 import java.util.Optional;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -31,9 +32,12 @@ public final class GlobalOptions {
 
   @Option(
       names = "--timeout",
-      paramLabel = "SECONDS",
+      paramLabel = "DURATION",
+      converter = TimeoutConverter.class,
       scope = ScopeType.INHERIT,
-      description = "Timeout per request, including retries (default: 30).")
+      description =
+          "Timeout per request, including retries: seconds, or with a unit as in 2s or 1m (default:"
+              + " 30s).")
   private Optional<Integer> timeout = Optional.empty();
 
   @Option(
@@ -61,5 +65,23 @@ public final class GlobalOptions {
 
   public boolean help() {
     return help;
+  }
+
+  /// Converts a number of seconds or a duration with a unit to seconds.
+  static final class TimeoutConverter implements ITypeConverter<Integer> {
+    @Override
+    public Integer convert(String text) {
+      long seconds =
+          text.matches("-?[0-9]{1,18}")
+              ? Long.parseLong(text)
+              : Quantity.parseDuration(text).toSeconds();
+      if (seconds < 1) {
+        throw CommandException.usage("--timeout must be at least 1 second");
+      }
+      if (seconds > Integer.MAX_VALUE) {
+        throw CommandException.usage("--timeout is too long: " + text);
+      }
+      return (int) seconds;
+    }
   }
 }

@@ -50,6 +50,14 @@ public interface ClusterAdmin {
   /// Returns the current health status and problems.
   HealthReport health() throws SkerryException;
 
+  /// Asks all metadata servers in parallel which groups have a quorum. Needs no leader. Returns as
+  /// soon as all have one, and otherwise after observing the servers for 2.5 seconds.
+  ///
+  /// @param timeout how long to wait if no server is reachable; a server that accepts the
+  ///   connection but is slow or starting gets the call timeout
+  /// @throws SkerryException UNAUTHENTICATED if the certificate is rejected; an outage is no error
+  QuorumReport quorum(Duration timeout) throws SkerryException;
+
   /// Creates a namespace. Fails with ALREADY_EXISTS if the name is in use.
   NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException;
 

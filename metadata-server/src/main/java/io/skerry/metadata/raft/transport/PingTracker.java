@@ -23,7 +23,7 @@ public final class PingTracker {
   private static final int STABLE_AFTER_ROUNDS = 4;
 
   private final Map<String, Rounds> peers = new HashMap<>();
-  private List<String> learners = List.of();
+  private List<String> extraPeers = List.of();
 
   private static final class Rounds {
     long sinceResponse;
@@ -39,15 +39,15 @@ public final class PingTracker {
     }
   }
 
-  /// Sets the learners to ping in addition to the voters.
-  public synchronized void setLearners(List<String> addresses) {
-    learners = List.copyOf(addresses);
+  /// Sets the peers to ping in addition to the voters of the applied configurations.
+  public synchronized void setExtraPeers(List<String> addresses) {
+    extraPeers = List.copyOf(addresses);
   }
 
   /// Starts a round and returns the peers to ping.
   synchronized Set<String> startRound(Collection<String> voters) {
     Set<String> targets = new HashSet<>(voters);
-    targets.addAll(learners);
+    targets.addAll(extraPeers);
     peers.keySet().retainAll(targets);
     for (String address : targets) {
       Rounds rounds = peers.computeIfAbsent(address, _ -> new Rounds());
@@ -77,6 +77,11 @@ public final class PingTracker {
                     && it.responded >= STABLE_AFTER_ROUNDS
                     && it.inboundFailures == 0),
         peersMatching(it -> it.sinceResponse > UNREACHABLE_AFTER_ROUNDS || it.isOneWay()));
+  }
+
+  /// Returns the peers that responded in this round or the previous one.
+  public synchronized Set<String> connectedPeers() {
+    return peersMatching(it -> it.responded > 0 && it.sinceResponse <= 1);
   }
 
   /// Returns the peers that have not responded recently. Ping responses carry this list.

@@ -78,12 +78,13 @@ public final class ClusterHandlers implements BindableService {
   private final JobCalls jobs;
   private final NamespaceAdministration namespaces;
 
-  /// The sources of cluster status on the root group's leader.
+  /// The sources of cluster status.
   public record ClusterStatus(
       AdvertisedServers servers,
       HeartbeatTracker heartbeats,
       HealthCheck health,
-      ImportedNamespaces importedNamespaces) {}
+      ImportedNamespaces importedNamespaces,
+      ServerDescriber localServer) {}
 
   public ClusterHandlers(HandlerDependencies shared, ClusterStatus status) {
     this.resolver = shared.resolver();
@@ -109,6 +110,9 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getWhoAmIMethod(), query(this::whoAmI))
         .unary(ClusterServiceGrpc.getRenewCertificateMethod(), _ -> certificates.renew())
         .unary(ClusterServiceGrpc.getListServersMethod(), _ -> listServers())
+        .unary(
+            ClusterServiceGrpc.getDescribeServerMethod(),
+            _ -> status.localServer().describe(resolver))
         .unary(ClusterServiceGrpc.getCreateNamespaceMethod(), this::createNamespace)
         .unary(ClusterServiceGrpc.getUpdateNamespaceMethod(), this::updateNamespace)
         .unary(ClusterServiceGrpc.getGrantRoleMethod(), this::grantRole)

@@ -45,9 +45,9 @@ final class PingTrackerTest {
 
   @Test
   void learnersArePingedUntilRemoved() {
-    tracker.setLearners(List.of("d"));
+    tracker.setExtraPeers(List.of("d"));
     assertEquals(Set.of("b", "c", "d"), after(6, Map.of()).unreachable());
-    tracker.setLearners(List.of());
+    tracker.setExtraPeers(List.of());
     assertEquals(Set.of("b", "c"), after(1, Map.of()).unreachable());
   }
 }

@@ -35,9 +35,6 @@ record ClusterSelection(
           "a job does not store SKERRY_TOKEN; use --as with an identity from skerry join");
     }
     Optional<Integer> timeout = context.globals().timeoutSeconds();
-    if (timeout.orElse(1) < 1) {
-      throw CommandException.usage("--timeout must be at least 1");
-    }
     Profile profile = new Connections(context).select(path.cluster());
     Identity files = profile.identityOrFail(as.or(() -> context.variable("SKERRY_AS")));
     String identity =

@@ -15,6 +15,7 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.admin.NodeRevocation;
+import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
@@ -113,6 +114,11 @@ public final class AdminCalls implements ClusterAdmin {
         calls.queryCluster(
             ClusterServiceGrpc.getDescribeClusterMethod(),
             DescribeClusterRequest.getDefaultInstance()));
+  }
+
+  @Override
+  public QuorumReport quorum(Duration timeout) throws SkerryException {
+    return calls.probeQuorum(timeout);
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.grpc.MethodDescriptor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.PosixUser;
+import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.cache.CacheableQuery;
 import io.skerry.client.internal.cache.Delegations;
@@ -24,6 +25,7 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.Impersonation;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -299,5 +301,14 @@ public final class MetadataCalls {
 
   public Principal principal() {
     return principal;
+  }
+
+  /// Asks all metadata servers for their state.
+  public QuorumReport probeQuorum(Duration timeout) throws SkerryException {
+    try {
+      return router.probeQuorum(timeout);
+    } catch (CallFailedException e) {
+      throw e.withoutPath();
+    }
   }
 }

@@ -6,6 +6,7 @@ import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
+import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.internal.rpc.RetryDecision.Next;
 import io.skerry.client.internal.time.Backoff;
@@ -39,7 +40,8 @@ public final class MetadataRouter {
 
   private static final int MAX_IMMEDIATE_REDIRECTS = 2;
   private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
-  private static final String QUORUM_ADVICE = "check that a majority of them is running.";
+  private static final String QUORUM_ADVICE =
+      "run skerry health to see whether a majority of them is running.";
 
   private final ChannelPool channels;
   private final ServerDiscovery servers;
@@ -159,6 +161,19 @@ public final class MetadataRouter {
     }
   }
 
+  /// Asks all servers for their state. Later calls go straight to the root group leader, if found.
+  public QuorumReport probeQuorum(Duration timeout) throws CallFailedException {
+    QuorumProbe probe = new QuorumProbe(channels, candidates(""));
+    try {
+      QuorumReport report = probe.run(timeout, deadline());
+      probe.rootLeader().ifPresent(leader -> recordLeader("", leader));
+      return report;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new CallFailedException(ErrorCode.UNAVAILABLE, INTERRUPTED, false, e);
+    }
+  }
+
   private void onSuccess(String scope, String server) {
     recordLeader(scope, server);
     lastResponseNanos.put(scope, System.nanoTime());
@@ -255,7 +270,7 @@ public final class MetadataRouter {
                         leader ->
                             leader
                                 + " is the reported leader; check that it is reachable from this"
-                                + " host.")
+                                + " host, and run skerry health.")
                     .orElse(QUORUM_ADVICE)
                 + search.reasons()
                 + search

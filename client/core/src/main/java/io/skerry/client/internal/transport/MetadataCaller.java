@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientInterceptors;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -49,6 +50,11 @@ public final class MetadataCaller {
   /// Starts connecting, unless already connected.
   public void connect() {
     channel.getState(/* requestConnection= */ true);
+  }
+
+  /// Returns whether the TLS and HTTP/2 handshakes have completed.
+  public boolean isConnected() {
+    return channel.getState(/* requestConnection= */ false) == ConnectivityState.READY;
   }
 
   /// Sends a request and waits for the response.

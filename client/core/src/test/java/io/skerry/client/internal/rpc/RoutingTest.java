@@ -210,7 +210,7 @@ final class RoutingTest {
       assertEquals(
           "/demo/a: no metadata server responded within 1 s (tried "
               + server.address()
-              + "): check that a majority of them is running.",
+              + "): run skerry health to see whether a majority of them is running.",
           e.getMessage());
     }
   }

@@ -1,0 +1,94 @@
+package io.skerry.metadata.health;
+
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.proto.types.Role;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Warns of each site whose loss would stop a metadata group or the writes to a namespace.
+///
+/// @param voters the addresses of the voters of each metadata group, indexed by group ID
+record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
+  List<String> warnings() {
+    List<String> sites =
+        Stream.concat(
+                rows.peersIncludingRemoved().stream().filter(Peer::isMember).map(Peer::location),
+                rows.nodes().stream()
+                    .filter(it -> it.role() == Role.STORAGE)
+                    .map(it -> it.location()))
+            .map(it -> it.site())
+            .filter(site -> !site.isEmpty())
+            .distinct()
+            .sorted()
+            .toList();
+    return sites.size() < 2
+        ? List.of()
+        : sites.stream()
+            .flatMap(site -> Stream.of(quorumWarning(site), writeWarning(site)))
+            .flatMap(Optional::stream)
+            .toList();
+  }
+
+  private Optional<String> quorumWarning(String site) {
+    List<String> atSite =
+        rows.peersIncludingRemoved().stream()
+            .filter(it -> it.location().site().equals(site))
+            .map(Peer::address)
+            .toList();
+    List<Integer> stopped = new ArrayList<>();
+    for (int group = 0; group < voters.size(); group++) {
+      long lost = voters.get(group).stream().filter(atSite::contains).count();
+      if (lost > 0 && 2 * lost >= voters.get(group).size()) {
+        stopped.add(group);
+      }
+    }
+    return (stopped.contains(0)
+            ? Optional.of("the cluster")
+            : namespaces(it -> stopped.contains(it.group())))
+        .map(
+            what ->
+                "losing site "
+                    + site
+                    + " would stop "
+                    + what
+                    + ": no majority of voters would remain; spread the voters over three sites, or"
+                    + " keep a mirror (skerry mirror)");
+  }
+
+  private Optional<String> writeWarning(String site) {
+    return namespaces(it -> needsSite(it.policy(), site))
+        .map(
+            what ->
+                "losing site "
+                    + site
+                    + " would stop writes to "
+                    + what
+                    + ": fewer than min-replicas replicas are at other sites; change sites or"
+                    + " min-replicas with skerry namespace set");
+  }
+
+  /// Writes continue as long as one placement group can reach the write quorum.
+  private boolean needsSite(Namespace.Policy policy, String site) {
+    List<PlacementGroup> groups =
+        rows.placementGroups().stream()
+            .filter(it -> it.matchesPolicy(policy.replicas(), policy.sites()))
+            .toList();
+    return !groups.isEmpty()
+        && groups.stream()
+            .map(it -> rows.sitesOf(it.writers()))
+            .allMatch(it -> it.replicaSites().size() - it.replicasAt(site) < policy.minReplicas());
+  }
+
+  private Optional<String> namespaces(Predicate<Namespace> filter) {
+    return rows.namespaces().stream()
+        .filter(filter)
+        .map(it -> "/" + it.name())
+        .reduce((first, second) -> first + ", " + second);
+  }
+}
