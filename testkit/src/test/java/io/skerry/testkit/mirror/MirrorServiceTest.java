@@ -1,0 +1,375 @@
+package io.skerry.testkit.mirror;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.FreezeReason;
+import io.skerry.client.admin.MirrorLink.RecoveryPoint;
+import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.client.admin.MirrorReport;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.sync.mirror.LinkDirectory;
+import io.skerry.sync.mirror.MirrorOperations;
+import io.skerry.sync.mirror.MirrorPairing;
+import io.skerry.sync.mirror.MirrorPairing.Mode;
+import io.skerry.sync.mirror.MirrorService;
+import io.skerry.sync.mirror.MirrorService.Exit;
+import io.skerry.sync.mirror.replication.MirrorSide;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// The service and the operations of a link from `first` to `second`.
+class MirrorServiceTest extends TwoNamespaces {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  private final Map<MirrorService, CompletableFuture<Exit>> services = new ConcurrentHashMap<>();
+  private Path root;
+  private Mirrors mirrors;
+  private LinkDirectory directory;
+
+  @BeforeEach
+  void prepare(@TempDir Path temporary) throws IOException {
+    root = temporary;
+    mirrors = admin.cluster().mirrors();
+    write(a + "file", "one");
+  }
+
+  @AfterEach
+  void deleteLink() throws Exception {
+    stop();
+    for (MirrorSide side : List.of(first, second)) {
+      for (MirrorLink link : mirrors.list(side.namespace())) {
+        mirrors.delete(link.namespace(), link.id());
+      }
+    }
+  }
+
+  @Test
+  void switchoverUnderWritesLosesNothingAndRepeatingItChangesNothing() throws Exception {
+    pair(Mode.PUSH);
+    start();
+    eventually(() -> files.exists(b + "file"));
+    CompletableFuture<List<String>> acknowledged =
+        CompletableFuture.supplyAsync(this::writeUntilReadOnly, task -> new Thread(task).start());
+
+    String result = at(second).switchover(false);
+
+    assertTrue(names(b).containsAll(acknowledged.get(30, TimeUnit.SECONDS)));
+    assertEquals(result, at(second).switchover(false));
+    assertEquals(result, at(first).switchover(true));
+    assertRoles(Role.REPLICA, Role.PRIMARY);
+    write(b + "reversed", "two");
+    eventually(() -> files.exists(a + "reversed") && report(first).equals(MirrorReport.IN_SYNC));
+    Optional<RecoveryPoint> idle = row(first).recoveryPoint();
+    assertEquals(0, at(first).verify().divergent());
+    assertEquals(idle, row(first).recoveryPoint());
+  }
+
+  private List<String> writeUntilReadOnly() {
+    List<String> names = new ArrayList<>();
+    SkerryException refusal =
+        assertThrows(
+            SkerryException.class,
+            () -> {
+              while (!services.isEmpty()) {
+                write(a + names.size(), "text");
+                names.add(String.valueOf(names.size()));
+              }
+            });
+    assertEquals(ErrorCode.READ_ONLY, refusal.errorCode());
+    return names;
+  }
+
+  @Test
+  void fullTargetFailsOverToItsRecoveryPointAndFailbackKeepsBothSidesWrites() throws Exception {
+    pair(Mode.PUSH);
+    assertRefused("no recovery point", () -> at(second).failover(false));
+    assertRefused("already the primary", () -> at(first).failover(false));
+    runOnce();
+    Instant point = row(second).recoveryPoint().orElseThrow().sourceTime();
+    limitTarget(3);
+    files.delete(a + "file");
+    for (String name : List.of("w", "x", "y", "z")) {
+      write(a + name, name);
+    }
+    start();
+    eventually(() -> report(first).error().contains("full") && !files.exists(b + "file"));
+
+    MirrorOperations.Failover failover = at(second).failover(false);
+
+    assertEquals(Optional.of(point), failover.recoveryPoint());
+    assertEquals(List.of("file"), names(b));
+    assertFalse(names(b + ".snapshots/" + failover.safetySnapshot().orElseThrow()).isEmpty());
+    assertFalse(at(second).failover(false).changed());
+    limitTarget(100);
+    edit(b + "file", "after the failover");
+    eventually(() -> row(first).role() == Role.FROZEN);
+    assertRefused("as an administrator of /" + second.namespace(), () -> at(first).failback());
+
+    String result = at(second).failback();
+
+    assertTrue(
+        result.contains("conflict copies: 4") && result.contains("deleted " + a + "file"), result);
+    at(second).failback();
+    assertRoles(Role.PRIMARY, Role.REPLICA);
+    assertEquals("alice 644 after the failover", show(a + "file"));
+    assertEquals(5, names(a).size());
+    assertEquals(0, at(first).verify().divergent());
+  }
+
+  @Test
+  void interruptedSwitchoverResumesThePrimaryOrIsFinished() throws Exception {
+    pair(Mode.PUSH);
+    runOnce();
+    write(a + "late", "two");
+    limitTarget(1);
+    freeze();
+    assertRefused("full", () -> at(second).switchover(false));
+    assertRoles(Role.PRIMARY, Role.REPLICA);
+
+    freeze();
+    assertEquals(Optional.empty(), at(first).failover(false).recoveryPoint());
+    assertRoles(Role.PRIMARY, Role.REPLICA);
+
+    limitTarget(100);
+    freeze();
+    at(second).switchover(false);
+    assertRoles(Role.REPLICA, Role.PRIMARY);
+    assertEquals(List.of("file", "late"), names(b));
+  }
+
+  @Test
+  void sourceThatWasRolledBackOverwritesTheReplicaOnlyWhenForced() throws Exception {
+    pair(Mode.PUSH);
+    runOnce();
+    // The replica has received a round that the source no longer knows.
+    mirrors.acquire(second.namespace(), directory.id());
+    write(b + "newer", "two");
+    RecoveryPoint old = row(second).recoveryPoint().orElseThrow();
+    RecoveryPoint lost = new RecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
+    mirrors.commitRecoveryPoint(second.namespace(), directory.id(), lost, Set.of());
+
+    assertRefused("failover --force", this::runOnce);
+    assertTrue(report(second).error().contains("rolled back"));
+    assertEquals(List.of("file", "newer"), names(b));
+
+    at(first).failover(true);
+    runOnce();
+    assertEquals(List.of("file"), names(b));
+    assertTrue(files.exists(b + ".snapshots/before-resync-" + lost.snapshot() + "/newer"));
+  }
+
+  @Test
+  void p9PeriodicVerificationReportsAndRepairsDivergence() throws Exception {
+    pair(Mode.PUSH);
+    runOnce();
+    // A faulty round: the snapshots have one name and different content.
+    mirrors.acquire(first.namespace(), directory.id());
+    mirrors.acquire(second.namespace(), directory.id());
+    edit(b + "file", "bad");
+    files.setTimes(b + "file", Optional.of(Instant.EPOCH), Optional.of(Instant.EPOCH));
+    RecoveryPoint point = mirrors.createSnapshot(first.namespace(), directory.id(), Set.of());
+    mirrors.commitRecoveryPoint(second.namespace(), directory.id(), point, Set.of());
+    Files.writeString(directory.path().resolve("verification"), Instant.EPOCH + "\n0\n0\n0");
+
+    start();
+
+    eventually(() -> report(first).divergentPaths().equals(List.of("file: differs in content")));
+    eventually(
+        () ->
+            show(b + ".snapshots/" + row(second).recoveryPoint().orElseThrow().snapshot() + "/file")
+                .endsWith("one"));
+    assertEquals(0, at(second).verify().divergent());
+    eventually(() -> report(first).divergent() == 0);
+  }
+
+  @Test
+  void pauseInterruptsALongCopyAndDeletionLeavesTheReplicaReadOnly() throws Exception {
+    Contents.write(files, a + "large", Contents.of(1, 1 << 20));
+    pair(Mode.PUSH, new Settings(1, false, Duration.ZERO, 1_000, Map.of()));
+    CompletableFuture<Exit> exit = start();
+    eventually(() -> report(second).backlogBytes() > 0);
+
+    at(second).pause();
+    eventually(() -> row(first).settings().paused());
+    assertRefused("paused", () -> at(second).switchover(false));
+    mirrors.update(
+        row(first)
+            .withSettings(
+                new Settings(
+                    row(first).settings().version() + 1, true, Duration.ZERO, 0, Map.of())));
+    at(first).resume();
+    eventually(() -> row(second).recoveryPoint().isPresent());
+
+    at(first).delete(false);
+    assertEquals(Exit.DELETED, exit.get(30, TimeUnit.SECONDS));
+    assertFalse(Files.exists(directory.path()));
+    assertTrue(report(second).error().contains("skerry mirror delete"));
+    assertRefused("Read-only", () -> write(b + "new", "two"));
+    at(second).delete(false);
+    write(b + "new", "two");
+    assertEquals(List.of("file", "large", "new"), names(b));
+  }
+
+  @Test
+  void revokedCredentialIsReportedWithTheBacklogUntilTheLinkIsPairedAgain() throws Exception {
+    pair(Mode.PUSH);
+    start();
+    eventually(() -> report(first).equals(MirrorReport.IN_SYNC));
+
+    mirrors.revoke(row(second).principal());
+    eventually(() -> report(first).error().contains("revoked"));
+    write(a + "waiting", "12345");
+    eventually(() -> report(first).backlogBytes() == 5 && report(first).lag().isPositive());
+    assertRefused("revoked", () -> at(first).switchover(true));
+
+    pair(Mode.PUSH);
+    eventually(() -> names(b).equals(List.of("file", "waiting")));
+  }
+
+  @Test
+  void twoWayLinkAppliesItsRulesAndASupersededServiceStops() throws Exception {
+    write(b + "file", "two");
+    for (int i = 0; i < 3; i++) {
+      write(a + "many" + i, "");
+    }
+    pair(
+        Mode.TWO_WAY,
+        new Settings(
+            1, false, Duration.ZERO, 0, Map.of(MirrorService.CONFLICT_RULES, "file=local")));
+    CompletableFuture<Exit> exit = start();
+    assertRefused("already running", this::runOnce);
+    eventually(() -> report(second).conflicts() == 1);
+    assertEquals("alice 644 one", show(b + "file"));
+    write(b + "back", "three");
+    eventually(() -> files.exists(a + "back"));
+    assertEquals(0, at(first).verify().divergent());
+
+    mirrors.acquire(first.namespace(), directory.id());
+    mirrors.acquire(second.namespace(), directory.id());
+    assertEquals(Exit.SUPERSEDED, exit.get(30, TimeUnit.SECONDS));
+    stop();
+
+    List<String> all = names(a);
+    for (String name : all) {
+      files.delete(a + name);
+    }
+    assertRefused("skerry mirror confirm", this::runOnce);
+    at(second).confirmDeletions(true);
+    at(second).delete(false);
+    assertEquals(List.of(), mirrors.list(first.namespace()));
+    assertEquals(all, names(a));
+  }
+
+  private void pair(Mode mode) throws IOException {
+    pair(mode, Settings.DEFAULT);
+  }
+
+  private void pair(Mode mode, Settings settings) throws IOException {
+    String token = mirrors.createToken(second.namespace(), Duration.ofMinutes(5));
+    directory =
+        MirrorPairing.pair(
+                admin,
+                root,
+                new MirrorPairing.Request(
+                    first.namespace(), token, Optional.empty(), mode, Optional.of(settings), false))
+            .directory();
+  }
+
+  private CompletableFuture<Exit> start() throws IOException {
+    MirrorService service = MirrorService.open(directory.path(), MirrorServiceTest::log);
+    return services.computeIfAbsent(
+        service, it -> CompletableFuture.supplyAsync(it::run, task -> new Thread(task).start()));
+  }
+
+  private void stop() throws Exception {
+    for (var service : services.entrySet()) {
+      service.getKey().stop();
+      service.getValue().get(30, TimeUnit.SECONDS);
+      service.getKey().close();
+    }
+    services.clear();
+  }
+
+  private void runOnce() throws IOException {
+    try (MirrorService service = MirrorService.open(directory.path(), MirrorServiceTest::log)) {
+      service.runOnce();
+    }
+  }
+
+  private static void log(String line) {
+    System.out.println(Instant.now() + " mirror: " + line);
+  }
+
+  private MirrorOperations at(MirrorSide side) throws IOException {
+    return new MirrorOperations(
+        admin, row(side), Optional.of(directory.path()), MirrorServiceTest::log);
+  }
+
+  private MirrorLink row(MirrorSide side) throws IOException {
+    return mirrors.get(side.namespace(), directory.id());
+  }
+
+  private MirrorReport report(MirrorSide side) throws IOException {
+    return row(side).status().report();
+  }
+
+  private void freeze() throws IOException {
+    mirrors.update(row(first).withFrozen(FreezeReason.SWITCHOVER));
+  }
+
+  private void limitTarget(long inodes) throws IOException {
+    admin
+        .cluster()
+        .updateNamespace(second.namespace(), NamespaceUpdate.builder().quotaInodes(inodes).build());
+  }
+
+  private void write(String path, String text) throws IOException {
+    put(path, text, "alice", 0644);
+  }
+
+  private List<String> names(String path) throws IOException {
+    List<String> names = new ArrayList<>();
+    files.list(path).forEach(entry -> names.add(entry.name()));
+    return names;
+  }
+
+  private void assertRoles(Role ofFirst, Role ofSecond) throws IOException {
+    assertEquals(List.of(ofFirst, ofSecond), List.of(row(first).role(), row(second).role()));
+  }
+
+  private static void assertRefused(String text, Executable call) {
+    String message = assertThrows(IOException.class, call).getMessage();
+    assertTrue(message.contains(text), message);
+  }
+
+  private static void eventually(Callable<Boolean> condition) {
+    await().atMost(TIMEOUT).ignoreException(SkerryException.class).until(condition);
+  }
+}
