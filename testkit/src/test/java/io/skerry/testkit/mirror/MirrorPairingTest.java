@@ -180,7 +180,7 @@ class MirrorPairingTest {
       await()
           .untilAsserted(
               () -> assertFails(ErrorCode.MIRROR_DELETED, () -> local.files().stat("/" + A)));
-      assertFails(ErrorCode.NOT_FOUND, () -> local.cluster().mirrors().get(A, link.id()));
+      assertFails(ErrorCode.MIRROR_DELETED, () -> local.cluster().mirrors().get(A, link.id()));
       remote.cluster().mirrors().delete(B, link.id());
     }
     assertEquals(List.of(), identities());

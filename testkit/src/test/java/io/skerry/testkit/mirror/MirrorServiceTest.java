@@ -86,9 +86,13 @@ class MirrorServiceTest extends TwoNamespaces {
     assertRoles(Role.REPLICA, Role.PRIMARY);
     write(b + "reversed", "two");
     eventually(() -> files.exists(a + "reversed") && report(first).equals(MirrorReport.IN_SYNC));
-    Optional<RecoveryPoint> idle = row(first).recoveryPoint();
-    assertEquals(0, at(first).verify().divergent());
-    assertEquals(idle, row(first).recoveryPoint());
+    // An idle link stops taking snapshots.
+    eventually(
+        () -> {
+          Optional<RecoveryPoint> idle = row(first).recoveryPoint();
+          assertEquals(0, at(first).verify().divergent());
+          return idle.equals(row(first).recoveryPoint());
+        });
   }
 
   private List<String> writeUntilReadOnly() {

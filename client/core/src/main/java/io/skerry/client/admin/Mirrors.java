@@ -7,7 +7,7 @@ import java.util.Set;
 
 /// This cluster's sides of mirror links. Administrators may use every link; a mirror identity only
 /// its own. Thread-safe. Methods fail as described in [ClusterAdmin], and with NOT_FOUND if the
-/// link does not exist.
+/// link does not exist. The identity of a deleted link gets MIRROR_DELETED.
 ///
 /// One client at a time holds the *fence* of a side; see [#acquire]. Calls that need the fence fail
 /// with FENCED without it. A mirror identity also needs it for [#update] and to change files.

@@ -107,7 +107,8 @@ public final class MirrorService implements Closeable {
     return Exit.STOPPED;
   }
 
-  /// Executes the pending requests and one round, regardless of the link's interval.
+  /// Executes the pending requests and one round, regardless of the link's interval. The periodic
+  /// verification is left to [#run].
   ///
   /// @throws IOException unless the sides then agree, for example because the link is paused, a
   ///   cluster is unreachable or a path failed

@@ -23,7 +23,6 @@ import io.skerry.proto.rpc.ReportMirrorRequest;
 import io.skerry.proto.rpc.RetainMirrorSnapshotsRequest;
 import io.skerry.proto.rpc.RevokeMirrorIdentityRequest;
 import io.skerry.proto.rpc.UpdateMirrorRequest;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
@@ -66,12 +65,8 @@ final class MirrorCalls implements Mirrors {
   public MirrorLink get(String namespace, String id) throws SkerryException {
     var request =
         GetMirrorRequest.newBuilder().setNamespace(namespace).setLinkId(id).setMirrorFence(fence);
-    try {
-      return MirrorMapper.link(
-          calls.queryGroup(namespace, MirrorServiceGrpc.getGetMirrorMethod(), request.build()));
-    } catch (SkerryException e) {
-      throw notFoundIfDeleted(e);
-    }
+    return MirrorMapper.link(
+        calls.queryGroup(namespace, MirrorServiceGrpc.getGetMirrorMethod(), request.build()));
   }
 
   @Override
@@ -178,12 +173,6 @@ final class MirrorCalls implements Mirrors {
     }
   }
 
-  private static SkerryException notFoundIfDeleted(SkerryException e) {
-    return e.errorCode() == ErrorCode.MIRROR_DELETED
-        ? new SkerryException(ErrorCode.NOT_FOUND, "", String.valueOf(e.getMessage()), e)
-        : e;
-  }
-
   @Override
   public String createToken(String namespace, Duration ttl) throws SkerryException {
     return cluster.createJoinToken(Role.MIRROR.label(), namespace, "", "", ttl);
@@ -238,8 +227,6 @@ final class MirrorCalls implements Mirrors {
     var link = MirrorMutation.newBuilder().setNamespace(namespace).setLinkId(id);
     try {
       return calls.administer(namespace, method, it -> request.apply(link.setId(it).build()));
-    } catch (SkerryException e) {
-      throw notFoundIfDeleted(e);
     } finally {
       calls.invalidateUndelegated(namespace);
     }
