@@ -44,7 +44,8 @@ record RoundContext(
     switch (cause.errorCode()) {
       case QUOTA_EXCEEDED, NO_SPACE ->
           message = "the target is full; raise its quota or free space (" + message + ")";
-      case READ_ONLY, ROLE_REFUSED, UNAUTHENTICATED -> throw cause;
+      case READ_ONLY, FENCED, MIRROR_DELETED, PERMISSION_DENIED, ROLE_REFUSED, UNAUTHENTICATED ->
+          throw cause;
       case UNAVAILABLE -> {
         // While the metadata services respond, only this file's storage nodes are affected.
         source.stat(InodeTree.ROOT);
