@@ -4,15 +4,11 @@ import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.FileType;
 import io.skerry.sync.engine.SyncListener.Action;
 import io.skerry.sync.mirror.replication.Worklist.Node;
 import io.skerry.transfer.cluster.ClusterStore;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,10 +16,6 @@ import java.util.Optional;
 /// Gives copies the attributes of their originals. Accounts are matched by name. An ID without a
 /// name is kept, unless it belongs to an account of the target. Thread-safe.
 record AttributeCopier(RoundContext round) {
-  /// Bounds the memory for extended attributes.
-  private static final int BATCH_ENTRIES = 256;
-
-  private record Update(Node node, FileType type, EntryAttributes attributes) {}
 
   /// Ignores the times of a directory, which are set after its entries.
   static boolean mayDiffer(FileStatus original, FileStatus copy) {
@@ -49,55 +41,49 @@ record AttributeCopier(RoundContext round) {
         .asMirrored();
   }
 
-  void update(List<Node> nodes) throws IOException {
-    for (int start = 0; start < nodes.size(); start += BATCH_ENTRIES) {
-      List<Update> updates = Collections.synchronizedList(new ArrayList<>());
-      round
-          .workers()
-          .forEach(
-              nodes.subList(start, Math.min(nodes.size(), start + BATCH_ENTRIES)),
-              RoundContext.THREADS,
-              node -> round.attempt(node.path(), 0, () -> prepare(node).ifPresent(updates::add)));
-      List<Map.Entry<String, EntryAttributes>> changes = new ArrayList<>();
-      for (Update update : updates) {
-        changes.add(Map.entry(round.target().path(update.node().target()), update.attributes()));
-      }
-      Iterator<Optional<SkerryException>> results =
-          round.target().files().attributes().setAll(changes).iterator();
-      for (Update update : updates) {
-        Optional<SkerryException> failure = results.next();
-        if (failure.isPresent()) {
-          round.fail(update.node().path(), 0, failure.get());
-          round.attempt(update.node().path(), 0, () -> restrict(update));
-        } else {
-          round.tracker().changed(Action.ATTRIBUTES, update.type(), update.node().path(), "");
-        }
-      }
+  /// Sends concurrent requests, because entries that are addressed by inode cannot share one.
+  void updateAll(List<Node> nodes) throws IOException {
+    round
+        .workers()
+        .forEach(
+            nodes, RoundContext.THREADS, node -> round.attempt(node.path(), 0, () -> update(node)));
+  }
+
+  private void update(Node node) throws IOException {
+    FileStatus original = round.source().stat(node.source());
+    FileStatus copy = round.target().stat(node.target());
+    EntryAttributes wanted = forCopyOf(original);
+    if (areEqual(wanted, read(round.target(), copy))) {
+      return;
+    }
+    var change = Map.entry(round.target().path(node.target()), wanted);
+    Optional<SkerryException> failure =
+        round.target().files().attributes().setAll(List.of(change)).get(0);
+    if (failure.isEmpty()) {
+      round.tracker().changed(Action.ATTRIBUTES, original.type(), node.path(), "");
+      return;
+    }
+    round.fail(node.path(), 0, failure.get());
+    if (copy.isDirectory()) {
+      restrict(copy, wanted);
     }
   }
 
   /// Hides new content in a directory whose permissions could not be copied.
-  private void restrict(Update failed) throws SkerryException {
-    if (failed.type() == FileType.DIRECTORY) {
-      String path = round.target().path(failed.node().target());
-      int allowed = FileAcls.modeWithoutAcl(failed.attributes().mode(), failed.attributes().acl());
-      int everyone = allowed & (allowed >> 3) & 7;
-      int mode = round.target().files().stat(path).mode();
-      round.target().files().setMode(path, mode & (07700 | everyone << 3 | everyone));
-    }
+  private void restrict(FileStatus copy, EntryAttributes wanted) throws SkerryException {
+    int allowed = FileAcls.modeWithoutAcl(wanted.mode(), wanted.acl());
+    int everyone = allowed & (allowed >> 3) & 7;
+    round
+        .target()
+        .files()
+        .setMode(
+            round.target().path(copy.inode()), copy.mode() & (07700 | everyone << 3 | everyone));
   }
 
-  /// Returns the update if the copy differs.
-  private Optional<Update> prepare(Node node) throws IOException {
-    FileStatus original = round.source().stat(node.source());
-    EntryAttributes wanted = forCopyOf(original);
-    EntryAttributes actual = read(round.target(), round.target().stat(node.target()));
-    boolean equal =
-        wanted.xattrs().size() == actual.xattrs().size()
-            && wanted.withXattrs(Map.of()).equals(actual.withXattrs(Map.of()));
-    for (Map.Entry<String, byte[]> xattr : actual.xattrs().entrySet()) {
-      equal &= Arrays.equals(wanted.xattrs().get(xattr.getKey()), xattr.getValue());
-    }
-    return equal ? Optional.empty() : Optional.of(new Update(node, original.type(), wanted));
+  private static boolean areEqual(EntryAttributes first, EntryAttributes second) {
+    return first.withXattrs(Map.of()).equals(second.withXattrs(Map.of()))
+        && first.xattrs().size() == second.xattrs().size()
+        && first.xattrs().entrySet().stream()
+            .allMatch(it -> Arrays.equals(it.getValue(), second.xattrs().get(it.getKey())));
   }
 }

@@ -49,7 +49,7 @@ final class TargetUpdate {
       work.forMissing(Worklist.Stage.NEW_DIRECTORIES, entries::create);
     }
     // What became private is protected before it gets new names or content.
-    work.forOutdated(attributes::update);
+    work.forOutdated(attributes::updateAll);
     if (moves) {
       work.forMissing(
           Worklist.Stage.MOVES,
@@ -58,7 +58,7 @@ final class TargetUpdate {
     }
     work.forMissing(Worklist.Stage.NEW_FILES, entries::create);
     work.forMissing(Worklist.Stage.LINKS, entries::create);
-    work.forDirectories(attributes::update);
+    work.forDirectories(attributes::updateAll);
     if (!round.tracker().hasProblems() && work.backlog().files() > 0) {
       InodeMap.markDivergent(work.database(), "");
       round.tracker().problem("", "the cache is outdated; the next round compares everything", 0);
