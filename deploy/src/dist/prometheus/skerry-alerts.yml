@@ -51,6 +51,14 @@ groups:
           summary: "A mirror link is behind, frozen or failing"
           description: "Run 'skerry health' and 'skerry mirror status'."
 
+      - alert: SkerryAsyncSiteBehind
+        expr: skerry_async_site_backlog_seconds > 300
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Site {{ $labels.site }} is more than five minutes behind"
+          description: "Check the site's storage nodes and the bandwidth of its link."
+
       - alert: SkerryStorageLowFreeSpace
         expr: skerry_storage_disk_free_bytes / skerry_storage_disk_capacity_bytes < 0.1
         for: 15m

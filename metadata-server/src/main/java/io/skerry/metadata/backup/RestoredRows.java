@@ -48,6 +48,8 @@ import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.SiteSnapshot;
+import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Successor;
 import io.skerry.metadata.model.Sweep;
@@ -98,6 +100,9 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case HistoryRow r ->
           Optional.of(
               new HistoryRow(r.original(), r.generation(), r.value().flatMap(this::transform)));
+      // A site's recovery point may be the only readable state, so only a user may delete it.
+      case Snapshot r when SiteSnapshot.RECOVERY_POINT.siteOf(r).isPresent() ->
+          Optional.of(r.withSchedule(""));
       case RestorePoint _, RestorePointIndex _, DeletedRestorePoint _, DeletedDirectory _ ->
           Optional.of(row);
       case DeletedDentry _, HistoryIndex _, Successor _, Tombstone _ -> Optional.of(row);

@@ -50,6 +50,7 @@ final class NamespaceRows {
         .setInlineBytes(r.policy().inlineBytes())
         .setLeaderSite(r.leaderSite())
         .addAllSites(r.policy().sites().replicaSites())
+        .addAllAsyncSites(r.policy().asyncSites())
         .setWrappedKey(ByteString.copyFrom(r.wrappedKey()))
         .setKeyVersion(r.keyVersion())
         .setQuotaBytes(r.quota().bytes())
@@ -90,7 +91,8 @@ final class NamespaceRows {
                     new Namespace.ErasureRule(
                         new ErasureScheme(r.getDataShards(), r.getParityShards()),
                         r.getErasureCodingAfterSeconds())),
-            new SiteReplicas(r.getSitesList())),
+            new SiteReplicas(r.getSitesList()),
+            r.getAsyncSitesList()),
         r.getWrappedKey().toByteArray(),
         r.getKeyVersion(),
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),

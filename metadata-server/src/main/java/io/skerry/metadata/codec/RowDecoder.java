@@ -246,7 +246,7 @@ final class RowDecoder {
 
   private static Row missingReplica(MissingReplicaRow r) {
     ChunkId chunk = new ChunkId(r.getHigh(), r.getLow());
-    return new MissingReplica(r.getNode(), r.getPg(), chunk, r.getReplace());
+    return new MissingReplica(r.getNode(), r.getPg(), chunk, r.getReplace(), r.getGeneration());
   }
 
   private static Row inconsistency(InconsistencyRow r) {

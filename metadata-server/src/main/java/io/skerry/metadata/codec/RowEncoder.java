@@ -219,6 +219,7 @@ final class RowEncoder {
         .setHigh(r.chunk().high())
         .setLow(r.chunk().low())
         .setReplace(r.replace())
+        .setGeneration(r.generation())
         .build();
   }
 

@@ -7,20 +7,25 @@ import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
 import io.skerry.metadata.maintenance.repair.RepairState;
+import io.skerry.metadata.maintenance.repair.SiteBacklog;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /// Builds the cluster health report on the root group leader. Each problem states what is wrong,
@@ -36,6 +41,7 @@ public final class HealthCheck {
   private final RootGroupCache rootCache;
   private final HeartbeatTracker heartbeats;
   private final InstantSource clock;
+  private final AsyncSiteReport asyncSites;
   private final RepairProgress progress = new RepairProgress();
 
   public HealthCheck(
@@ -47,6 +53,7 @@ public final class HealthCheck {
     this.rootCache = rootCache;
     this.heartbeats = heartbeats;
     this.clock = clock;
+    this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
 
   /// Overall severity.
@@ -125,16 +132,14 @@ public final class HealthCheck {
     MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
     problems.addAll(mirrors.problems());
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
-    List<MissingReplica> missingReplicas = missingReplicas();
-    addMissingReplicas(
-        missingReplicas.stream().filter(it -> !repair.isRebalancing(it)).count(), problems);
+    long missingReplicas = addMissingReplicas(repair, problems);
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
     return new Report(
         writable ? status : Status.FAILED,
         problems,
-        missingReplicas.size(),
+        missingReplicas,
         inconsistent,
         Stream.of(
                 pauses.activities().stream(),
@@ -156,6 +161,7 @@ public final class HealthCheck {
       RootGroupSnapshot snapshot, Optional<String> retention, CompactionReport compaction) {
     return Stream.of(
             new ErasureCodingReport(snapshot).activities().stream(),
+            describeAsyncSites(it -> Stream.of("async site " + it.site() + ", " + it.summary())),
             retention.stream(),
             compaction.activity().stream(),
             NamespaceActivityReport.of(snapshot, groups.data(), clock.instant())
@@ -189,10 +195,29 @@ public final class HealthCheck {
     }
     List<List<String>> voters = groups.all().stream().map(GroupReplica::voters).toList();
     warnings.addAll(new SiteLossReport(snapshot, voters).warnings());
+    describeAsyncSites(it -> it.warnings().stream()).forEach(warnings::add);
     return warnings;
   }
 
-  private static void addMissingReplicas(long count, List<HealthProblem> problems) {
+  /// Returns the number of missing replicas, without the recent backlog of asynchronous sites.
+  /// Neither a backlog nor rebalancing is a problem.
+  private long addMissingReplicas(RepairReport repair, List<HealthProblem> problems) {
+    boolean anyAsync =
+        rootCache.current().namespaces().stream()
+            .anyMatch(it -> !it.policy().asyncSites().isEmpty());
+    long recentMillis = clock.millis() - 1_000 * AsyncSiteReport.MAX_BACKLOG_SECONDS;
+    long total = 0;
+    long count = 0;
+    for (GroupReplica replica : groups.data()) {
+      try (View view = replica.appliedView()) {
+        for (MissingReplica row : view.scan(MissingReplica.all(), MAX_MISSING_REPLICAS_COUNTED)) {
+          Optional<Chunk> deferred =
+              anyAsync ? SiteBacklog.deferredChunk(view, row) : Optional.empty();
+          total += deferred.filter(it -> it.committedAtMillis() > recentMillis).isPresent() ? 0 : 1;
+          count += repair.isRebalancing(row) || deferred.isPresent() ? 0 : 1;
+        }
+      }
+    }
     if (count > 0) {
       problems.add(
           new HealthProblem(
@@ -201,6 +226,7 @@ public final class HealthCheck {
               "the assigned nodes fetch missing replicas once they are up",
               ""));
     }
+    return total;
   }
 
   private static String describeUnregistered(Token token) {
@@ -311,7 +337,10 @@ public final class HealthCheck {
           storage.stream()
               .filter(node -> node.up() && sites.allows(node.location().site()))
               .toList();
-      List<Node> notFull = up.stream().filter(node -> !space(node).isFull()).toList();
+      List<Node> usable =
+          up.stream()
+              .filter(node -> !space(node).isFull() && !namespace.policy().isAsync(node))
+              .toList();
       boolean placed =
           snapshot.placementGroups().stream()
               .anyMatch(group -> group.matchesPolicy(replicas, sites));
@@ -336,7 +365,7 @@ public final class HealthCheck {
                 "placement groups are created as soon as enough nodes are up",
                 "ensure that at least %d storage node(s) are up".formatted(replicas)));
       }
-      writable &= placed && replicasOn(notFull, sites) >= namespace.policy().minReplicas();
+      writable &= placed && replicasOn(usable, sites) >= namespace.policy().minReplicas();
     }
     return writable;
   }
@@ -354,14 +383,18 @@ public final class HealthCheck {
     return nodes.stream().filter(node -> node.location().site().equals(site)).count();
   }
 
-  private List<MissingReplica> missingReplicas() {
-    List<MissingReplica> missingReplicas = new ArrayList<>();
-    for (GroupReplica replica : groups.data()) {
-      try (View view = replica.appliedView()) {
-        missingReplicas.addAll(view.scan(MissingReplica.all(), MAX_MISSING_REPLICAS_COUNTED));
-      }
-    }
-    return missingReplicas;
+  /// Returns the asynchronous sites by namespace name.
+  public Map<String, List<AsyncSiteStatus>> asyncSites() {
+    return asyncSites.byNamespace(rootCache.current());
+  }
+
+  private Stream<String> describeAsyncSites(Function<AsyncSiteStatus, Stream<String>> lines) {
+    return asyncSites().entrySet().stream()
+        .flatMap(
+            it ->
+                it.getValue().stream()
+                    .flatMap(lines)
+                    .map(line -> "namespace " + it.getKey() + ": " + line));
   }
 
   private static long mebibytes(long bytes) {

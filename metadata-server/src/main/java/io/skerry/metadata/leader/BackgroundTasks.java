@@ -19,6 +19,7 @@ import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
+import io.skerry.metadata.maintenance.repair.SiteRecoveryPoints;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeMonitor;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
@@ -46,6 +47,7 @@ public final class BackgroundTasks {
 
   private static final Duration HALF_SECOND = Duration.ofMillis(500);
   private static final Duration SECOND = Duration.ofSeconds(1);
+  private static final Duration FIVE_SECONDS = Duration.ofSeconds(5);
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
 
   private final LocalGroups groups;
@@ -180,6 +182,10 @@ public final class BackgroundTasks {
       runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
       runner.every(SECOND, "snapshots" + name, new SnapshotScheduler(replica, clock)::run);
+      runner.every(
+          FIVE_SECONDS,
+          "site recovery points" + name,
+          () -> SiteRecoveryPoints.advance(replica, clock));
       runner.every(
           SECOND,
           "file versions" + name,

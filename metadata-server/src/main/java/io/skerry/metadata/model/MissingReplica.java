@@ -7,7 +7,14 @@ import io.skerry.proto.types.ChunkId;
 ///
 /// @param replace whether the node was found not to hold the committed data; anything it has of the
 ///   chunk is discarded once another member has supplied a good replica
-public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace) implements Row {
+/// @param generation no snapshot up to this generation references the chunk; 0 if unknown
+public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace, long generation)
+    implements Row {
+  /// Creates the row for a chunk that any snapshot may reference.
+  public MissingReplica(int node, int pg, ChunkId chunk, boolean replace) {
+    this(node, pg, chunk, replace, 0);
+  }
+
   /// Creates the row for a replica that was never written.
   public MissingReplica(int node, int pg, ChunkId chunk) {
     this(node, pg, chunk, false);

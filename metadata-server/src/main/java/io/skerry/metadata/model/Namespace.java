@@ -6,6 +6,7 @@ import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 
 /// A file tree with its own root, owner and policy. Written by the root group and imported by the
@@ -80,6 +81,7 @@ public record Namespace(
   /// @param compression the compression that clients use for new data
   /// @param erasureRule erasure coding for old chunks; empty if they stay replicated
   /// @param sites site constraint for replicas
+  /// @param asyncSites sites of the constraint that writes neither send to nor wait for; sorted
   public record Policy(
       int replicas,
       int minReplicas,
@@ -88,7 +90,12 @@ public record Namespace(
       int inlineBytes,
       Compression compression,
       Optional<ErasureRule> erasureRule,
-      SiteReplicas sites) {
+      SiteReplicas sites,
+      List<String> asyncSites) {
+    public Policy {
+      asyncSites = asyncSites.stream().distinct().sorted().toList();
+    }
+
     /// Creates a policy without inlining, compression, erasure coding or a site constraint.
     public Policy(int replicas, int minReplicas, int blockBytes, int chunkBytes) {
       this(
@@ -99,7 +106,26 @@ public record Namespace(
           0,
           Compression.NONE,
           Optional.empty(),
-          SiteReplicas.ANYWHERE);
+          SiteReplicas.ANYWHERE,
+          List.of());
+    }
+
+    /// Returns whether the node receives its replicas in the background instead of from writers.
+    public boolean isAsync(Node node) {
+      return asyncSites.contains(node.location().site());
+    }
+
+    Policy withAsyncSites(List<String> changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          sites,
+          changed);
     }
 
     Policy withSites(SiteReplicas constraint, int quorum) {
@@ -111,27 +137,60 @@ public record Namespace(
           inlineBytes,
           compression,
           erasureRule,
-          constraint);
+          constraint,
+          asyncSites);
     }
 
     Policy withReplicas(int count, int quorum) {
       return new Policy(
-          count, quorum, blockBytes, chunkBytes, inlineBytes, compression, erasureRule, sites);
+          count,
+          quorum,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          sites,
+          asyncSites);
     }
 
     Policy withInlineBytes(int changed) {
       return new Policy(
-          replicas, minReplicas, blockBytes, chunkBytes, changed, compression, erasureRule, sites);
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          changed,
+          compression,
+          erasureRule,
+          sites,
+          asyncSites);
     }
 
     Policy withCompression(Compression changed) {
       return new Policy(
-          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, changed, erasureRule, sites);
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          changed,
+          erasureRule,
+          sites,
+          asyncSites);
     }
 
     Policy withErasureRule(Optional<ErasureRule> changed) {
       return new Policy(
-          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, compression, changed, sites);
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          changed,
+          sites,
+          asyncSites);
     }
   }
 
@@ -215,6 +274,10 @@ public record Namespace(
   /// Returns a copy with another site constraint, which also determines the replica count.
   public Namespace withSites(SiteReplicas constraint, int minReplicas) {
     return with(policy.withSites(constraint, minReplicas), quota, trashSeconds);
+  }
+
+  public Namespace withAsyncSites(List<String> changed) {
+    return with(policy.withAsyncSites(changed), quota, trashSeconds);
   }
 
   /// Returns a copy with another replica count and write quorum.

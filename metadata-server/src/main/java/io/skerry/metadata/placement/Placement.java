@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// Considers the groups that match the policy's sites and replica count or, if there are none, have
 /// more replicas. Prefers the groups with the most usable members (up and with free space; at least
 /// `minReplicas`), then those that span the most sites. A seed breaks ties. Avoided and draining
-/// nodes count as down unless no group would qualify.
+/// nodes count as down unless no group would qualify. Nodes at asynchronous sites are never usable.
 public final class Placement {
   private Placement() {}
 
@@ -92,6 +92,7 @@ public final class Placement {
       boolean usable =
           node.role() == Role.STORAGE
               && node.up()
+              && !policy.isAsync(node)
               && node.space().freeBytes() >= policy.chunkBytes()
               && avoidNodes
                   .filter(avoid -> !node.acceptsData() || avoid.contains(node.id()))

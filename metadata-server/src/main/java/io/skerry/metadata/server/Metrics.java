@@ -18,12 +18,20 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.types.AsyncSiteStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.function.ToDoubleFunction;
 
 /// Defines the metrics of a metadata server.
 final class Metrics implements AutoCloseable {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final ServerMetrics metrics = new ServerMetrics();
+  private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
 
   Metrics(
       LocalGroups groups,
@@ -53,6 +61,18 @@ final class Metrics implements AutoCloseable {
   }
 
   void bindHealth(GroupReplica root, HealthCheck health) {
+    Supplier<Map<String, List<AsyncSiteStatus>>> sites =
+        () -> root.isLeader() ? health.asyncSites() : Map.of();
+    bindAsyncSites(
+        "skerry_async_site_backlog_bytes",
+        "Data of which an asynchronous site has no replica. Root group leader only.",
+        sites,
+        AsyncSiteStatus::backlogBytes);
+    bindAsyncSites(
+        "skerry_async_site_backlog_seconds",
+        "Age of the oldest data that an asynchronous site lacks. Root group leader only.",
+        sites,
+        AsyncSiteStatus::backlogSeconds);
     HealthMetrics gauges = new HealthMetrics(root, health);
     new MirrorMetrics(metrics, gauges).bind();
     metrics.gauge(
@@ -75,6 +95,28 @@ final class Metrics implements AutoCloseable {
         "skerry_sync_jobs_overdue",
         "Sync jobs without a recent success. NaN except on the root group leader.",
         () -> gauges.value(report -> report.syncJobs().overdue()));
+  }
+
+  /// Without any site, exports NaN with empty labels, so that the metric is always discoverable.
+  private void bindAsyncSites(
+      String name,
+      String help,
+      Supplier<Map<String, List<AsyncSiteStatus>>> sites,
+      ToDoubleFunction<AsyncSiteStatus> value) {
+    var gauge = metrics.multiGauge(name, help);
+    beforeScrape.add(
+        () -> {
+          Map<Map<String, String>, Double> series = new HashMap<>();
+          for (var namespace : sites.get().entrySet()) {
+            for (AsyncSiteStatus site : namespace.getValue()) {
+              series.put(
+                  Map.of("namespace", namespace.getKey(), "site", site.site()),
+                  value.applyAsDouble(site));
+            }
+          }
+          gauge.accept(
+              series.isEmpty() ? Map.of(Map.of("namespace", "", "site", ""), Double.NaN) : series);
+        });
   }
 
   private static double severity(HealthCheck.Report report) {
@@ -265,7 +307,8 @@ final class Metrics implements AutoCloseable {
         state::compared);
   }
 
-  String scrape() {
+  synchronized String scrape() {
+    beforeScrape.forEach(Runnable::run);
     return metrics.scrape();
   }
 

@@ -247,7 +247,7 @@ public final class SampleRows {
           SHARD,
           new Allocation(77, CHUNK, 3, 21, 2),
           new MissingReplica(4, 21, CHUNK),
-          new MissingReplica(4, 21, CHUNK, true),
+          new MissingReplica(4, 21, CHUNK, true, 9),
           new Inconsistency(21, 4, 1_700_000_000_000L, true, 2, 3),
           new Garbage(CHUNK, 21, 1_700_000_000_000L, List.of(1, 2, 3)),
           INLINE_BYTES,
@@ -330,7 +330,8 @@ public final class SampleRows {
                   4_096,
                   Compression.ZSTD,
                   Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), 3_600)),
-                  SiteReplicas.ANYWHERE),
+                  SiteReplicas.ANYWHERE,
+                  List.of()),
               new byte[] {7},
               1,
               new Namespace.Quota(1L << 41, 5_000_000),
@@ -381,7 +382,8 @@ public final class SampleRows {
                       0,
                       Compression.NONE,
                       Optional.empty(),
-                      SiteReplicas.parse("a=2,b=1")),
+                      SiteReplicas.parse("a=2,b=1"),
+                      List.of("b")),
                   new byte[] {7},
                   1)
               .withRoles(

@@ -2,6 +2,7 @@ package io.skerry.client.admin;
 
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.SiteReplicas;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
@@ -20,6 +21,7 @@ import java.util.function.Consumer;
 /// @param inlineBytes maximum size of files stored inline in the metadata; 0 disables inlining
 /// @param compression compression for new data
 /// @param sites site constraint for replicas
+/// @param asyncSites sites of the constraint that writes neither send to nor wait for
 /// @param dedicatedGroup whether the namespace gets a dedicated metadata group
 public record NamespaceSpec(
     String name,
@@ -33,6 +35,7 @@ public record NamespaceSpec(
     OptionalInt inlineBytes,
     Optional<Compression> compression,
     SiteReplicas sites,
+    List<String> asyncSites,
     boolean dedicatedGroup) {
 
   /// Returns a spec with default settings.
@@ -49,6 +52,7 @@ public record NamespaceSpec(
         OptionalInt.empty(),
         Optional.empty(),
         SiteReplicas.ANYWHERE,
+        List.of(),
         false);
   }
 
@@ -97,6 +101,12 @@ public record NamespaceSpec(
     return with(it -> it.sites = value);
   }
 
+  /// Returns a spec in which these sites receive their replicas in the background. The other sites
+  /// of [#withSites] must supply `minReplicas`.
+  public NamespaceSpec withAsyncSites(List<String> value) {
+    return with(it -> it.asyncSites = List.copyOf(value));
+  }
+
   /// Returns a spec with or without a dedicated metadata group, which isolates the namespace from
   /// the load of others and allows separate leader and voter placement. This cannot be changed
   /// later.
@@ -119,6 +129,7 @@ public record NamespaceSpec(
         it.inlineBytes,
         it.compression,
         it.sites,
+        it.asyncSites,
         it.dedicatedGroup);
   }
 
@@ -135,6 +146,7 @@ public record NamespaceSpec(
     private OptionalInt inlineBytes = inlineBytes();
     private Optional<Compression> compression = compression();
     private SiteReplicas sites = sites();
+    private List<String> asyncSites = asyncSites();
     private boolean dedicatedGroup = dedicatedGroup();
   }
 }

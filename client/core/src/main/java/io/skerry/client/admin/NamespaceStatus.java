@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
@@ -27,6 +28,8 @@ import java.util.Optional;
 /// @param transcodeBytes data left to transcode at the last count, or 0 if no transcode is running;
 ///   set only in listings
 /// @param sites site constraint for replicas
+/// @param asyncSites sites that writes neither send to nor wait for
+/// @param asyncSiteStatus the backlog of each such site; set only in listings
 /// @param roles roles by grantee: `everybody`, `user:NAME` or `group:NAME`
 /// @param history the snapshot schedule and history limits
 /// @param historyBytes data that only snapshots and file versions use; set only in listings
@@ -56,6 +59,8 @@ public record NamespaceStatus(
     long erasureCodedBytes,
     long transcodeBytes,
     SiteReplicas sites,
+    List<String> asyncSites,
+    List<AsyncSiteStatus> asyncSiteStatus,
     Map<String, NamespaceRole> roles,
     HistoryPolicy history,
     long historyBytes,

@@ -4,14 +4,18 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.StorageNodes;
+import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.time.Duration;
+import java.util.List;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -45,9 +49,32 @@ public record StartNodeMaintenance(int node, Duration duration, long nowMillis) 
                 .formatted(existing.name(), available, group.replicas()));
       }
     }
+    requireSynchronousQuorum(state, existing);
     state.put(existing.withMaintenanceUntil(nowMillis + duration.toMillis()));
     MapVersions.bump(state);
     return Outcome.done((long) node);
+  }
+
+  /// The members at an asynchronous site cannot take this node's place in a write quorum.
+  private void requireSynchronousQuorum(Overlay state, Node stopping) throws RejectedException {
+    ClusterMap map = state.clusterMap();
+    ClusterMap remaining =
+        new ClusterMap(
+            map.nodes().stream()
+                .filter(it -> it.id() != node && it.remainingMaintenance(nowMillis).isZero())
+                .toList(),
+            map.groups());
+    for (Namespace namespace : state.scanAll(Namespace.all())) {
+      Namespace.Policy policy = namespace.policy();
+      if (!policy.asyncSites().isEmpty()
+          && Placement.candidates(remaining, policy, List.of()).isEmpty()
+          && !Placement.candidates(map, policy, List.of()).isEmpty()) {
+        throw notPermitted(
+            ("Without node %s, namespace %s could not be written; first run: skerry namespace set"
+                    + " %s async-sites=none")
+                .formatted(stopping.name(), namespace.name(), namespace.name()));
+      }
+    }
   }
 
   /// Counts the other complete members that are up and not in maintenance.

@@ -138,7 +138,8 @@ public record CreateNamespace(
         inline,
         policy.compression(),
         policy.erasureRule(),
-        sites);
+        sites,
+        policy.asyncSites());
   }
 
   private int replicas() throws RejectedException {

@@ -98,6 +98,7 @@ public record UpdateNamespace(
             validInlineThreshold(update.inlineThreshold().orElse(policy.inlineBytes())))
         .withCompression(update.compression().orElse(policy.compression()))
         .withErasureRule(erasureCoding(policy))
+        .withAsyncSites(update.asyncSites().orElse(policy.asyncSites()))
         .withHistory(history(namespace.history()))
         .withVersions(versions(namespace.versions()))
         .withLeaderSite(update.leaderSite().orElse(namespace.leaderSite()));

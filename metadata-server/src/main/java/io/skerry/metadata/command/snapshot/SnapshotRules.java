@@ -8,6 +8,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.SiteSnapshot;
 import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -69,6 +70,9 @@ final class SnapshotRules {
     }
     rejectPrefix(name, "@", "file versions");
     rejectPrefix(name, Mirror.SNAPSHOT_PREFIX, "mirrors");
+    for (SiteSnapshot kind : SiteSnapshot.values()) {
+      rejectPrefix(name, kind.prefix(), "asynchronous sites");
+    }
     for (SnapshotSchedule schedule : SnapshotSchedule.values()) {
       rejectPrefix(name, schedule.namePrefix(), "scheduled snapshots");
     }

@@ -5,6 +5,7 @@ import io.skerry.metadata.group.ScanRoundLimit;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
@@ -15,6 +16,7 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /// Selects the delete and fetch tasks that a metadata group sends to a storage node. Each heartbeat
@@ -49,6 +52,10 @@ public final class NodeTasks {
 
   private static final int NO_NODE = 0;
 
+  /// After this time, another node of an asynchronous site fetches a chunk from the other sites, so
+  /// that a node whose fetches fail does not block its neighbors.
+  static final Duration REMOTE_FETCH_TURN = Duration.ofMinutes(5);
+
   /// Maximum number of rows scanned per response.
   private static final int MAX_ROWS = 4_096;
 
@@ -58,6 +65,19 @@ public final class NodeTasks {
       new ConcurrentHashMap<>();
   private final Map<Integer, RowKey<MissingReplica>> atRiskCursors = new ConcurrentHashMap<>();
   private final Map<Integer, Integer> responseCounts = new ConcurrentHashMap<>();
+
+  private final LongSupplier nanos;
+  private final long startNanos;
+
+  public NodeTasks() {
+    this(System::nanoTime);
+  }
+
+  /// @param nanos a monotonic clock
+  NodeTasks(LongSupplier nanos) {
+    this.nanos = nanos;
+    this.startNanos = nanos.getAsLong();
+  }
 
   /// A task to fetch one replica.
   ///
@@ -164,7 +184,8 @@ public final class NodeTasks {
 
   /// Returns fetch tasks for the node's missing replicas, at-risk placement groups first.
   public List<Fetch> fetches(StateReader state, int node) {
-    FetchBatch batch = new FetchBatch(state);
+    long turn = (nanos.getAsLong() - startNanos) / REMOTE_FETCH_TURN.toNanos();
+    FetchBatch batch = new FetchBatch(state, turn);
     if (responseCounts.merge(node, 1, Integer::sum) % FAIRNESS_PERIOD != 0) {
       batch.add(atRisk(state, node), atRiskCursors);
     }
@@ -201,9 +222,11 @@ public final class NodeTasks {
   private static final class FetchBatch {
     private final StateReader state;
     private final Map<ChunkId, Fetch> fetches = new LinkedHashMap<>();
+    private final long turn;
     private long bytes;
 
-    FetchBatch(StateReader state) {
+    FetchBatch(StateReader state, long turn) {
+      this.turn = turn;
       this.state = state;
     }
 
@@ -220,12 +243,42 @@ public final class NodeTasks {
           return;
         }
         cursors.put(missingReplica.node(), missingReplica.key());
-        Optional<Fetch> fetch = fetch(state, missingReplica);
+        Optional<Fetch> fetch =
+            fetch(state, missingReplica)
+                .filter(it -> !awaitsNeighbor(state, it, missingReplica.node(), turn));
         if (fetch.isPresent() && fetches.put(missingReplica.chunk(), fetch.get()) == null) {
           bytes += fetch.get().chunk().length();
         }
       }
     }
+  }
+
+  /// Returns whether another node at the same asynchronous site fetches the chunk first, so that it
+  /// crosses the link to that site only once.
+  private static boolean awaitsNeighbor(StateReader state, Fetch fetch, int node, long turn) {
+    Chunk chunk = fetch.chunk();
+    Optional<String> site = site(state, node);
+    boolean async =
+        state
+            .get(Namespace.key(chunk.namespace()))
+            .flatMap(it -> site.filter(it.policy().asyncSites()::contains))
+            .isPresent();
+    if (!async || fetch.replace() || fetch.sources().isEmpty()) {
+      return false;
+    }
+    int source = fetch.sources().getFirst();
+    if (!isUp(state, source) || site(state, source).equals(site)) {
+      return false;
+    }
+    List<Integer> candidates =
+        fetch.placementGroup().writers().stream()
+            .filter(member -> site(state, member).equals(site))
+            .flatMap(member -> state.get(Node.key(member)).stream())
+            .filter(member -> member.up() && !member.space().isFull())
+            .map(Node::id)
+            .toList();
+    return candidates.contains(node)
+        && candidates.get(Math.floorMod(chunk.id().low() + turn, candidates.size())) != node;
   }
 
   private static Optional<Fetch> fetch(StateReader state, MissingReplica missingReplica) {

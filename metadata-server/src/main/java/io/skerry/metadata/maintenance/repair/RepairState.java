@@ -264,7 +264,7 @@ public final class RepairState {
   }
 
   /// Streams a range, loading one page at a time.
-  private static <R extends Row> Stream<R> rows(
+  static <R extends Row> Stream<R> rows(
       StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
     UnaryOperator<List<R>> next =
         page ->

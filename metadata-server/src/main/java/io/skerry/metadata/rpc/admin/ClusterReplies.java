@@ -16,6 +16,7 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
@@ -29,6 +30,7 @@ import io.skerry.proto.rpc.Problem;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
+import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
@@ -176,6 +178,7 @@ final class ClusterReplies {
         .addAllVoters(rows.metadataGroup(namespace.group()).voters())
         .addAllRoles(roles(namespace, rows))
         .addAllSites(namespace.policy().sites().replicaSites())
+        .addAllAsyncSites(namespace.policy().asyncSites())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
         .setSnapshotsHourly(namespace.history().hourly())
@@ -188,6 +191,22 @@ final class ClusterReplies {
         .setTrashSeconds(namespace.trashSeconds())
         .setCompression(namespace.policy().compression().number())
         .build();
+  }
+
+  static AsyncSiteInfo asyncSite(AsyncSiteStatus site) {
+    AsyncSiteInfo.Builder info =
+        AsyncSiteInfo.newBuilder()
+            .setSite(site.site())
+            .setBacklogBytes(site.backlogBytes())
+            .setBacklogSeconds(site.backlogSeconds())
+            .setLowerBound(site.lowerBound())
+            .addAllWarnings(site.warnings());
+    site.recoveryPoint()
+        .ifPresent(
+            it ->
+                info.setRecoveryPoint(it.snapshot())
+                    .setRecoveryPointMillis(it.time().toEpochMilli()));
+    return info.build();
   }
 
   private static List<RoleGrant> roles(Namespace namespace, RootGroupSnapshot rows) {

@@ -9,6 +9,7 @@ import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.UpdateNamespace;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.health.AsyncSiteReport;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Namespace;
@@ -34,6 +35,7 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.TranscodeReply;
 import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
+import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceRole;
@@ -59,6 +61,7 @@ final class NamespaceAdministration {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
+  private final AsyncSiteReport asyncSites;
   private final ImportedNamespaces importedNamespaces;
 
   NamespaceAdministration(HandlerDependencies shared, ImportedNamespaces importedNamespaces) {
@@ -66,6 +69,7 @@ final class NamespaceAdministration {
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
+    this.asyncSites = new AsyncSiteReport(resolver.groups(), mutations::nowMillis);
     this.importedNamespaces = importedNamespaces;
   }
 
@@ -81,7 +85,8 @@ final class NamespaceAdministration {
             spec.hasInlineBytes() ? spec.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
             spec.hasCompression() ? compression(spec.getCompression()) : Compression.ZSTD,
             Optional.empty(),
-            new SiteReplicas(spec.getSitesList()));
+            new SiteReplicas(spec.getSitesList()),
+            spec.getAsyncSitesList());
     return changeAndReply(
         request.getId(),
         caller -> {
@@ -106,9 +111,14 @@ final class NamespaceAdministration {
         RequestResolver.mirrorNamespace()
             .map(name -> rows.namespace(name).stream().toList())
             .orElseGet(rows::namespaces);
+    Map<String, List<AsyncSiteStatus>> sites = asyncSites.byNamespace(rows);
     for (Namespace row : visible) {
       reply.addNamespaces(
           ClusterReplies.namespace(row, rows).toBuilder()
+              .addAllAsyncSiteStatus(
+                  sites.getOrDefault(row.name(), List.of()).stream()
+                      .map(ClusterReplies::asyncSite)
+                      .toList())
               .setHistoryBytes(readCounter(Counter.Kind.HISTORY_BYTES, row))
               .setHistoryRows(readCounter(Counter.Kind.HISTORY_ROWS, row))
               .putAllMirrorRoles(mirrorRoles(row))
@@ -146,9 +156,27 @@ final class NamespaceAdministration {
   NamespaceReply update(UpdateNamespaceRequest request, VoterLiveness liveness) {
     return changeAndReply(
         request.getId(),
-        caller ->
-            new UpdateNamespace(
-                caller, request.getNamespacesList(), decode(request.getPatch()), liveness));
+        caller -> {
+          if (request.getPatch().getAsyncSites().getNamesCount() > 0) {
+            request.getNamespacesList().forEach(this::requireNoShards);
+          }
+          return new UpdateNamespace(
+              caller, request.getNamespacesList(), decode(request.getPatch()), liveness);
+        });
+  }
+
+  /// The command cannot check this, because the root group does not store chunks.
+  private void requireNoShards(String name) {
+    if (resolver
+        .snapshot()
+        .namespace(name)
+        .filter(it -> readCounter(Counter.Kind.ERASURE_CODED_BYTES, it) > 0)
+        .isPresent()) {
+      throw RpcException.invalid(
+          "async-sites cannot be combined with erasure-coded data; set erasure-coding=none, then"
+              + " run: skerry namespace transcode "
+              + name);
+    }
   }
 
   private static NamespaceUpdate decode(NamespacePatch patch) {
@@ -156,6 +184,7 @@ final class NamespaceAdministration {
         field(patch.hasReplicas(), patch.getReplicas()),
         field(patch.hasMinReplicas(), patch.getMinReplicas()),
         field(patch.hasSites(), new SiteReplicas(patch.getSites().getNamesList())),
+        field(patch.hasAsyncSites(), patch.getAsyncSites().getNamesList()),
         field(!patch.getErasureCoding().isEmpty(), patch.getErasureCoding())
             .map(NamespaceAdministration::erasureCoding),
         field(patch.hasErasureCodingAfterSeconds(), patch.getErasureCodingAfterSeconds())

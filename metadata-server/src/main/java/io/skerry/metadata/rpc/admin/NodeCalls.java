@@ -105,7 +105,7 @@ final class NodeCalls {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
             ("other storage nodes are still replicating chunks that %s stores; wait"
-                    + " until skerry health reports ok")
+                    + " until skerry health reports ok and no backlog")
                 .formatted(node.name()));
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());

@@ -345,21 +345,35 @@ public final class Replies {
         issued.add(grantWithoutReplicas(chunk, access.operation()));
       } else if (group.isPresent()) {
         groups.put(group.get().id(), group.get());
+        Namespace.Policy policy =
+            state.get(Namespace.key(allocation.orElseThrow().namespace())).orElseThrow().policy();
+        List<Integer> members =
+            access.operation() == ChunkOperation.WRITE
+                ? uploadTargets(state, group.get(), policy)
+                : group.get().writers();
         issued.add(
             grants
                 .grant(
                     new CapabilityIssuer.ChunkAccess(
-                        chunk,
-                        access.operation(),
-                        access.caller().principal(),
-                        group.get().writers()),
+                        chunk, access.operation(), access.caller().principal(), members),
                     group.get(),
                     writer.rows())
                 .toBuilder()
-                .setWriteQuorum(allocation.orElseThrow().writeQuorum())
+                .setWriteQuorum(
+                    Math.min(allocation.orElseThrow().writeQuorum(), policy.minReplicas()))
                 .build());
       }
     }
     return new ChunkGrants(issued, CapabilityIssuer.nodes(groups.values(), writer.rows()));
+  }
+
+  /// Omits the members at asynchronous sites; the commit records their replicas as missing.
+  private static List<Integer> uploadTargets(
+      StateReader state, PlacementGroup group, Namespace.Policy policy) {
+    return policy.asyncSites().isEmpty()
+        ? group.writers()
+        : group.writers().stream()
+            .filter(node -> state.get(Node.key(node)).filter(policy::isAsync).isEmpty())
+            .toList();
   }
 }

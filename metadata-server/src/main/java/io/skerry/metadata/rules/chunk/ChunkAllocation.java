@@ -8,6 +8,7 @@ import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.placement.Placement;
@@ -152,7 +153,11 @@ public final class ChunkAllocation {
             : ErrorCode.NO_SPACE,
         "No placement group has "
             + policy.minReplicas()
-            + " storage nodes that are up and have free space; see skerry health");
+            + " storage nodes that are up and have free space"
+            + (policy.asyncSites().isEmpty()
+                ? ""
+                : " outside the asynchronous sites (set async-sites=none to write there)")
+            + "; see skerry health");
   }
 
   /// Whether the replica count was just raised and repair has not yet enlarged any group.
@@ -164,6 +169,13 @@ public final class ChunkAllocation {
     long up = state.clusterMap().nodes().stream().filter(it -> it.acceptsData() && it.up()).count();
     return up >= policy.replicas()
         && !groups.isEmpty()
-        && groups.stream().allMatch(group -> group.members().size() < policy.minReplicas());
+        && groups.stream()
+            .allMatch(group -> synchronousMembers(group, policy) < policy.minReplicas());
+  }
+
+  private long synchronousMembers(PlacementGroup group, Namespace.Policy policy) {
+    return group.nodes().stream()
+        .filter(node -> state.get(Node.key(node)).filter(policy::isAsync).isEmpty())
+        .count();
   }
 }

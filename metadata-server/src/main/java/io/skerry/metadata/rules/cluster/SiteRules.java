@@ -7,6 +7,8 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.SiteErasureCoding;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +74,7 @@ public final class SiteRules {
   }
 
   /// Rejects a policy that could store data outside its sites, or whose erasure scheme would not
-  /// survive the loss of a site.
+  /// survive the loss of a site, or whose asynchronous sites conflict with another setting.
   public static void requireCompatiblePolicy(Overlay state, Namespace.Policy policy)
       throws RejectedException {
     if (!policy.sites().isUnconstrained() && policy.inlineBytes() > 0) {
@@ -81,10 +83,55 @@ public final class SiteRules {
                   + " stored at any site")
               .formatted(policy.sites()));
     }
+    if (!policy.asyncSites().isEmpty()) {
+      requireValidAsyncSites(state, policy);
+    }
     Optional<SiteErasureCoding> layout =
         policy.erasureRule().flatMap(rule -> SiteErasureCoding.of(rule.scheme(), policy.sites()));
     if (layout.isPresent()) {
       requireSurvivesSiteLoss(layout.get());
+    }
+  }
+
+  private static void requireValidAsyncSites(Overlay state, Namespace.Policy policy)
+      throws RejectedException {
+    if (state.clusterIdentity().formatLevel() < FormatLevel.SYNC_JOBS) {
+      throw new RejectedException(
+          ErrorCode.NOT_SUPPORTED,
+          "async-sites needs a newer format level: run skerry upgrade --finalize");
+    }
+    if (policy.sites().isUnconstrained()) {
+      throw invalid("async-sites requires a namespace that is created with --sites");
+    }
+    int synchronous = policy.replicas();
+    for (String site : policy.asyncSites()) {
+      if (!policy.sites().allows(site)) {
+        throw invalid(
+            "async-sites names %s, which is not in sites=%s".formatted(site, policy.sites()));
+      }
+      if (!site.matches("[^/\\p{Cntrl}]{1,50}")) { // it becomes part of snapshot names
+        throw invalid(
+            "The name of an asynchronous site must have at most 50 characters and no slash");
+      }
+      synchronous -= policy.sites().replicasAt(site);
+    }
+    if (synchronous == 0) {
+      throw invalid("async-sites must leave at least one site that writes wait for");
+    }
+    if (synchronous < policy.minReplicas()) {
+      throw invalid(
+          ("min-replicas is %d, but sites=%s has only %d outside async-sites=%s; add replicas at"
+                  + " the other sites or lower min-replicas")
+              .formatted(
+                  policy.minReplicas(),
+                  policy.sites(),
+                  synchronous,
+                  String.join(",", policy.asyncSites())));
+    }
+    if (policy.erasureRule().isPresent()) {
+      throw invalid(
+          "async-sites cannot be combined with erasure-coding, because one site may hold too few"
+              + " shards to recover from");
     }
   }
 

@@ -49,7 +49,10 @@ public record ChunkCommitter(
     WriteQuorumCheck.Verified replicas =
         new WriteQuorumCheck(state, incarnation, policy).verify(allocation, chunk);
     int pg = allocation.pg();
-    replicas.missing().forEach(node -> state.put(new MissingReplica(node, pg, chunk.chunk())));
+    for (int node : replicas.missing()) {
+      long generation = state.counter(Counter.Kind.GENERATION, namespace);
+      state.put(new MissingReplica(node, pg, chunk.chunk(), /* replace= */ false, generation));
+    }
     return row(chunk, pg, replicas.group().epoch(), replicas.checksum());
   }
 

@@ -10,6 +10,7 @@ public record NamespaceUpdate(
     Optional<Integer> replicas,
     Optional<Integer> minReplicas,
     Optional<SiteReplicas> sites,
+    Optional<List<String>> asyncSites,
     Optional<ErasureScheme> erasureCoding,
     Optional<Duration> erasureCodingAfter,
     Optional<Compression> compression,
@@ -36,6 +37,7 @@ public record NamespaceUpdate(
       throw new IllegalArgumentException("erasure coding cannot be both enabled and disabled");
     }
     voters = voters.map(List::copyOf);
+    asyncSites = asyncSites.map(List::copyOf);
   }
 
   /// Returns a builder with no changes.
@@ -48,6 +50,7 @@ public record NamespaceUpdate(
     private Optional<Integer> replicas = Optional.empty();
     private Optional<Integer> minReplicas = Optional.empty();
     private Optional<SiteReplicas> sites = Optional.empty();
+    private Optional<List<String>> asyncSites = Optional.empty();
     private Optional<ErasureScheme> erasureCoding = Optional.empty();
     private Optional<Duration> erasureCodingAfter = Optional.empty();
     private Optional<Compression> compression = Optional.empty();
@@ -86,6 +89,13 @@ public record NamespaceUpdate(
     /// background. A constraint cannot be added to or removed from an existing namespace.
     public Builder sites(SiteReplicas value) {
       sites = Optional.of(value);
+      return this;
+    }
+
+    /// Names the sites that writes neither send to nor wait for; an empty list names none. They
+    /// must be in the site constraint, and its other sites must supply `minReplicas`.
+    public Builder asyncSites(List<String> value) {
+      asyncSites = Optional.of(value);
       return this;
     }
 
@@ -202,6 +212,7 @@ public record NamespaceUpdate(
           replicas,
           minReplicas,
           sites,
+          asyncSites,
           erasureCoding,
           erasureCodingAfter,
           compression,

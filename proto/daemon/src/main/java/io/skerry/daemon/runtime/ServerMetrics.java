@@ -2,6 +2,8 @@ package io.skerry.daemon.runtime;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -11,6 +13,10 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 
 /// The Prometheus metrics of one server, including the standard JVM metrics. Thread-safe.
@@ -47,6 +53,23 @@ public final class ServerMetrics implements AutoCloseable {
   /// Registers a value that can rise and fall.
   public void gauge(String name, String help, DoubleSupplier value) {
     Gauge.builder(name, value::getAsDouble).description(help).tags(labels).register(registry);
+  }
+
+  /// Registers a gauge whose series come and go.
+  ///
+  /// @return replaces all series, given the value for each set of labels
+  public Consumer<Map<Map<String, String>, Double>> multiGauge(String name, String help) {
+    MultiGauge gauge = MultiGauge.builder(name).description(help).tags(labels).register(registry);
+    return series -> {
+      List<MultiGauge.Row<?>> rows = new ArrayList<>();
+      series.forEach((tags, value) -> rows.add(MultiGauge.Row.of(tags(tags), value)));
+      gauge.register(rows, /* overwrite= */ true);
+    };
+  }
+
+  private static Tags tags(Map<String, String> values) {
+    return Tags.of(
+        values.entrySet().stream().map(it -> Tag.of(it.getKey(), it.getValue())).toList());
   }
 
   /// Registers a value that only increases.

@@ -26,7 +26,8 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
       "  skerry --as admin namespace create films --owner alice --compression none",
       "  skerry --as admin namespace create lake --owner alice --dedicated-group",
-      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
+      "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1",
+      "  skerry --as admin namespace create builds --sites berlin=3,paris=1 --async-sites paris"
     })
 public final class NamespaceCreate extends Subcommand {
   @Option(
@@ -66,6 +67,12 @@ public final class NamespaceCreate extends Subcommand {
   private Optional<String> sites = Optional.empty();
 
   @Option(
+      names = "--async-sites",
+      paramLabel = "SITE,...",
+      description = "Those of --sites that writes do not wait for (default: none).")
+  private Optional<String> asyncSites = Optional.empty();
+
+  @Option(
       names = "--inline-threshold",
       paramLabel = "SIZE",
       description =
@@ -103,6 +110,7 @@ public final class NamespaceCreate extends Subcommand {
             .withMode(Integer.parseInt(mode, 8))
             .withReplicas(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
             .withSites(settings.sites().orElse(SiteReplicas.ANYWHERE))
+            .withAsyncSites(settings.asyncSites().orElse(List.of()))
             .withDedicatedGroup(dedicatedGroup);
     NamespaceSpec sized = settings.inlineThreshold().map(base::withInline).orElse(base);
     NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
@@ -131,6 +139,7 @@ public final class NamespaceCreate extends Subcommand {
     replicas.ifPresent(text -> NamespaceSetting.REPLICAS.parse(settings, text));
     minReplicas.ifPresent(text -> NamespaceSetting.MIN_REPLICAS.parse(settings, text));
     sites.ifPresent(text -> NamespaceSetting.SITES.parse(settings, text));
+    asyncSites.ifPresent(text -> NamespaceSetting.ASYNC_SITES.parse(settings, text));
     inlineThreshold.ifPresent(text -> NamespaceSetting.INLINE_THRESHOLD.parse(settings, text));
     compression.ifPresent(text -> NamespaceSetting.COMPRESSION.parse(settings, text));
     return settings.build();

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +52,24 @@ public final class NamespaceList extends AdminCommand {
     table.print(terminal());
   }
 
+  private static Map<String, Object> asyncSiteJson(AsyncSiteStatus site) {
+    return Json.object(
+        "site",
+        site.site(),
+        "backlogBytes",
+        site.backlogBytes(),
+        "backlogSeconds",
+        site.backlogSeconds(),
+        "lowerBound",
+        site.lowerBound(),
+        "recoveryPoint",
+        site.recoveryPoint().map(AsyncSiteStatus.RecoveryPoint::snapshot),
+        "recoveryPointTime",
+        site.recoveryPoint().map(it -> it.time().toString()),
+        "warnings",
+        site.warnings());
+  }
+
   static String octal(NamespaceStatus namespace) {
     return String.format(Locale.ROOT, "%03o", namespace.mode());
   }
@@ -85,6 +104,8 @@ public final class NamespaceList extends AdminCommand {
         roles,
         "mirrors",
         namespace.mirrorRoles(),
+        "asyncSites",
+        namespace.asyncSiteStatus().stream().map(NamespaceList::asyncSiteJson).toList(),
         "historyBytes",
         namespace.historyBytes(),
         "historyRows",

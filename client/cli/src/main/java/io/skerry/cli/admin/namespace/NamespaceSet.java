@@ -152,6 +152,11 @@ public final class NamespaceSet extends Subcommand {
             .map(it -> it.key() + '=' + it.format(after))
             .collect(Collectors.joining(" "));
     printLine("/" + after.name() + ": " + values);
+    if (requested.contains(NamespaceSetting.ASYNC_SITES)) {
+      after.asyncSiteStatus().stream()
+          .flatMap(site -> site.warnings().stream())
+          .forEach(warning -> printLine("warning: " + warning));
+    }
     if (!before.sites().equals(after.sites())) {
       printLine("data moves in the background; see: skerry health");
       printLine("take a new backup: existing backups refer to the old sites");

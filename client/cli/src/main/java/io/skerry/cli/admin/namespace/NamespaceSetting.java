@@ -41,6 +41,13 @@ public enum NamespaceSetting {
           update.sites(
               text.equals("anywhere") ? SiteReplicas.ANYWHERE : SiteReplicasFormat.parse(text)),
       it -> it.sites().toString()),
+  ASYNC_SITES(
+      "async-sites",
+      "SITE,...|none",
+      "Sites that writes neither send to nor wait for; their replicas follow in the background."
+          + " The other sites must supply min-replicas. Requires sites; excludes erasure-coding.",
+      (update, text) -> update.asyncSites(text.equals("none") ? List.of() : names("site", text)),
+      it -> it.asyncSites().isEmpty() ? "none" : String.join(",", it.asyncSites())),
   ERASURE_CODING(
       "erasure-coding",
       "rs-K-M|none",
@@ -158,7 +165,7 @@ public enum NamespaceSetting {
       "The 3 to 9 voters of the metadata group; affects all its namespaces. Without a majority of"
           + " them the group is unavailable, which also blocks node drains and backups. If a"
           + " majority is lost, all metadata must be restored from a backup.",
-      (update, text) -> update.voters(text.equals("default") ? List.of() : servers(text)),
+      (update, text) -> update.voters(text.equals("default") ? List.of() : names("server", text)),
       it -> it.voters().isEmpty() ? "default" : String.join(",", it.voters()));
 
   private final String key;
@@ -256,10 +263,10 @@ public enum NamespaceSetting {
         .orElseThrow(() -> invalid("algorithm", text));
   }
 
-  private static List<String> servers(String text) {
+  private static List<String> names(String kind, String text) {
     List<String> names = List.of(text.split(",", -1));
     if (names.contains("")) {
-      throw invalid("server list", text);
+      throw invalid(kind + " list", text);
     }
     return names;
   }

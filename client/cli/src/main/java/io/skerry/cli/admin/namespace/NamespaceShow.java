@@ -5,6 +5,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -69,10 +70,16 @@ public final class NamespaceShow extends AdminCommand {
             : "survives:       the loss of "
                 + toleratedFailures
                 + (toleratedFailures == 1 ? " node" : " nodes"));
+    found.asyncSiteStatus().forEach(this::printAsyncSite);
     printLine("settings:");
     for (NamespaceSetting setting : NamespaceSetting.values()) {
       printLine("  " + setting.line(found));
     }
+  }
+
+  private void printAsyncSite(AsyncSiteStatus site) {
+    printLine("async site:     " + site.site() + ", " + site.summary());
+    site.warnings().forEach(warning -> printLine("warning:        " + warning));
   }
 
   /// Looks up a namespace by name, with or without a leading slash.

@@ -138,6 +138,7 @@ public final class AdminCalls implements ClusterAdmin {
             .setMode(spec.mode())
             .setReplicas(spec.replicas())
             .addAllSites(spec.sites().replicaSites())
+            .addAllAsyncSites(spec.asyncSites())
             .setMinReplicas(spec.minReplicas())
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());
@@ -177,6 +178,7 @@ public final class AdminCalls implements ClusterAdmin {
     update
         .sites()
         .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.replicaSites())));
+    update.asyncSites().ifPresent(it -> patch.setAsyncSites(NameList.newBuilder().addAllNames(it)));
     update.erasureCoding().map(ErasureScheme::toString).ifPresent(patch::setErasureCoding);
     if (update.disableErasureCoding()) {
       patch.setErasureCoding("");

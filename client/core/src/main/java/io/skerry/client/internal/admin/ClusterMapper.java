@@ -12,6 +12,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.rpc.AccessTokenInfo;
+import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
@@ -21,6 +22,7 @@ import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
+import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
@@ -128,6 +130,8 @@ final class ClusterMapper {
         namespace.getErasureCodedBytes(),
         namespace.getPendingTranscodeBytes(),
         new SiteReplicas(namespace.getSitesList()),
+        List.copyOf(namespace.getAsyncSitesList()),
+        namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
         roles(namespace),
         new HistoryPolicy(
             namespace.getSnapshotsHourly(),
@@ -139,6 +143,19 @@ final class ClusterMapper {
         namespace.getHistoryRows(),
         new VersionPolicy(namespace.getVersions(), namespace.getVersionsMaxAgeSeconds()),
         Collections.unmodifiableMap(new TreeMap<>(namespace.getMirrorRolesMap())));
+  }
+
+  private static AsyncSiteStatus asyncSite(AsyncSiteInfo site) {
+    Instant time = Instant.ofEpochMilli(site.getRecoveryPointMillis());
+    return new AsyncSiteStatus(
+        site.getSite(),
+        site.getBacklogBytes(),
+        site.getBacklogSeconds(),
+        site.getLowerBound(),
+        site.getRecoveryPoint().isEmpty()
+            ? Optional.empty()
+            : Optional.of(new AsyncSiteStatus.RecoveryPoint(site.getRecoveryPoint(), time)),
+        site.getWarningsList());
   }
 
   private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {

@@ -135,6 +135,9 @@ public final class ReadAttempt
     synchronized (lock) {
       if (!isDone()) {
         boolean faulty = ErrorTrailer.detail(cause).map(Failures::isNodeFault).orElse(true);
+        if (!faulty) { // otherwise a distant node that lacks new chunks would always be tried first
+          nodes.recordFirstByte(member, System.nanoTime() - startedAt);
+        }
         recordFailure(ErrorTrailer.reason(cause), faulty);
       }
     }

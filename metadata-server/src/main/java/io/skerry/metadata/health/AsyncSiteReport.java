@@ -1,0 +1,122 @@
+package io.skerry.metadata.health;
+
+import io.skerry.metadata.group.LocalGroups;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.maintenance.repair.SiteBacklog;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.SiteSnapshot;
+import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.history.RestorePoints;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.AsyncSiteStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/// Reports on asynchronous sites from this server's metadata replicas. Thread-safe.
+public final class AsyncSiteReport {
+  /// An older backlog causes a warning.
+  static final long MAX_BACKLOG_SECONDS = 300;
+
+  private static final int MAX_CHUNKS = 200_000;
+
+  /// A result that took longer than this is reused for [#REUSE_FACTOR] times as long as it took.
+  private static final long SLOW_NANOS = Duration.ofMillis(200).toNanos();
+
+  private static final int REUSE_FACTOR = 10;
+
+  private final LocalGroups groups;
+  private final LongSupplier nowMillis;
+  private Map<String, List<AsyncSiteStatus>> last = Map.of();
+  private long lastMapVersion;
+  private long reuseUntilNanos = System.nanoTime();
+
+  public AsyncSiteReport(LocalGroups groups, LongSupplier nowMillis) {
+    this.groups = groups;
+    this.nowMillis = nowMillis;
+  }
+
+  /// Returns the asynchronous sites by namespace name.
+  public synchronized Map<String, List<AsyncSiteStatus>> byNamespace(RootGroupSnapshot root) {
+    long startNanos = System.nanoTime();
+    if (startNanos - reuseUntilNanos < 0 && root.mapVersion() == lastMapVersion) {
+      return last;
+    }
+    Map<String, List<AsyncSiteStatus>> all = new TreeMap<>();
+    for (Namespace namespace : root.namespaces()) {
+      if (!namespace.policy().asyncSites().isEmpty()) {
+        groups
+            .group(namespace.group())
+            .map(
+                replica ->
+                    replica.readApplied(view -> of(view, root, namespace, nowMillis.getAsLong())))
+            .ifPresent(sites -> all.put(namespace.name(), sites));
+      }
+    }
+    long elapsed = System.nanoTime() - startNanos;
+    reuseUntilNanos = startNanos + (elapsed > SLOW_NANOS ? REUSE_FACTOR * elapsed : 0);
+    lastMapVersion = root.mapVersion();
+    last = Collections.unmodifiableMap(all);
+    return last;
+  }
+
+  /// Returns the asynchronous sites of one namespace, given the state of its metadata group.
+  public static List<AsyncSiteStatus> of(
+      StateReader state, RootGroupSnapshot root, Namespace namespace, long nowMillis) {
+    List<Snapshot> snapshots = RestorePoints.snapshots(state, namespace.id());
+    List<AsyncSiteStatus> sites = new ArrayList<>();
+    for (String site : namespace.policy().asyncSites()) {
+      SiteBacklog.Size size = new SiteBacklog(state, namespace, site).measure(MAX_CHUNKS);
+      long seconds = Math.max(0, nowMillis - size.oldestMillis()) / 1_000;
+      List<String> warnings = new ArrayList<>();
+      if (seconds > MAX_BACKLOG_SECONDS) {
+        warnings.add(
+            "site %s is %d s behind; check its storage nodes and the bandwidth of its link"
+                .formatted(site, seconds));
+      }
+      commitWarning(root, namespace, site).ifPresent(warnings::add);
+      Optional<AsyncSiteStatus.RecoveryPoint> point =
+          SiteSnapshot.RECOVERY_POINT.select(snapshots, site).stream()
+              .findFirst()
+              .map(
+                  it ->
+                      new AsyncSiteStatus.RecoveryPoint(
+                          it.name().value(), Instant.EPOCH.plusNanos(it.createdNanos())));
+      sites.add(
+          new AsyncSiteStatus(site, size.bytes(), seconds, size.lowerBound(), point, warnings));
+    }
+    return sites;
+  }
+
+  private static Optional<String> commitWarning(
+      RootGroupSnapshot root, Namespace namespace, String site) {
+    List<String> voterSites =
+        root.peersIncludingRemoved().stream()
+            .filter(root.metadataGroup(namespace.group())::isVoter)
+            .map(peer -> peer.location().site())
+            .toList();
+    if (!voterSites.contains(site)) {
+      return Optional.empty();
+    }
+    long others =
+        voterSites.stream().filter(it -> !namespace.policy().asyncSites().contains(it)).count();
+    if (2 * others <= voterSites.size()) {
+      return Optional.of(
+          ("commits still wait for site %s, because the synchronous sites have only %d of %d"
+                  + " metadata voters; see: skerry node learner --help")
+              .formatted(site, others, voterSites.size()));
+    }
+    return namespace.leaderSite().isEmpty() || namespace.leaderSite().equals(site)
+        ? Optional.of(
+            ("commits wait for site %s whenever its metadata voter is the leader; set leader-site"
+                    + " to a synchronous site")
+                .formatted(site))
+        : Optional.empty();
+  }
+}
