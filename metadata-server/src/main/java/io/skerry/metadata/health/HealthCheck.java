@@ -121,12 +121,7 @@ public final class HealthCheck {
     CompactionReport compaction = CompactionReport.of(groups.data());
     compaction.problem(snapshot).ifPresent(problems::add);
     problems.addAll(new ErasureCodingReport(snapshot).problems());
-    BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
-    Optional<String> retention = BackupReport.describeRetention(snapshot, groups.data());
-    retention
-        .filter(it -> storage.stream().anyMatch(this::isLowOnSpace))
-        .map(BackupReport::lowSpaceProblem)
-        .ifPresent(problems::add);
+    Optional<String> retention = addBackupProblems(snapshot, storage, problems);
     PauseReport pauses = PauseReport.of(rootCache);
     problems.addAll(pauses.problems());
     MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
@@ -155,6 +150,18 @@ public final class HealthCheck {
         warnings(snapshot),
         syncJobs,
         mirrors);
+  }
+
+  /// Returns a description of the data that backups retain, if any.
+  private Optional<String> addBackupProblems(
+      RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
+    BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
+    Optional<String> retention = BackupReport.describeRetention(snapshot, groups.data());
+    retention
+        .filter(it -> storage.stream().anyMatch(this::isLowOnSpace))
+        .map(BackupReport::lowSpaceProblem)
+        .ifPresent(problems::add);
+    return retention;
   }
 
   private Stream<String> backgroundActivities(

@@ -74,7 +74,7 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
             .map(
                 it -> ", recovery point " + Instant.ofEpochSecond(it.sourceNanos() / 1_000_000_000))
             .orElse(link.role() == MirrorConfig.Role.PEER ? "" : ", no recovery point yet");
-    return "mirror %s (%s%s): lag %d s, backlog %d file(s) and %d bytes, %d conflict(s), %d divergent%s"
+    return "mirror %s (%s%s): lag %d s, backlog %d files, %d bytes, %d conflicts, %d divergent%s"
         .formatted(
             link.name(),
             link.role().label(),

@@ -94,7 +94,7 @@ final class MirrorRules {
               : receives(config) && (receives(other.config()) || other.role() == Role.PEER);
       if (conflicts && !other.id().equals(id)) {
         throw notPermitted(
-            "The namespace already receives changes through mirror %s, and a replica can have only one source"
+            "The namespace already receives changes from mirror %s; a replica has only one source"
                 .formatted(other.name()));
       }
     }
