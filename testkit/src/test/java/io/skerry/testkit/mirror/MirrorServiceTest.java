@@ -16,7 +16,6 @@ import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.sync.mirror.LinkDirectory;
 import io.skerry.sync.mirror.MirrorOperations;
 import io.skerry.sync.mirror.MirrorPairing;
 import io.skerry.sync.mirror.MirrorPairing.Mode;
@@ -51,11 +50,13 @@ class MirrorServiceTest extends TwoNamespaces {
   private final Map<MirrorService, CompletableFuture<Exit>> services = new ConcurrentHashMap<>();
   private Path root;
   private Mirrors mirrors;
-  private LinkDirectory directory;
+  private Path directory;
+  private String id = "";
 
   @BeforeEach
   void prepare(@TempDir Path temporary) throws IOException {
     root = temporary;
+    directory = root.resolve(first.namespace());
     mirrors = admin.cluster().mirrors();
     write(a + "file", "one");
   }
@@ -173,11 +174,11 @@ class MirrorServiceTest extends TwoNamespaces {
     pair(Mode.PUSH);
     runOnce();
     // The replica has received a round that the source no longer knows.
-    mirrors.acquire(second.namespace(), directory.id());
+    mirrors.acquire(second.namespace(), id);
     write(b + "newer", "two");
     RecoveryPoint old = row(second).recoveryPoint().orElseThrow();
     RecoveryPoint lost = new RecoveryPoint(old.snapshot() + "0", old.sourceTime().plusMillis(1));
-    mirrors.commitRecoveryPoint(second.namespace(), directory.id(), lost, Set.of());
+    mirrors.commitRecoveryPoint(second.namespace(), id, lost, Set.of());
 
     assertRefused("failover --force", this::runOnce);
     assertTrue(report(second).error().contains("rolled back"));
@@ -194,13 +195,13 @@ class MirrorServiceTest extends TwoNamespaces {
     pair(Mode.PUSH);
     runOnce();
     // A faulty round: the snapshots have one name and different content.
-    mirrors.acquire(first.namespace(), directory.id());
-    mirrors.acquire(second.namespace(), directory.id());
+    mirrors.acquire(first.namespace(), id);
+    mirrors.acquire(second.namespace(), id);
     edit(b + "file", "bad");
     files.setTimes(b + "file", Optional.of(Instant.EPOCH), Optional.of(Instant.EPOCH));
-    RecoveryPoint point = mirrors.createSnapshot(first.namespace(), directory.id(), Set.of());
-    mirrors.commitRecoveryPoint(second.namespace(), directory.id(), point, Set.of());
-    Files.writeString(directory.path().resolve("verification"), Instant.EPOCH + "\n0\n0\n0");
+    RecoveryPoint point = mirrors.createSnapshot(first.namespace(), id, Set.of());
+    mirrors.commitRecoveryPoint(second.namespace(), id, point, Set.of());
+    Files.writeString(directory.resolve("verification"), Instant.EPOCH + "\n0\n0\n0");
 
     start();
 
@@ -217,7 +218,7 @@ class MirrorServiceTest extends TwoNamespaces {
   void pauseInterruptsALongCopyAndDeletionLeavesTheReplicaReadOnly() throws Exception {
     Contents.write(files, a + "large", Contents.of(1, 1 << 20));
     pair(Mode.PUSH, new Settings(1, false, Duration.ZERO, 1_000, Map.of()));
-    CompletableFuture<Exit> exit = start();
+    start();
     eventually(() -> report(second).backlogBytes() > 0);
 
     at(second).pause();
@@ -232,8 +233,8 @@ class MirrorServiceTest extends TwoNamespaces {
     eventually(() -> row(second).recoveryPoint().isPresent());
 
     at(first).delete(false);
-    assertEquals(Exit.DELETED, exit.get(30, TimeUnit.SECONDS));
-    assertFalse(Files.exists(directory.path()));
+    assertEquals(Exit.DELETED, awaitExit());
+    assertFalse(Files.exists(directory));
     assertTrue(report(second).error().contains("skerry mirror delete"));
     assertRefused("Read-only", () -> write(b + "new", "two"));
     at(second).delete(false);
@@ -267,7 +268,7 @@ class MirrorServiceTest extends TwoNamespaces {
         Mode.TWO_WAY,
         new Settings(
             1, false, Duration.ZERO, 0, Map.of(MirrorService.CONFLICT_RULES, "file=local")));
-    CompletableFuture<Exit> exit = start();
+    start();
     assertRefused("already running", this::runOnce);
     eventually(() -> report(second).conflicts() == 1);
     assertEquals("alice 644 one", show(b + "file"));
@@ -275,9 +276,9 @@ class MirrorServiceTest extends TwoNamespaces {
     eventually(() -> files.exists(a + "back"));
     assertEquals(0, at(first).verify().divergent());
 
-    mirrors.acquire(first.namespace(), directory.id());
-    mirrors.acquire(second.namespace(), directory.id());
-    assertEquals(Exit.SUPERSEDED, exit.get(30, TimeUnit.SECONDS));
+    mirrors.acquire(first.namespace(), id);
+    mirrors.acquire(second.namespace(), id);
+    assertEquals(Exit.SUPERSEDED, awaitExit());
     stop();
 
     List<String> all = names(a);
@@ -297,19 +298,24 @@ class MirrorServiceTest extends TwoNamespaces {
 
   private void pair(Mode mode, Settings settings) throws IOException {
     String token = mirrors.createToken(second.namespace(), Duration.ofMinutes(5));
-    directory =
+    id =
         MirrorPairing.pair(
                 admin,
                 root,
                 new MirrorPairing.Request(
                     first.namespace(), token, Optional.empty(), mode, Optional.of(settings), false))
-            .directory();
+            .link()
+            .id();
   }
 
-  private CompletableFuture<Exit> start() throws IOException {
-    MirrorService service = MirrorService.open(directory.path(), MirrorServiceTest::log);
-    return services.computeIfAbsent(
-        service, it -> CompletableFuture.supplyAsync(it::run, task -> new Thread(task).start()));
+  private Exit awaitExit() throws Exception {
+    return services.values().iterator().next().get(30, TimeUnit.SECONDS);
+  }
+
+  private void start() throws IOException {
+    MirrorService service = MirrorService.open(directory, MirrorServiceTest::log);
+    services.put(
+        service, CompletableFuture.supplyAsync(service::run, task -> new Thread(task).start()));
   }
 
   private void stop() throws Exception {
@@ -322,7 +328,7 @@ class MirrorServiceTest extends TwoNamespaces {
   }
 
   private void runOnce() throws IOException {
-    try (MirrorService service = MirrorService.open(directory.path(), MirrorServiceTest::log)) {
+    try (MirrorService service = MirrorService.open(directory, MirrorServiceTest::log)) {
       service.runOnce();
     }
   }
@@ -332,12 +338,11 @@ class MirrorServiceTest extends TwoNamespaces {
   }
 
   private MirrorOperations at(MirrorSide side) throws IOException {
-    return new MirrorOperations(
-        admin, row(side), Optional.of(directory.path()), MirrorServiceTest::log);
+    return new MirrorOperations(admin, row(side), Optional.of(directory), MirrorServiceTest::log);
   }
 
   private MirrorLink row(MirrorSide side) throws IOException {
-    return mirrors.get(side.namespace(), directory.id());
+    return mirrors.get(side.namespace(), id);
   }
 
   private MirrorReport report(MirrorSide side) throws IOException {
@@ -369,7 +374,7 @@ class MirrorServiceTest extends TwoNamespaces {
   }
 
   private static void assertRefused(String text, Executable call) {
-    String message = assertThrows(IOException.class, call).getMessage();
+    String message = String.valueOf(assertThrows(IOException.class, call).getMessage());
     assertTrue(message.contains(text), message);
   }
 

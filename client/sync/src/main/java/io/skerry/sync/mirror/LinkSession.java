@@ -414,7 +414,8 @@ final class LinkSession implements Closeable {
       side.delete();
     } else {
       String message =
-          "the other side of the link was deleted; to end this side%s, run skerry mirror delete %s at the cluster of /%s"
+          ("the other side of the link was deleted; to end this side%s, run"
+                  + " skerry mirror delete %s at the cluster of /%s")
               .formatted(
                   row.role() == Role.PRIMARY ? "" : " and make it writable",
                   row.name(),

@@ -165,7 +165,8 @@ public final class MirrorOperations {
       return row.role() == Role.PROMOTING ? row : MirrorPlanner.failoverStep(row);
     } else if (row.role() == Role.FROZEN && !force) {
       throw new IOException(
-          "/%s is frozen, and the other side may have newer data; to make it writable anyway, use --force"
+          ("/%s is frozen, and the other side may have newer data; to make it"
+                  + " writable anyway, use --force")
               .formatted(row.namespace()));
     }
     return row;
@@ -223,7 +224,8 @@ public final class MirrorOperations {
               .formatted(row.namespace(), LinkRows.peerOf(row)));
     } else if (!MirrorPlanner.isFrozen(row, FreezeReason.SWITCHOVER)) {
       throw new IOException(
-          "%s may have newer data; see skerry mirror status, or use --force to continue from the files in /%s"
+          ("%s may have newer data; see skerry mirror status, or use --force to"
+                  + " continue from the files in /%s")
               .formatted(LinkRows.peerOf(row), row.namespace()));
     }
   }
@@ -231,7 +233,8 @@ public final class MirrorOperations {
   private static void requireRecoveryPoint(MirrorLink row) throws IOException {
     if (row.recoveryPoint().isEmpty()) {
       throw new IOException(
-          "mirror %s has no recovery point, because its initial copy is incomplete; to use the files copied so far, add --force"
+          ("mirror %s has no recovery point, because its initial copy is"
+                  + " incomplete; to use the files copied so far, add --force")
               .formatted(row.name()));
     }
   }
@@ -336,7 +339,8 @@ public final class MirrorOperations {
                 .filter(age -> age.compareTo(SERVICE_TIMEOUT) < 0)
                 .isEmpty()) {
           throw new IOException(
-              "no service of mirror %1$s reaches this cluster; start skerry mirror run %1$s and repeat the command"
+              ("no service of mirror %1$s reaches this cluster; start skerry mirror"
+                      + " run %1$s and repeat the command")
                   .formatted(link.name()));
         }
         if (quiet.exceeds(LinkProgress.LOG_INTERVAL)) {

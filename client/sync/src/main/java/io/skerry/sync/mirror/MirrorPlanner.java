@@ -87,7 +87,8 @@ final class MirrorPlanner {
     Optional<Side> promoting = rows.find(Role.PROMOTING);
     if (promoting.isPresent()) {
       return blocked(
-          "a failover to %s is in progress; if it was interrupted, repeat skerry mirror failover %s there"
+          ("a failover to %s is in progress; if it was interrupted, repeat"
+                  + " skerry mirror failover %s there")
               .formatted(rows.name(promoting.get()), name));
     }
     return rows.find(row -> !row.settings().equals(rows.settings()))
@@ -141,7 +142,8 @@ final class MirrorPlanner {
       return splitBrain();
     } else if (!isRequested(Request.Kind.FAILBACK) || isProtected(primary) || isProtected(old)) {
       return blocked(
-          "%s is frozen and may have changes that the primary lacks; run skerry mirror failback %s as an administrator of %s"
+          ("%s is frozen and may have changes that the primary lacks; run skerry"
+                  + " mirror failback %s as an administrator of %s")
               .formatted(rows.name(old), name, rows.name(rows.on(old).promoted() ? old : primary)));
     } else if (rows.settings().paused()) {
       return blocked(pausedMessage(name));
