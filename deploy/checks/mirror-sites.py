@@ -68,7 +68,7 @@ class Site:
     def __init__(self, name, port, *prefix):
         self.name = name
         self.command = *prefix, "env", f"SKERRY_DIR={work / name}", f"XDG_STATE_HOME={work}/state-{name}", launcher
-        self.server = Process(f"server-{name}", *self.command, "server", "standalone", "--port", port).start("ready")
+        self.server = Process(f"server-{name}", *self.command, "server", "standalone", "--port", port).start("is ready")
 
     def skerry(self, *arguments):
         result = subprocess.run([*self.command, *arguments], capture_output=True, text=True, timeout=TIMEOUT)
@@ -251,7 +251,7 @@ def inject_faults():
                 time.sleep(rng.uniform(2, 6))
         else:
             victim.kill()
-            victim.start("" if victim is service else "ready")
+            victim.start("" if victim is service else "is ready")
         done.append(victim.name)
         time.sleep(rng.uniform(2, 5))
     print("faults: " + ", ".join(done))
@@ -340,7 +340,7 @@ def fail_over(writer, at_b):
 def fail_back(writer, at_a, last):
     stranded = set(last.values()) - set(writer.files.values())
     with writer.running():
-        a.server.start("ready")
+        a.server.start("is ready")
         service.start()
         wait_for("the old primary to freeze", lambda: a.mirror("status", "one")[0]["role"] == "frozen", 1)
         require(not is_writable(at_a), "the old primary is still writable")

@@ -70,7 +70,7 @@ class Skerry(Mirror):
     def start_servers(cls, stack):
         for site, port in ("a", "9400"), ("b", "9500"):
             stack.enter_context(spawn(f"skerry-{site}", *cls.command(site), "server", "standalone", "--port", port))
-            wait_for("the server", lambda: "ready" in log_of(f"skerry-{site}").read_text())
+            wait_for("the server", lambda: "is ready" in log_of(f"skerry-{site}").read_text())
 
     def load(self, tree):
         run(*self.command("a"), "namespace", "create", self.directory)

@@ -278,6 +278,6 @@ with isolated(options, ["ss", *(SKERRY if name == "skerry" else name for name in
     os.environ["UNISON"] = str(scratch / "unison")
     if "skerry" in options.systems:
         stack.enter_context(spawn("server", SKERRY, "server", "standalone", "--demo"))
-        wait_for("the server", lambda: "ready" in log_of("server").read_text())
+        wait_for("the server", lambda: "is ready" in log_of("server").read_text())
     for section_name in dict.fromkeys(options.sections):
         SECTIONS[section_name]()
