@@ -368,7 +368,6 @@ def one_way():
     fail_back(writer, at_a, fail_over(writer, at_b))
     await_recovery_point(at_a)
     require(not is_writable(at_b), "both sides are writable")
-    require_equal(contents(work / "real"), contents(at_b / "real"), "the initial files")
     finish("one", at_a, at_b)
 
 
@@ -378,6 +377,8 @@ def await_convergence(at_a, at_b):
         with contextlib.suppress(OSError):  # the service is changing the trees
             if read_tree(at_a) == read_tree(at_b):
                 return
+        if "mass deletion" in (a.mirror("status", "two")[0]["error"] or ""):  # with few --files
+            print("confirming deletions: " + a.mirror("confirm", "two")["message"])
         time.sleep(2)
     require_equal(read_tree(at_a), read_tree(at_b), "no convergence")
 
@@ -398,6 +399,7 @@ def two_way():
     (at_a / "shared/directory").mkdir(parents=True)
     for name in "edited", "deleted", "directory/file":
         save(at_a / "shared" / name, name.encode())
+    b.skerry("put", "-r", work / "real", "/two/real")
     writers = Writer("from-a", at_a), Writer("from-b", at_b)
     await_convergence(*roots)
     with writers[0].running(), writers[1].running():
@@ -417,6 +419,7 @@ def two_way():
 def finish(name, at_a, at_b):
     tree = read_tree(at_a)
     require_equal(tree, read_tree(at_b), "the two sites")
+    require_equal(contents(work / "real"), contents(at_b / "real"), "the initial files")
     b.mirror("verify", name)
     service.kill(signal.SIGTERM)
     require("\n\tat " not in service.log.read_text(), f"{service.log} contains a stack trace")
