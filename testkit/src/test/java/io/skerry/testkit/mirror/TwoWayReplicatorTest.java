@@ -26,7 +26,6 @@ import io.skerry.sync.mirror.replication.TreeComparison;
 import io.skerry.sync.mirror.replication.TwoWayReplicator;
 import io.skerry.sync.plan.ConflictPolicy;
 import io.skerry.sync.plan.Problem;
-import io.skerry.sync.plan.Side;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -219,7 +218,7 @@ class TwoWayReplicatorTest extends TwoNamespaces {
     }
     converge();
     files.deleteTree(a + "d");
-    assertEquals(4, link.backlog(Side.REMOTE).files());
+
     assertFalse(link.sync(SyncPair.Scan.CHANGES).isComplete());
     assertTrue(link.restoreDeletions().isComplete());
     assertEquals("alice 600 x", show(a + "d/0"));

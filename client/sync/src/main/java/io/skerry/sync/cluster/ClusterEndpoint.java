@@ -12,7 +12,6 @@ import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
-import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
@@ -95,7 +94,7 @@ public final class ClusterEndpoint implements Endpoint {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  /// Returns an endpoint whose attributes include all mode bits and a [PosixMetadata]. Content and
+  /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
   /// attributes change in one atomic step. A change fails for its path if it names an unknown user
   /// or group, or an ID that has a name here.
   ///

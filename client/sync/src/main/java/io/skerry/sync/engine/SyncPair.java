@@ -120,30 +120,25 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Counts the unsent local changes, without contacting the remote side.
   @Override
-  public Backlog localBacklog() throws IOException {
-    return backlog(Side.LOCAL);
-  }
-
-  /// Counts the unsent changes of one side, without contacting the other.
-  public synchronized Backlog backlog(Side side) throws IOException {
-    pair.on(side).identity();
-    collectHints(side);
-    Set<String> scope = new HashSet<>(whole.contains(side) ? Set.of("") : dirty);
+  public synchronized Backlog localBacklog() throws IOException {
+    pair.local().identity();
+    collectHints(Side.LOCAL);
+    Set<String> scope = new HashSet<>(whole.contains(Side.LOCAL) ? Set.of("") : dirty);
     scope.addAll(state.problems().keySet());
     Scanner scanner =
         new Scanner(
             pair,
-            side,
-            Selection.read(pair, side),
+            Side.LOCAL,
+            Selection.read(pair, Side.LOCAL),
             new PassTracker(pair, SyncListener.NONE),
             scope);
     List<Entry> changed =
         scanner.scan().values().stream()
-            .map(item -> item.on(side))
+            .map(item -> item.on(Side.LOCAL))
             .filter(
                 entry ->
                     (entry.isPresent() || entry.isAbsent())
-                        && pair.options().direction().modifies(side.other()))
+                        && pair.options().direction().modifies(Side.REMOTE))
             .toList();
     return new Backlog(changed.size(), changed.stream().mapToLong(Entry::size).sum());
   }

@@ -44,11 +44,14 @@ public record Item(String path, Entries base, Entries current) {
 
   /// Returns whether a directory needs a round for each side before its permissions agree.
   boolean hasContestedAccess() {
-    Attributes merged = new Step(Step.Kind.ATTRIBUTES, Side.LOCAL, this).attributes();
+    Attributes local = current.local().attributes();
+    Attributes remote = current.remote().attributes();
+    boolean onlyLocalChanged =
+        remote.equals(base.remote().attributes()) && !local.equals(base.local().attributes());
     return current.local().isDirectory()
         && current.remote().isDirectory()
-        && !current.local().attributes().equals(merged)
-        && merged.differsInAccess(current.remote().attributes());
+        && !onlyLocalChanged
+        && new Step(Step.Kind.ATTRIBUTES, Side.LOCAL, this).attributes().differsInAccess(remote);
   }
 
   /// Returns a problem at this path.

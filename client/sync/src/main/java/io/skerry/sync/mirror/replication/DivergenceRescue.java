@@ -50,7 +50,8 @@ public final class DivergenceRescue {
   private final TaskGroup tasks = new TaskGroup();
   private final Map<String, String> copies = new ConcurrentHashMap<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
-  private final List<SnapshotDiff.Change> unapplied = new ArrayList<>();
+  private final List<SnapshotDiff.Change> unapplied =
+      Collections.synchronizedList(new ArrayList<>());
 
   /// The destination of each old directory. Guarded by this.
   private final Map<String, String> directories = new HashMap<>(Map.of("", ""));
@@ -109,12 +110,25 @@ public final class DivergenceRescue {
           && (change.kind() == SnapshotDiff.Kind.CREATED || change.dataChanged())) {
         tasks.fork(() -> save(old.relative(change.path())));
       } else {
-        unapplied.add(change);
+        tasks.fork(() -> list(change, old.at(common)));
       }
     }
     if (diff.isIncomplete()) {
       throw new IOException(old.namespace() + ": not permitted to list all changes");
     }
+  }
+
+  /// Omits a directory of which only the times changed, as they do with each new entry.
+  private void list(SnapshotDiff.Change change, TreeView before) throws SkerryException {
+    String path = old.relative(change.path());
+    if (change.type() == FileType.DIRECTORY && change.kind() == SnapshotDiff.Kind.MODIFIED) {
+      Optional<FileStatus> earlier = before.find(path);
+      if (earlier.isPresent()
+          && before.attributes(earlier.get()).equals(old.attributes(old.stat(path)))) {
+        return;
+      }
+    }
+    unapplied.add(change);
   }
 
   private static boolean hasData(FileType type) {
@@ -142,7 +156,8 @@ public final class DivergenceRescue {
         change ->
             change.kind() == SnapshotDiff.Kind.CREATED
                 && directories.containsKey(old.relative(change.path())));
-    unapplied.sort(Comparator.comparing(SnapshotDiff.Change::path));
+    unapplied.sort(
+        Comparator.comparing(SnapshotDiff.Change::path).thenComparing(SnapshotDiff.Change::kind));
     return new Result(new TreeMap<>(copies), unapplied);
   }
 

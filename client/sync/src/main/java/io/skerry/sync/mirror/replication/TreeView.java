@@ -18,15 +18,16 @@ import java.util.Optional;
 /// symbolic links. Thread-safe.
 record TreeView(FileSystem files, String namespace, String root) {
   static TreeView live(MirrorSide side) {
-    return of(side, Optional.empty());
+    String namespace = "/" + side.namespace();
+    return new TreeView(side.client().files(), namespace, namespace);
   }
 
   static TreeView of(MirrorSide side, Optional<String> snapshot) {
-    String namespace = "/" + side.namespace();
-    return new TreeView(
-        side.client().files(),
-        namespace,
-        namespace + snapshot.map(name -> "/.snapshots/" + name).orElse(""));
+    return snapshot.isPresent() ? live(side).at(snapshot.get()) : live(side);
+  }
+
+  TreeView at(String snapshot) {
+    return new TreeView(files, namespace, namespace + "/.snapshots/" + snapshot);
   }
 
   String confined(String path) throws SkerryException {

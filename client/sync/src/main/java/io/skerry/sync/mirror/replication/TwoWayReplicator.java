@@ -8,7 +8,6 @@ import io.skerry.sync.engine.SyncOptions;
 import io.skerry.sync.engine.SyncPair;
 import io.skerry.sync.engine.SyncReport;
 import io.skerry.sync.plan.Direction;
-import io.skerry.sync.plan.Side;
 import io.skerry.sync.state.RecordCipher;
 import io.skerry.sync.state.SyncState;
 import java.io.Closeable;
@@ -113,11 +112,6 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
   @Override
   public SyncPair.Backlog localBacklog() throws IOException {
     return pair.localBacklog();
-  }
-
-  /// Counts the unsent changes of one namespace, without contacting the other.
-  public SyncPair.Backlog backlog(Side side) throws IOException {
-    return pair.backlog(side);
   }
 
   /// Returns the unresolved conflicts as of the last pass, without contacting a cluster.
