@@ -245,6 +245,10 @@ public final class SyncPair implements SyncLoop.Target {
           () -> {
             state.clear();
             state.setProperty(GROUP, ROOTS, roots);
+            // Without them, a rollback after an unfinished first pass would go unnoticed.
+            for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
+              state.setProperty(GROUP, cursor.getKey().name(), cursor.getValue());
+            }
           });
       rolledBack = false;
     }

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.io.IOException;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -76,5 +77,22 @@ class ClusterPairTest {
     branch.write("log", content + "more");
     assertEquals(0, link.sync().conflicts());
     assertEquals(content + "more", hub.read("log"));
+  }
+
+  @Test
+  void aRollbackAfterAnUnfinishedFirstPassDeletesNothing() throws IOException {
+    branch.write("f", "x");
+    link.remote.interceptor =
+        (call, path) -> {
+          if (call.equals("changes") && hub.entry("f").isFile()) {
+            throw new SimulatedClient.Crash();
+          }
+        };
+    assertThrows(SimulatedClient.Crash.class, link::sync);
+    link.remote.interceptor = (call, path) -> {};
+    link.restart(link.options);
+    hub.rollBack(Map.of());
+    link.sync();
+    assertEquals(Map.of("f", "x"), hub.contents());
   }
 }

@@ -246,7 +246,10 @@ final class Simulation implements AutoCloseable {
     for (MemoryTree tree : trees.values()) {
       tree.allowAccess();
       tree.ignoresCase = false;
-      tree.delete(".skerryignore");
+      // The rules in conflict copies of the ignore file apply too.
+      tree.subtree("").keySet().stream()
+          .filter(path -> path.startsWith(".skerryignore"))
+          .forEach(tree::delete);
       tree.flush();
     }
     for (SimulatedClient client : clients) {
