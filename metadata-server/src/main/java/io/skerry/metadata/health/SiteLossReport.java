@@ -69,8 +69,8 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
                     + site
                     + " would stop writes to "
                     + what
-                    + ": fewer than min-replicas replicas are at other sites; change sites or"
-                    + " min-replicas with skerry namespace set");
+                    + ": fewer than min-replicas replicas are at other synchronous sites; change"
+                    + " sites or min-replicas with skerry namespace set");
   }
 
   /// Writes continue as long as one placement group can reach the write quorum.
@@ -82,7 +82,13 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
     return !groups.isEmpty()
         && groups.stream()
             .map(it -> rows.sitesOf(it.writers()))
-            .allMatch(it -> it.replicaSites().size() - it.replicasAt(site) < policy.minReplicas());
+            .map(
+                it ->
+                    it.replicaSites().stream()
+                        .filter(
+                            other -> !other.equals(site) && !policy.asyncSites().contains(other))
+                        .count())
+            .allMatch(remaining -> remaining < policy.minReplicas());
   }
 
   private Optional<String> namespaces(Predicate<Namespace> filter) {

@@ -1,6 +1,7 @@
 package io.skerry.metadata.health;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -46,6 +47,13 @@ class SiteLossReportTest {
   void warnsIfEveryPlacementGroupNeedsTheSite() {
     state.put(new PlacementGroup(2, 2, List.of(1, 3, 4)));
     assertEquals(List.of("losing site b would stop writes to /demo"), warnings(SPREAD, SPREAD));
+  }
+
+  @Test
+  void asynchronousReplicasDoNotCount() {
+    state.put(new PlacementGroup(2, 2, List.of(1, 3, 4)));
+    state.put(new RootGroupSnapshot(1, state).namespaces().getFirst().withAsyncSites(List.of("b")));
+    assertTrue(warnings(SPREAD, SPREAD).contains("losing site a would stop writes to /demo"));
   }
 
   @Test

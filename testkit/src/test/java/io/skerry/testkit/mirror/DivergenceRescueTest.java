@@ -40,7 +40,7 @@ class DivergenceRescueTest extends TwoNamespaces {
     files.snapshots().create(first.namespace(), "last");
 
     DivergenceRescue.Result result = rescue("common");
-    assertEquals(Set.of("edited", "both2", "link", "sparse"), result.copies().keySet());
+    assertEquals(Set.of("edited", "both2", "renamed2", "link", "sparse"), result.copies().keySet());
     assertEquals(
         List.of("both2", "chmod", "deleted", "renamed2"),
         result.unapplied().stream().map(it -> TreePath.name(it.path())).toList());
@@ -51,6 +51,17 @@ class DivergenceRescueTest extends TwoNamespaces {
     assertEquals(result, rescue("common"));
     put(copy, "new", "bob", 0666);
     assertEquals("alice 640 new", show(b + rescue("common").copies().get("edited")));
+  }
+
+  @Test
+  void savesAnAtomicReplacementThatSpansTheRecoveryPoint() throws IOException {
+    put(a + "report", "old", "alice", 0640);
+    put(b + "report", "old", "alice", 0640);
+    put(a + "report.tmp", "new", "alice", 0640);
+    files.snapshots().create(first.namespace(), "common");
+    files.rename(a + "report.tmp", a + "report", true);
+    files.snapshots().create(first.namespace(), "last");
+    assertEquals("alice 640 new", show(b + rescue("common").copies().get("report")));
   }
 
   @Test

@@ -26,9 +26,11 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -74,9 +76,9 @@ public final class DivergenceRescue {
     this.label = label;
   }
 
-  /// Saves each file and symbolic link that was created or written between two snapshots, unless
-  /// the new primary has the same content and owner at its path. Idempotent. An interrupt cancels
-  /// it.
+  /// Saves each file and symbolic link that was created, written or renamed between two snapshots,
+  /// unless the new primary has the same content and owner at its path. Idempotent. An interrupt
+  /// cancels it.
   ///
   /// @param common the last snapshot of `old` that the new primary received; empty if there is
   ///   none, in which case all files are examined
@@ -104,12 +106,17 @@ public final class DivergenceRescue {
       return;
     }
     SnapshotDiff diff = old.files().snapshots().diff(old.namespace(), common, Optional.of(last));
+    Set<String> saved = new HashSet<>();
     while (diff.hasNext()) {
       SnapshotDiff.Change change = diff.next();
+      boolean written = change.kind() == SnapshotDiff.Kind.CREATED || change.dataChanged();
+      // An atomic save can write its temporary file before the snapshot and rename it afterward.
       if (hasData(change.type())
-          && (change.kind() == SnapshotDiff.Kind.CREATED || change.dataChanged())) {
+          && (written || change.kind() == SnapshotDiff.Kind.RENAMED)
+          && saved.add(change.path())) {
         tasks.fork(() -> save(old.relative(change.path())));
-      } else {
+      }
+      if (!hasData(change.type()) || !written) {
         tasks.fork(() -> list(change, old.at(common)));
       }
     }
