@@ -34,10 +34,17 @@ public interface ChangeFeed extends Closeable {
   /// the watched directory itself. No event may announce that access has returned.
   boolean isComplete();
 
-  /// Continues after the event with this sequence number. Sends no request. To read all changes up
-  /// to now, open a feed, note its [#sequence], seek back, and call [#next] with a zero timeout
-  /// until that sequence is reached again.
-  void seek(long sequence);
+  /// Returns whether the cluster still has all changes up to a cursor, even an expired one. It does
+  /// not after a restore or a rollback of its disks. Call this on a feed that was just opened.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if the cursor is malformed
+  boolean includes(String cursor) throws SkerryException;
+
+  /// Continues at a cursor. Sends no request. To read all changes up to now, open a feed, note its
+  /// [#sequence], seek back, and call [#next] with a zero timeout until that is reached again.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if the cursor is malformed
+  void seek(String cursor) throws SkerryException;
 
   /// Waits for the next events.
   ///

@@ -187,7 +187,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       unlessBound(() -> deleteTree(directory));
     }
     SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
-    resources.push(state::close);
+    resources.push(state);
     if (state.wasDamaged()) {
       listener.notice("the sync state was damaged; combining both sides without deleting anything");
     }
@@ -199,7 +199,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     Endpoint local = own(FolderEndpoint.openReadOnly(folder));
     Endpoint remote = binding.isPresent() ? cluster() : cluster().missingAsEmpty();
     SyncState state = binding.isPresent() ? copyState() : SyncState.inMemory();
-    resources.push(state::close);
+    resources.push(state);
     return new SyncPair(local, remote, state, settings.options(), listener);
   }
 

@@ -19,6 +19,7 @@ import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.HistoryIndex;
@@ -131,7 +132,13 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
-      case FeedBatch _, FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _, LinkName _ ->
+      case FeedBatch _,
+          FeedTimeline _,
+          FileKey _,
+          CompactionCandidate _,
+          RetiredKey _,
+          InlineBytes _,
+          LinkName _ ->
           Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);
@@ -156,7 +163,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case PLACEMENT_GROUP, BACKUP -> SMALL_GAP;
       // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining
       // counters describe current state.
-      case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
+      case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
       case HISTORY_ROWS, HISTORY_BYTES -> 0;

@@ -2,6 +2,7 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Row;
@@ -9,6 +10,7 @@ import io.skerry.metadata.model.TrashedInode;
 import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FeedDirectoryRow;
 import io.skerry.proto.stored.FeedEventRow;
+import io.skerry.proto.stored.FeedTimelineRow;
 import io.skerry.proto.stored.LinkNameRow;
 import io.skerry.proto.stored.TrashedInodeRow;
 import io.skerry.proto.types.FileType;
@@ -61,6 +63,18 @@ final class FeedRows {
         r.getLinks(),
         r.getUid(),
         r.getRemovedNanos());
+  }
+
+  static MessageLite message(FeedTimeline r) {
+    return FeedTimelineRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setId(r.id())
+        .setLastSequence(r.last())
+        .build();
+  }
+
+  static Row timeline(FeedTimelineRow r) {
+    return new FeedTimeline(r.getNamespace(), r.getId(), r.getLastSequence());
   }
 
   static MessageLite message(FeedBatch r) {

@@ -54,6 +54,7 @@ import io.skerry.proto.stored.DirectoryQuotaRow;
 import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.FeedBatchRow;
+import io.skerry.proto.stored.FeedTimelineRow;
 import io.skerry.proto.stored.FileKeyRow;
 import io.skerry.proto.stored.FileVersionRow;
 import io.skerry.proto.stored.GarbageRow;
@@ -140,6 +141,7 @@ final class RowDecoder {
       case ACCESS_TOKEN -> TokenRows.token(AccessTokenRow.parseFrom(body));
       case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
+      case FEED_TIMELINE -> FeedRows.timeline(FeedTimelineRow.parseFrom(body));
       case FEED -> FeedRows.batch(FeedBatchRow.parseFrom(body));
       case QUOTA_SCAN -> QuotaRows.quotaScan(QuotaScanRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));

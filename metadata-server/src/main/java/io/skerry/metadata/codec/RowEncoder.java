@@ -22,6 +22,7 @@ import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Garbage;
@@ -110,6 +111,7 @@ final class RowEncoder {
       case DetachedInode r -> detached(r);
       case ExtendedAttribute r -> extendedAttribute(r);
       case Extent r -> extent(r);
+      case FeedTimeline r -> FeedRows.message(r);
       case FeedBatch r -> FeedRows.message(r);
       case FileKey r -> KeyRows.message(r);
       case RetiredKey r -> KeyRows.message(r);

@@ -68,7 +68,9 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// Number of history rows of a namespace.
     HISTORY_ROWS(38),
     /// Total length of a namespace's chunks that only history rows reference.
-    HISTORY_BYTES(39);
+    HISTORY_BYTES(39),
+    /// ID of the current [FeedTimeline] of a namespace.
+    FEED_TIMELINE(40);
 
     private final int number;
 

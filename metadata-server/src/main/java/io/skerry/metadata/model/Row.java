@@ -20,6 +20,7 @@ public sealed interface Row
         ExtendedAttribute,
         Extent,
         FeedBatch,
+        FeedTimeline,
         FileKey,
         RetiredKey,
         CompactionCandidate,

@@ -61,7 +61,8 @@ public enum Table {
   DELETED_DENTRY(59),
   STAGED(60),
   SYNC_JOB(61),
-  MIRROR(62);
+  MIRROR(62),
+  FEED_TIMELINE(63);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -1,8 +1,10 @@
 package io.skerry.metadata.query;
 
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Event;
 import io.skerry.metadata.model.FeedBatch.Kind;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -52,7 +54,19 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   /// @param last sequence number of the last event scanned, from which to resume
   /// @param lag number of events not yet scanned
   /// @param incomplete whether the caller could not list the watched directory during some event
-  public record Page(List<VisibleEvent> events, long last, long lag, boolean incomplete) {}
+  /// @param timeline the current timeline
+  public record Page(
+      List<VisibleEvent> events, long last, long lag, boolean incomplete, long timeline) {}
+
+  /// Returns whether a position, even a trimmed one, is part of the feed's history.
+  public static boolean includes(StateReader state, int namespace, long timeline, long sequence) {
+    return timeline == state.counter(Counter.Kind.FEED_TIMELINE, namespace)
+        ? sequence <= state.counter(Counter.Kind.FEED, namespace)
+        : state
+            .get(FeedTimeline.key(namespace, timeline))
+            .filter(it -> sequence <= it.last())
+            .isPresent();
+  }
 
   /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if
   ///   the watched inode was deleted and all events have been delivered
@@ -89,7 +103,12 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     if (!rootExists && builder.events.isEmpty() && last == bounds.last()) {
       throw new RejectedException(ErrorCode.STALE, "The watched file or directory was deleted");
     }
-    return new Page(List.copyOf(builder.events), last, bounds.last() - last, builder.incomplete);
+    return new Page(
+        List.copyOf(builder.events),
+        last,
+        bounds.last() - last,
+        builder.incomplete,
+        state.counter(Counter.Kind.FEED_TIMELINE, namespace));
   }
 
   /// Collects events until a limit is reached.

@@ -18,6 +18,7 @@ import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreView;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -66,6 +67,7 @@ final class CommitLoop implements AutoCloseable {
   private final BlockingQueue<PendingCommand> queue = new LinkedBlockingQueue<>(MAX_QUEUE);
   private final CommitLoopMetrics metrics = new CommitLoopMetrics();
   private final GroupCommitDelay groupCommitDelay = new GroupCommitDelay();
+  private final long timeline = new SecureRandom().nextLong(1, 1L << 48);
   private final Thread thread;
 
   /// The cluster map cached from the last batch, because every chunk allocation needs all of it.
@@ -350,7 +352,7 @@ final class CommitLoop implements AutoCloseable {
     LogEntryCodec.Entry changes;
     byte[] entry;
     try (pending) {
-      changes = LogEntryCodec.entry(identity, pending.batch().changes());
+      changes = LogEntryCodec.entry(identity, pending.batch().changes(timeline));
       entry = encode(changes);
     } catch (RuntimeException e) {
       LOG.error("{}: a batch of {} commands failed", identity, pending.executed().size(), e);

@@ -20,6 +20,7 @@ import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Garbage;
@@ -238,6 +239,7 @@ public final class SampleRows {
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
+          new FeedTimeline(3, 77, 5),
           new LinkName(3, new InodeId(17), new InodeId(4), new Name("again")),
           FEED,
           TRASHED,

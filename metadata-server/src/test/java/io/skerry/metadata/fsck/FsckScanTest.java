@@ -43,6 +43,7 @@ class FsckScanTest {
           Table.BACKUP_PINS,
           Table.CLUSTER,
           Table.FEED,
+          Table.FEED_TIMELINE,
           Table.GARBAGE,
           Table.MAP_VERSION,
           Table.NAMESPACE,

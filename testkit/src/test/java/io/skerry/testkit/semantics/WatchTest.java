@@ -164,7 +164,7 @@ class WatchTest {
                         == ErrorCode.CURSOR_EXPIRED);
         assertEquals(ErrorCode.CURSOR_EXPIRED, errorCodeOf(() -> slow.next(TIMEOUT)));
         assertEquals(
-            new Endpoint.Hints(Set.of(""), endpoint.changes("").cursor(), false),
+            new Endpoint.Hints(Set.of(""), endpoint.changes("").cursor()),
             endpoint.changes(syncCursor));
       }
     }

@@ -181,7 +181,7 @@ class ClusterEndpointTest extends EndpointContract {
 
   @Test
   void cursorBeyondTheFeedMeansRollback() throws IOException {
-    assertTrue(endpoint.changes(endpoint.changes("").cursor() + "000000").rolledBack());
+    assertTrue(endpoint.position(endpoint.position("").orElseThrow() + "000000").isEmpty());
   }
 
   @Test

@@ -259,6 +259,6 @@ public abstract class EndpointContract {
     Endpoint.Hints hints = endpoint.changes(first.cursor());
     assertTrue(TreePath.isWithinAny("d/a", hints.paths()));
     assertTrue(TreePath.isWithinAny("b", hints.paths()));
-    assertFalse(hints.rolledBack());
+    assertTrue(endpoint.position(endpoint.position("").orElseThrow()).isPresent());
   }
 }

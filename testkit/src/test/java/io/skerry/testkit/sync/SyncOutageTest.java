@@ -17,17 +17,19 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One client keeps synchronizing through the loss of storage nodes, the loss of the metadata
-/// service, and a restore from a backup.
+/// service, a restore from a backup, and a rollback of the metadata disk.
 class SyncOutageTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String ROOT = "/demo/synced";
@@ -76,14 +78,46 @@ class SyncOutageTest {
           }
         }
         assertEquals(Set.of("old", "newer", "added"), texts);
+        rollBackDisk(cluster, folder);
       }
+    }
+  }
+
+  private void rollBackDisk(LocalCluster cluster, SyncedFolder folder) throws Exception {
+    Path disk = cluster.server("m1").directory();
+    Path copy = directory.resolve("disk");
+    String before = folder.remote().position("").orElseThrow();
+    cluster.kill("m1");
+    try (Stream<Path> paths = Files.walk(disk)) {
+      for (Path path : paths.toList()) {
+        Files.copy(path, copy.resolve(disk.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+      }
+    }
+    cluster.restart("m1");
+    Files.writeString(folder.file("late"), "late");
+    syncEventually(folder);
+    assertTrue(folder.remote().position(before).isPresent(), "a restart is not a rollback");
+
+    cluster.kill("m1");
+    Files.move(disk, directory.resolve("lost"));
+    Files.move(copy, disk);
+    cluster.restart("m1");
+    try (Skerry admin = cluster.connect("admin")) {
+      // The feed passes its former position before the folder reconnects.
+      for (int i = 0; i < 10; i++) {
+        admin.files().createDirectory(ROOT + "/d" + i, 0777);
+      }
+      syncEventually(folder);
+      assertEquals("late", Files.readString(folder.file("late")));
+      assertEquals(4, admin.files().stat(ROOT + "/late").size());
+      assertTrue(Files.isDirectory(folder.file("d0")));
     }
   }
 
   private void restore(LocalCluster cluster, SyncedFolder folder) throws Exception {
     Endpoint remote = folder.remote();
     String identity = remote.identity();
-    String cursor = remote.changes("").cursor();
+    String cursor = remote.position("").orElseThrow();
     Semaphore signals = new Semaphore(0);
     remote.watch(signals::release);
     assertTrue(signals.tryAcquire(1, TimeUnit.MINUTES), "connected");
@@ -95,7 +129,7 @@ class SyncOutageTest {
     await()
         .atMost(TIMEOUT)
         .ignoreException(OfflineException.class)
-        .until(() -> remote.changes(cursor).rolledBack() && !remote.identity().equals(identity));
+        .until(() -> remote.position(cursor).isEmpty() && !remote.identity().equals(identity));
   }
 
   private static void syncEventually(SyncedFolder folder) {

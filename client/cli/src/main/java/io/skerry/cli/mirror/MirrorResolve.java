@@ -56,6 +56,12 @@ final class MirrorResolve extends Subcommand {
     String kept = choice == Choice.BOTH ? ConflictName.settled(copy.path()) : original;
     try (Skerry skerry = new Connections(context()).open(List.of(copy))) {
       FileSystem files = skerry.files();
+      if (choice != Choice.BOTH
+          && files.stat(copy.path()).isDirectory()
+          && files.exists(original)) {
+        throw CommandException.of(
+            copy.path() + " is a directory; keep both, or combine them with skerry mv and rm");
+      }
       // Anyone who can create a file in the directory can name it like a conflict copy.
       if (choice == Choice.COPY
           && files.exists(original)

@@ -57,7 +57,7 @@ final class MirrorTokenCommand extends Subcommand {
             terminal().step(token);
             terminal()
                 .note(
-                    "within %s, run at the other cluster: skerry mirror create %s --token TOKEN"
+                    "within %s, run at the other cluster: skerry mirror create %s --token-file FILE"
                         .formatted(Quantity.formatDuration(lifetime), namespace));
           }
         });

@@ -192,6 +192,17 @@ public final class ClusterEndpoint implements Endpoint {
   }
 
   @Override
+  public Optional<String> position(String earlier) throws IOException {
+    try (ChangeFeed feed = files.watch(root)) {
+      return earlier.isEmpty() || feed.includes(earlier)
+          ? Optional.of(feed.cursor())
+          : Optional.empty();
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  @Override
   public boolean isHashing() {
     return false;
   }
@@ -199,7 +210,7 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public Hints changes(String cursor) throws IOException {
     if (readsAsEmpty()) {
-      return new Hints(Set.of(""), "", false);
+      return new Hints(Set.of(""), "");
     }
     try (ChangeFeed feed = files.watch(root)) {
       return FeedHints.read(feed, root, cursor);

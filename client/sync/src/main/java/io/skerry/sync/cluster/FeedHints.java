@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /// Turns the change feed into hints. A cursor consists of the identity of the root, the user's IDs,
-/// and a sequence number.
+/// and the feed's cursor.
 final class FeedHints {
   /// More paths are replaced by the root.
   private static final int MAX_PATHS = 20_000;
@@ -22,11 +22,13 @@ final class FeedHints {
   private FeedHints() {}
 
   static String identity(ChangeFeed.Root root) {
-    return incarnation(root) + root.namespace() + '/' + root.inode();
-  }
-
-  private static String incarnation(ChangeFeed.Root root) {
-    return root.cluster() + '/' + Long.toHexString(root.incarnation()) + '/';
+    return root.cluster()
+        + '/'
+        + Long.toHexString(root.incarnation())
+        + '/'
+        + root.namespace()
+        + '/'
+        + root.inode();
   }
 
   private static String user(PosixUser user) {
@@ -38,19 +40,13 @@ final class FeedHints {
       throws SkerryException, InterruptedException {
     long end = feed.sequence();
     String prefix = identity(feed.root()) + ';' + user(feed.user()) + ';';
-    if (!cursor.matches(".*;.*;[0-9]{1,18}")) {
-      return new Endpoint.Hints(EVERYTHING, prefix + end, false);
+    String latest = prefix + feed.cursor();
+    if (!cursor.startsWith(prefix) || !feed.includes(cursor.substring(prefix.length()))) {
+      return new Endpoint.Hints(EVERYTHING, latest);
     }
-    long start = Long.parseLong(cursor.substring(cursor.lastIndexOf(';') + 1));
-    boolean rolledBack =
-        !cursor.startsWith(incarnation(feed.root()))
-            || (cursor.startsWith(identity(feed.root()) + ';') && start > end);
-    if (rolledBack || !cursor.startsWith(prefix)) {
-      return new Endpoint.Hints(EVERYTHING, prefix + end, rolledBack);
-    }
-    feed.seek(start);
+    feed.seek(cursor.substring(prefix.length()));
     Set<String> paths = collect(feed, root, end);
-    return new Endpoint.Hints(paths, prefix + Math.max(end, feed.sequence()), false);
+    return new Endpoint.Hints(paths, feed.sequence() > end ? prefix + feed.cursor() : latest);
   }
 
   private static Set<String> collect(ChangeFeed feed, String root, long end)

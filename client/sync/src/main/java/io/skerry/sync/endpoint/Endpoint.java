@@ -4,6 +4,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /// A tree that can be synchronized. Thread-safe. Paths are as in [TreePath], names are compared
@@ -16,14 +17,21 @@ public interface Endpoint extends Closeable {
   ///
   /// @param paths each stands for its whole subtree; the root requests a full scan
   /// @param cursor the argument for the next call of [Endpoint#changes], possibly after a restart
-  /// @param rolledBack whether the endpoint has returned to an earlier state
-  record Hints(Set<String> paths, String cursor, boolean rolledBack) {}
+  record Hints(Set<String> paths, String cursor) {}
 
   /// Checks that the root is still in place and returns its identity. The identity changes when the
   /// root is replaced or restored from a backup, which makes the engine discard the base.
   ///
   /// @throws IOException if the root is missing or inaccessible
   String identity() throws IOException;
+
+  /// Returns the current position in the tree's history, or empty if a rollback has undone changes
+  /// before `earlier`. A tree that is stored together with the base needs no positions.
+  ///
+  /// @param earlier the result of an earlier call; the empty string for none
+  default Optional<String> position(String earlier) throws IOException {
+    return Optional.of("");
+  }
 
   /// Returns whether content is cheap to read and layouts are those of [Chunker].
   boolean isHashing();

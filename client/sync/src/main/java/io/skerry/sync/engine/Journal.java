@@ -53,6 +53,7 @@ final class Journal {
 
   void finish(List<Prepared> changes, List<Outcome> outcomes) throws IOException {
     pair.flush();
+    pair.advancePositions();
     state.update(
         () -> {
           for (int i = 0; i < changes.size(); i++) {
@@ -97,6 +98,7 @@ final class Journal {
   /// Records the renames that succeeded. [#recover] examines the others.
   void finishMoves(List<Move> done) throws IOException {
     pair.flush();
+    pair.advancePositions();
     state.update(
         () -> {
           for (Move move : done) {
@@ -163,6 +165,7 @@ final class Journal {
           pair.workers()
               .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
       pair.flush();
+      pair.advancePositions();
       state.update(
           () -> {
             for (int i = 0; i < intents.size(); i++) {

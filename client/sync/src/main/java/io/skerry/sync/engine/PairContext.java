@@ -16,9 +16,43 @@ import java.util.Objects;
 
 /// The parts of a pair that every stage of a pass uses.
 record PairContext(
-    Endpoint local, Endpoint remote, SyncState state, SyncOptions options, Workers workers) {
+    Endpoint local,
+    Endpoint remote,
+    SyncState state,
+    SyncOptions options,
+    Workers workers,
+    List<RollbackGuard> guards) {
   /// Concurrent requests that hide the latency of a network.
   static final int NETWORK_THREADS = 16;
+
+  PairContext(
+      Endpoint local, Endpoint remote, SyncState state, SyncOptions options, Workers workers) {
+    this(
+        local,
+        remote,
+        state,
+        options,
+        workers,
+        List.of(
+            new RollbackGuard(Side.LOCAL, local, state),
+            new RollbackGuard(Side.REMOTE, remote, state)));
+  }
+
+  boolean isRolledBack() throws IOException {
+    for (RollbackGuard guard : guards) {
+      if (guard.isRolledBack()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Must run between reading or changing an endpoint and recording the result in the base.
+  void advancePositions() throws IOException {
+    for (RollbackGuard guard : guards) {
+      guard.advance();
+    }
+  }
 
   Endpoint on(Side side) {
     return side == Side.LOCAL ? local : remote;
@@ -52,7 +86,9 @@ record PairContext(
   /// Returns the message for a failure that affects only `path`, and throws any other failure.
   String describe(String path, IOException failure) throws IOException {
     workers.checkCancelled();
-    if (failure instanceof OfflineException || failure instanceof Database.CorruptException) {
+    if (failure instanceof OfflineException
+        || failure instanceof RollbackGuard.RolledBackException
+        || failure instanceof Database.CorruptException) {
       throw failure;
     }
     if (failure instanceof FileSystemException e && e.getReason() != null) {

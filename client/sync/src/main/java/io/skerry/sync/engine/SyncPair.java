@@ -8,14 +8,12 @@ import io.skerry.sync.plan.Side;
 import io.skerry.sync.state.Database;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 
 /// Synchronizes two endpoints. Thread-safe; all calls except [#cancel] and [#watch] wait for a
 /// running pass. The process may end at any time without losing an edit.
@@ -26,7 +24,6 @@ public final class SyncPair implements SyncLoop.Target {
   private static final String GROUP = "pair";
   private static final String ROOTS = "roots";
   private static final String SELECTION = "selection";
-  private static final String HINTS = "hints";
   private static final String UNFINISHED = "unfinished";
   private static final int MAX_HINTS = 20_000;
 
@@ -38,7 +35,6 @@ public final class SyncPair implements SyncLoop.Target {
   private final Set<String> dirty = new HashSet<>();
   private final Set<Side> whole = EnumSet.noneOf(Side.class);
   private final Map<Side, String> cursors = new EnumMap<>(Side.class);
-  private boolean rolledBack;
 
   /// How much a pass examines.
   public enum Scan {
@@ -91,8 +87,8 @@ public final class SyncPair implements SyncLoop.Target {
             () -> {
               try (SyncState empty = SyncState.inMemory()) {
                 String roots = roots();
-                collectHints(Side.REMOTE);
-                boolean known = !rolledBack && roots.equals(state.properties(GROUP).get(ROOTS));
+                boolean known =
+                    roots.equals(state.properties(GROUP).get(ROOTS)) && !pair.isRolledBack();
                 Pass pass =
                     new Pass(
                         known ? pair : pair.withState(empty),
@@ -198,9 +194,6 @@ public final class SyncPair implements SyncLoop.Target {
     if (scan == Scan.FULL || stored.containsKey(UNFINISHED) || !stored.containsKey(SELECTION)) {
       dirty.add("");
     }
-    Arrays.stream(stored.getOrDefault(HINTS, "").split("\0", -1))
-        .filter(TreePath::isValid)
-        .forEach(dirty::add);
     if (scan != Scan.CHANGES || !whole.isEmpty()) {
       dirty.addAll(state.problems().keySet());
     }
@@ -211,6 +204,7 @@ public final class SyncPair implements SyncLoop.Target {
             mode,
             () -> {
               checkRoots(roots);
+              pair.advancePositions();
               // Hints describe changes to the endpoints, but not those that this pass makes to the
               // base.
               store(stored, UNFINISHED, "");
@@ -234,7 +228,7 @@ public final class SyncPair implements SyncLoop.Target {
   /// Discards a base that describes other roots, and returns the pair's properties.
   private Map<String, String> adopt(String roots) throws IOException {
     String known = state.properties(GROUP).get(ROOTS);
-    if (rolledBack || !roots.equals(known)) {
+    if (!roots.equals(known) || pair.isRolledBack()) {
       if (known != null) {
         boolean sameLocal = roots.lines().findFirst().equals(known.lines().findFirst());
         listener.notice(
@@ -245,56 +239,28 @@ public final class SyncPair implements SyncLoop.Target {
           () -> {
             state.clear();
             state.setProperty(GROUP, ROOTS, roots);
-            // Without them, a rollback after an unfinished first pass would go unnoticed.
-            for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
-              state.setProperty(GROUP, cursor.getKey().name(), cursor.getValue());
-            }
           });
-      rolledBack = false;
     }
     return state.properties(GROUP);
   }
 
-  /// Stores the cursors together with what remains of their hints.
   private void finish(Map<String, String> stored, Selection selection, SyncReport report)
       throws IOException {
-    Set<String> hints = new TreeSet<>();
-    Map<Side, String> next = new EnumMap<>(cursors);
-    for (Side side : Side.values()) {
-      // If a cursor preceded this pass's changes, their rollback would later look like deletions.
-      if (stored.containsKey(UNFINISHED) && !pair.on(side).isHashing()) {
-        Endpoint.Hints later = pair.on(side).changes(cursors.getOrDefault(side, ""));
-        if (later.rolledBack()) {
-          rolledBack = true;
-          throw replaced();
-        }
-        hints.addAll(later.paths());
-        next.put(side, later.cursor());
-      }
-    }
     state.update(
         () -> {
           state.setProblems(report.problems());
           store(stored, SELECTION, selection.fingerprint());
-          store(stored, HINTS, String.join("\0", hints));
-          for (Map.Entry<Side, String> cursor : next.entrySet()) {
+          for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
             store(stored, cursor.getKey().name(), cursor.getValue());
           }
-          if (areUsable(hints, 0)) {
-            state.removeProperty(GROUP, UNFINISHED);
-          }
+          state.removeProperty(GROUP, UNFINISHED);
         });
-    cursors.putAll(next);
     dirty.clear();
     whole.clear();
   }
 
   private static boolean areUsable(Set<String> hints, int others) {
     return others + hints.size() <= MAX_HINTS && hints.stream().allMatch(TreePath::isValid);
-  }
-
-  private static IOException replaced() {
-    return new IOException("one side was replaced or restored during the pass; run the sync again");
   }
 
   private void store(Map<String, String> stored, String name, String value) throws IOException {
@@ -310,7 +276,6 @@ public final class SyncPair implements SyncLoop.Target {
             .changes(
                 cursor != null ? cursor : state.properties(GROUP).getOrDefault(side.name(), ""));
     cursors.put(side, hints.cursor());
-    rolledBack |= hints.rolledBack();
     if (!areUsable(hints.paths(), dirty.size())) {
       whole.add(side);
     } else {
@@ -324,7 +289,7 @@ public final class SyncPair implements SyncLoop.Target {
 
   private void checkRoots(String expected) throws IOException {
     if (!roots().equals(expected)) {
-      throw replaced();
+      throw new RollbackGuard.RolledBackException();
     }
   }
 }

@@ -136,7 +136,7 @@ public final class FolderEndpoint implements Endpoint {
       writer.partials().expire();
     }
     FolderWatcher current = watcher;
-    return current == null ? new Hints(Set.of(""), "", false) : current.changes(cursor);
+    return current == null ? new Hints(Set.of(""), "") : current.changes(cursor);
   }
 
   @Override

@@ -163,7 +163,9 @@ final class FolderTree {
       return status.toFile();
     }
     if (status.isDirectory()) {
-      return parent.status(TreePath.child(name, STATE_DIRECTORY)).isDirectory()
+      return parent
+              .status(TreePath.child(/* directory= */ name, /* name= */ STATE_DIRECTORY))
+              .isDirectory()
           ? Entry.unknown("is a synced folder of its own: it contains " + STATE_DIRECTORY)
           : Entry.directory(status.id(), new Attributes(status.mode() & 0777, 0, ""));
     }

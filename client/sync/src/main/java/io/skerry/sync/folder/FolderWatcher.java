@@ -153,7 +153,7 @@ final class FolderWatcher implements AutoCloseable {
     boolean all = inotify == null || seen < acknowledged || hints.containsKey("");
     acknowledged = Math.max(acknowledged, seen);
     return new Endpoint.Hints(
-        all ? Set.of("") : Set.copyOf(hints.keySet()), cursorPrefix + generation++, false);
+        all ? Set.of("") : Set.copyOf(hints.keySet()), cursorPrefix + generation++);
   }
 
   private void drain() {

@@ -413,13 +413,15 @@ final class LinkSession implements Closeable {
     if (!row.promoted() && (row.role() == Role.PEER || row.role() == Role.PRIMARY)) {
       side.delete();
     } else {
+      LinkDirectory.Side identity =
+          rest == Side.LOCAL ? link.directory().local() : link.directory().remote();
       String message =
-          ("the other side of the link was deleted; to end this side%s, run"
-                  + " skerry mirror delete %s at the cluster of /%s")
+          ("the link was deleted at its other side; to end it for /%s%s,"
+                  + " run skerry mirror delete %s there")
               .formatted(
-                  row.role() == Role.PRIMARY ? "" : " and make it writable",
-                  row.name(),
-                  row.namespace());
+                  identity.namespace() + " at " + identity.servers().get(0),
+                  row.role() == Role.PRIMARY ? "" : " and make that writable",
+                  row.name());
       failRequest(rest, Requests.pending(row), message);
       stopThreads();
       side.report(new MirrorReport(report().lag(), 0, 0, 0, 0, List.of(), message));

@@ -145,8 +145,8 @@ public final class MirrorOperations {
               .orElse("");
     } else if (row.role() == Role.PRIMARY) {
       message +=
-          "\n%s stays read-only until skerry mirror delete %s is run there"
-              .formatted(LinkRows.peerOf(row), link.name());
+          "\na replica stays read-only until skerry mirror delete %s is run for %s"
+              .formatted(link.name(), LinkRows.peerOf(row));
     }
     side.delete();
     try {

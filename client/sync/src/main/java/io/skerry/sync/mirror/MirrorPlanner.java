@@ -73,10 +73,15 @@ final class MirrorPlanner {
   }
 
   static String rollbackMessage(LinkRows rows, Side source) {
-    return ("%1$s was restored or rolled back, and its replica %2$s may have newer data. To keep"
-            + " that data, run skerry mirror failover %3$s and then skerry mirror failback %3$s at"
-            + " the replica; to discard it, run skerry mirror failover --force %3$s at the source")
-        .formatted(rows.name(source), rows.name(source.other()), rows.local().name());
+    // A second failover would leave both sides promoted.
+    String keep =
+        rows.on(source).promoted()
+            ? "delete the link at both sides and merge them with a two-way link"
+            : "run skerry mirror failover %1$s and then skerry mirror failback %1$s at the replica"
+                .formatted(rows.local().name());
+    return ("%s was restored or rolled back, and its replica %s may have newer data. To keep"
+            + " that data, %s; to discard it, run skerry mirror failover --force %s at the source")
+        .formatted(rows.name(source), rows.name(source.other()), keep, rows.local().name());
   }
 
   static boolean isFrozen(MirrorLink row, FreezeReason reason) {
@@ -235,16 +240,20 @@ final class MirrorPlanner {
 
   private Step splitBrain() {
     return blocked(
-        "both sides were promoted and may have diverged; run skerry mirror delete "
+        "both sides were promoted, accept writes and may diverge; run skerry mirror delete "
             + name
             + ", which keeps all files, and then create a two-way link to merge them");
   }
 
   private Step noPrimary() {
+    Side newer = timeOf(rows.remote()).isAfter(timeOf(rows.local())) ? Side.REMOTE : Side.LOCAL;
     return blocked(
         "neither side is writable; run skerry mirror failover "
             + name
-            + " at the cluster that should be the primary");
+            + " at the cluster that should be the primary"
+            + (timeOf(rows.remote()).equals(timeOf(rows.local()))
+                ? ""
+                : "; " + rows.name(newer) + " has the newer recovery point"));
   }
 
   private Step steady(Action action, Side side) {

@@ -200,7 +200,10 @@ final class Rounds implements Closeable {
     }
     SyncReport report = restore ? openTwoWay().restoreDeletions() : openTwoWay().confirmDeletions();
     requireNone(failures(report));
-    return restore ? "restored the deleted files" : "deleted the files on the other side too";
+    return restore
+        ? "restored the files whose deletion was held back; recover any that were deleted before"
+            + " the hold with skerry versions, trash or snapshot"
+        : "deleted the files on the other side too";
   }
 
   /// Makes the next round examine these paths again.

@@ -161,7 +161,7 @@ final class ReplicaTree {
         count > recentChanges.size()
             ? Set.of("")
             : Set.copyOf(recentChanges.stream().limit(count).toList());
-    return new Endpoint.Hints(paths, cursorPrefix + changeCount, false);
+    return new Endpoint.Hints(paths, cursorPrefix + changeCount);
   }
 
   private static String prefix(Entry directory) {

@@ -82,17 +82,19 @@ class ClusterPairTest {
   @Test
   void aRollbackAfterAnUnfinishedFirstPassDeletesNothing() throws IOException {
     branch.write("f", "x");
+    branch.write("large", "y".repeat(2 << 20));
+    int position = Integer.parseInt(hub.position("").orElseThrow());
     link.remote.interceptor =
         (call, path) -> {
-          if (call.equals("changes") && hub.entry("f").isFile()) {
+          if (hub.entry("large").isFile()) {
             throw new SimulatedClient.Crash();
           }
         };
     assertThrows(SimulatedClient.Crash.class, link::sync);
     link.remote.interceptor = (call, path) -> {};
     link.restart(link.options);
-    hub.rollBack(Map.of());
+    hub.rollBack(Map.of(), position);
     link.sync();
-    assertEquals(Map.of("f", "x"), hub.contents());
+    assertEquals("x", hub.read("f"));
   }
 }

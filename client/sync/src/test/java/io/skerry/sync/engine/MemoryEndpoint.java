@@ -82,6 +82,15 @@ final class MemoryEndpoint implements Endpoint {
   }
 
   @Override
+  public Optional<String> position(String earlier) throws IOException {
+    if (isHashing()) {
+      return Optional.of("");
+    }
+    enter("position", "");
+    return tree.position(earlier);
+  }
+
+  @Override
   public Hints changes(String cursor) throws IOException {
     enter("changes", "");
     return tree.changes(cursor);

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -47,6 +48,7 @@ final class MemoryTree {
   private final List<String> feed = new ArrayList<>();
   private int feedStart;
   private int rolledBackAt;
+  private int retainedUpTo;
   private int incarnation;
   private long clock;
   private final int chunkSpace = TREES.incrementAndGet();
@@ -235,6 +237,12 @@ final class MemoryTree {
 
   /// Replaces all nodes so that only the feed reveals it.
   void rollBack(Map<String, Node> backup) {
+    rollBack(backup, 0);
+  }
+
+  /// @param position the last position that remains valid
+  void rollBack(Map<String, Node> backup, int position) {
+    retainedUpTo = position;
     replaceNodes(backup);
     rolledBackAt = feedStart;
   }
@@ -249,8 +257,14 @@ final class MemoryTree {
         givesHints && from >= feedStart
             ? new TreeSet<>(feed.subList(from, feed.size()))
             : Set.of(""),
-        Integer.toString(feed.size()),
-        from >= 0 && from < rolledBackAt);
+        Integer.toString(feed.size()));
+  }
+
+  Optional<String> position(String earlier) {
+    int at = earlier.isEmpty() ? 0 : Integer.parseInt(earlier);
+    return at > retainedUpTo && at < rolledBackAt
+        ? Optional.empty()
+        : Optional.of(Integer.toString(feed.size()));
   }
 
   private void replaceNodes(Map<String, Node> backup) {

@@ -76,7 +76,12 @@ public final class Batch {
   /// Returns all changes, one per key: those of the commands in key order, then the change feed
   /// rows.
   public List<Change> changes() {
-    events = feed.changes(pending);
+    return changes(0);
+  }
+
+  /// Like [#changes()], and assigns the events to a change feed timeline.
+  public List<Change> changes(long timeline) {
+    events = feed.changes(pending, timeline);
     List<Change> changes = pending.changes();
     changes.addAll(events);
     return changes;

@@ -50,7 +50,7 @@ public final class FeedHandlers implements BindableService {
   }
 
   /// The watched inode and the event number after which to read.
-  private record Start(InodeId root, long after) {}
+  private record Start(InodeId root, long after, boolean rolledBack) {}
 
   @Override
   public ServerServiceDefinition bindService() {
@@ -94,7 +94,7 @@ public final class FeedHandlers implements BindableService {
       current.replica().feedWaiters().readerLag(page.lag() + page.events().size());
       long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
       if (!page.events().isEmpty() || page.lag() > 0 || page.incomplete() || millis <= 0) {
-        return reply(current, start.root(), page);
+        return reply(current, start, page);
       }
       await(current, after, millis);
     }
@@ -127,8 +127,9 @@ public final class FeedHandlers implements BindableService {
           return new Start(
               root,
               request.hasCursor()
-                  ? after(request.getCursor(), namespace)
-                  : FeedRetention.Bounds.of(view, namespace).last());
+                  ? after(view, request.getCursor(), namespace)
+                  : FeedRetention.Bounds.of(view, namespace).last(),
+              request.hasEarlier() && !includes(view, request.getEarlier(), namespace));
         });
   }
 
@@ -148,13 +149,21 @@ public final class FeedHandlers implements BindableService {
     return found.id();
   }
 
-  private long after(ChangeFeedCursor cursor, int namespace) {
+  private static boolean includes(View view, ChangeFeedCursor cursor, int namespace) {
+    return FollowFeed.includes(view, namespace, cursor.getTimeline(), cursor.getSequence());
+  }
+
+  private long after(View view, ChangeFeedCursor cursor, int namespace) {
     if (cursor.getIncarnation() != incarnation()) {
       throw new RpcException(
           ErrorCode.CURSOR_EXPIRED, "the cursor predates a restore or belongs to another cluster");
     }
     if (cursor.getNamespace() != namespace || cursor.getSequence() < 0) {
       throw RpcException.invalid("the cursor is not valid for this namespace");
+    }
+    if (!includes(view, cursor, namespace)) {
+      throw new RpcException(
+          ErrorCode.CURSOR_EXPIRED, "the cluster was rolled back to a state before the cursor");
     }
     return cursor.getSequence();
   }
@@ -163,15 +172,17 @@ public final class FeedHandlers implements BindableService {
     return resolver.snapshot().cluster().orElseThrow(RpcException::bootstrapping).incarnation();
   }
 
-  private WatchReply reply(RequestResolver.Location location, InodeId root, FollowFeed.Page page) {
+  private WatchReply reply(RequestResolver.Location location, Start start, FollowFeed.Page page) {
     Caller caller = resolver.caller();
     WatchReply.Builder reply =
         WatchReply.newBuilder()
-            .setRoot(root.value())
+            .setRoot(start.root().value())
+            .setRolledBack(start.rolledBack())
             .setCursor(
                 ChangeFeedCursor.newBuilder()
                     .setIncarnation(incarnation())
                     .setNamespace(location.namespace().id())
+                    .setTimeline(page.timeline())
                     .setSequence(page.last()))
             .setLag(page.lag())
             .setCluster(

@@ -3,6 +3,7 @@ package io.skerry.metadata.rules.feed;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FeedBatch.Kind;
+import io.skerry.metadata.model.FeedTimeline;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Row;
@@ -11,6 +12,7 @@ import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -175,7 +177,8 @@ public final class FeedRecorder {
   /// Returns the row changes that store the events recorded so far.
   ///
   /// @param state the state including the batch's changes
-  public List<Change> changes(StateReader state) {
+  /// @param timeline identifies this server process; 0 continues the current timeline
+  public List<Change> changes(StateReader state, long timeline) {
     List<Change> counters = new ArrayList<>();
     List<Change> batches = new ArrayList<>();
     writers.forEach(
@@ -185,6 +188,14 @@ public final class FeedRecorder {
             long last = previousLast + writer.eventCount();
             counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
             batches.add(new Change.Put(writer.batch(last)));
+            long previous = state.counter(Counter.Kind.FEED_TIMELINE, namespace);
+            if (timeline != 0
+                && timeline != previous
+                && state.clusterIdentity().formatLevel() >= FormatLevel.MIRRORS) {
+              counters.add(
+                  new Change.Put(new Counter(Counter.Kind.FEED_TIMELINE, namespace, timeline)));
+              batches.add(new Change.Put(new FeedTimeline(namespace, previous, previousLast)));
+            }
           }
         });
     counters.addAll(batches);

@@ -17,7 +17,7 @@ public final class FormatLevel {
   /// Status reports of sync jobs.
   public static final int SYNC_JOBS = 3;
 
-  /// Mirror links.
+  /// Mirror links and change feed timelines.
   public static final int MIRRORS = 3;
 
   /// The highest level of this version.

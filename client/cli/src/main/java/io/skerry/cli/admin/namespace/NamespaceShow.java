@@ -71,6 +71,10 @@ public final class NamespaceShow extends AdminCommand {
                 + toleratedFailures
                 + (toleratedFailures == 1 ? " node" : " nodes"));
     found.asyncSiteStatus().forEach(this::printAsyncSite);
+    printSettings(found);
+  }
+
+  private void printSettings(NamespaceStatus found) {
     printLine("settings:");
     for (NamespaceSetting setting : NamespaceSetting.values()) {
       printLine("  " + setting.line(found));

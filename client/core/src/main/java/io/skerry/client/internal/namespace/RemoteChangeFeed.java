@@ -120,9 +120,24 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   @Override
-  public void seek(long sequence) {
+  public boolean includes(String text) throws SkerryException {
+    Cursor earlier = Cursor.parse(text);
     Cursor current = cursor;
-    cursor = current.at(sequence);
+    if (earlier.incarnation() != current.incarnation()
+        || earlier.namespace() != current.namespace()) {
+      return false;
+    }
+    return (earlier.timeline() == current.timeline() && earlier.sequence() <= current.sequence())
+        || !send(WatchRequest.newBuilder()
+                .setFile(path.reference(LinkPolicy.FOLLOW))
+                .setEarlier(toProto(earlier))
+                .build())
+            .getRolledBack();
+  }
+
+  @Override
+  public void seek(String text) throws SkerryException {
+    cursor = Cursor.parse(text);
   }
 
   @Override
@@ -149,8 +164,9 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   /// The position after the event with this sequence number.
-  private record Cursor(long incarnation, int namespace, long sequence) {
-    private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,12})-(\\d{1,9})-(\\d{1,18})");
+  private record Cursor(long incarnation, int namespace, long timeline, long sequence) {
+    private static final Pattern TEXT =
+        Pattern.compile("([0-9a-f]{1,12})-(\\d{1,9})-([0-9a-f]{1,12})-(\\d{1,18})");
 
     /// Parses the output of [#text].
     static Cursor parse(String text) throws SkerryException {
@@ -162,15 +178,22 @@ public final class RemoteChangeFeed implements ChangeFeed {
       return new Cursor(
           Long.parseLong(parts.group(1), 16),
           Integer.parseInt(parts.group(2)),
-          Long.parseLong(parts.group(3)));
+          Long.parseLong(parts.group(3), 16),
+          Long.parseLong(parts.group(4)));
     }
 
     String text() {
-      return Long.toHexString(incarnation) + '-' + namespace + '-' + sequence;
+      return Long.toHexString(incarnation)
+          + '-'
+          + namespace
+          + '-'
+          + Long.toHexString(timeline)
+          + '-'
+          + sequence;
     }
 
     private Cursor at(long other) {
-      return new Cursor(incarnation, namespace, other);
+      return new Cursor(incarnation, namespace, timeline, other);
     }
   }
 
@@ -230,6 +253,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     return ChangeFeedCursor.newBuilder()
         .setIncarnation(cursor.incarnation())
         .setNamespace(cursor.namespace())
+        .setTimeline(cursor.timeline())
         .setSequence(cursor.sequence())
         .build();
   }
@@ -237,7 +261,11 @@ public final class RemoteChangeFeed implements ChangeFeed {
   private Page page(WatchReply reply) {
     ChangeFeedCursor position = reply.getCursor();
     Cursor cursor =
-        new Cursor(position.getIncarnation(), position.getNamespace(), position.getSequence());
+        new Cursor(
+            position.getIncarnation(),
+            position.getNamespace(),
+            position.getTimeline(),
+            position.getSequence());
     List<ChangeEvent> events = new ArrayList<>(reply.getEventsCount());
     reply.getEventsList().forEach(event -> events.add(event(path.toString(), event, cursor)));
     return new Page(

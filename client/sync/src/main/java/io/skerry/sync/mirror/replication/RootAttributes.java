@@ -51,14 +51,22 @@ final class RootAttributes {
       if (one.equals(two) && base().equals(Optional.of(one))) {
         return;
       }
-      String roots = identity(first) + " " + identity(second);
-      Optional<Attributes> base = base().filter(any -> roots.equals(agreed.get("roots")));
+      Optional<Attributes> base =
+          includes(first, "first") && includes(second, "second") ? base() : Optional.empty();
       Attributes wanted =
           base.isPresent() ? AttributeMerge.merge(base.get(), two, one) : withoutBase(one, two);
       write(second, two, wanted);
       write(first, one, wanted);
       agreed.putAll(
-          Map.of("roots", roots, "mode", "" + wanted.mode(), "extended", wanted.extended()));
+          Map.of(
+              "first",
+              cursor(first),
+              "second",
+              cursor(second),
+              "mode",
+              "" + wanted.mode(),
+              "extended",
+              wanted.extended()));
       store();
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
@@ -116,9 +124,17 @@ final class RootAttributes {
     return TreeView.live(side).attributes(stat(side));
   }
 
-  private static ChangeFeed.Root identity(MirrorSide side) throws SkerryException {
+  /// Returns whether a side has not been restored or rolled back to before the last agreement.
+  private boolean includes(MirrorSide side, String key) throws SkerryException {
+    String cursor = agreed.get(key);
     try (ChangeFeed feed = side.client().files().watch("/" + side.namespace())) {
-      return feed.root();
+      return cursor != null && feed.includes(cursor);
+    }
+  }
+
+  private static String cursor(MirrorSide side) throws SkerryException {
+    try (ChangeFeed feed = side.client().files().watch("/" + side.namespace())) {
+      return feed.cursor();
     }
   }
 
