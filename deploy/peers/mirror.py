@@ -252,7 +252,7 @@ options = parse_options(__doc__, list(SECTIONS), ["skerry", "seaweedfs"], [
     ("small-files", 1000, "files in the lag section"),
     ("large-files", 200_000, "files in the large section, which runs only the first of the systems"),
     ("rate", 50, "changes per second while the lag is measured"),
-    ("seconds", 24, "duration of those changes; the first quarter is not recorded"),
+    ("seconds", 60, "duration of those changes; the first quarter is not recorded"),
     ("rounds", 1, "rounds of the initial and stream sections"),
     ("peer-concurrency", 32, "files that filer.sync copies at once; 32 is its default"),
 ])

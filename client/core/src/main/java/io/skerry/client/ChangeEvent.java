@@ -13,7 +13,8 @@ import java.util.Optional;
 /// @param subject the affected file or directory
 /// @param time time of the change, by the server's clock
 /// @param principal the identity that made the change, such as `user/alice`
-/// @param cursor resumes after this event when passed to [FileSystem#watch(String, String)]
+/// @param cursor resumes after this event when passed to [FileSystem#watch(String, String)].
+///   Opaque; an event that is read twice may have different cursors.
 public record ChangeEvent(
     long sequence,
     Kind kind,

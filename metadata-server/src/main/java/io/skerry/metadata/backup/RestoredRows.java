@@ -132,14 +132,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
-      case FeedBatch _,
-          FeedTimeline _,
-          FileKey _,
-          CompactionCandidate _,
-          RetiredKey _,
-          InlineBytes _,
-          LinkName _ ->
-          Optional.of(row);
+      case FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
+      case FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _ -> Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);
       case RevokedToken _, StagedInode _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->

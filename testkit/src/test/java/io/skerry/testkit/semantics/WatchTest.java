@@ -128,7 +128,12 @@ class WatchTest {
         resumed.addAll(feed.next(TIMEOUT));
       }
     }
-    assertEquals(events.subList(middle + 1, events.size()), resumed);
+    assertEquals(
+        withoutCursors(events.subList(middle + 1, events.size())), withoutCursors(resumed));
+  }
+
+  private static List<String> withoutCursors(List<ChangeEvent> events) {
+    return events.stream().map(it -> it.toString().replace(it.cursor(), "")).toList();
   }
 
   @Test

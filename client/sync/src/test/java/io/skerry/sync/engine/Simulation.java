@@ -39,7 +39,7 @@ final class Simulation implements AutoCloseable {
   private static final int MAX_CALLS = 100_000;
   private static final int MAX_ROUNDS = 8;
   private static final Set<String> READS =
-      Set.of("identity", "changes", "stat", "list", "open", "read", "verify", "flush");
+      Set.of("identity", "position", "changes", "stat", "list", "open", "read", "verify", "flush");
 
   final List<String> trace = new ArrayList<>();
 
