@@ -779,7 +779,10 @@
             <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
             <arg>-J-XX:VMOptionsFile=${jvm.options.file}</arg>
-            <arg>-J-XX:+UseParallelGC</arg>
+            <!-- A forked compiler exits before the optimizing JIT pays off. -->
+            <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+UseSerialGC</arg>
+            <arg>-J-Xmn256m</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
