@@ -30,9 +30,9 @@ record RecoveryOption(String action, String dataLoss, List<String> commands) {
                     ? skerry + " dev start  # or undo dev pause or dev partition"
                     : "sudo systemctl start skerry-metadata  # on each missing server")),
         new RecoveryOption(
-            "If they are lost for good, rebuild the metadata from the surviving disks. First make"
-                + " sure that they are stopped and never return: behind a network partition they"
-                + " may still be serving clients",
+            "If they are lost permanently, rebuild the metadata from the surviving disks. First"
+                + " make sure that they are stopped and never return: behind a network partition"
+                + " they may still be serving clients",
             "changes that reached no survivor, even acknowledged ones, and files stored only on"
                 + " lost storage nodes; sessions, locks and tokens become invalid",
             rebuild(survivors, skerry, dev)),
