@@ -11,6 +11,8 @@ import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.stored.ShardsRow;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
@@ -31,6 +33,8 @@ final class ChunkRows {
         .setChecksum(r.checksum())
         .setLiveBytes(r.liveBytes())
         .setHistoryBytes(r.historyBytes())
+        .setSalt(UnsafeByteOperations.unsafeWrap(r.salt().toBytes()))
+        .setCiphertextDigest(UnsafeByteOperations.unsafeWrap(r.ciphertextDigest().toBytes()))
         .setNamespace(r.namespace())
         .setEpoch(r.epoch())
         .setCreatedAtMillis(r.committedAtMillis())
@@ -69,7 +73,9 @@ final class ChunkRows {
         r.getParentLow() == 0
             ? Optional.empty()
             : Optional.of(new ChunkId(r.getParentHigh(), r.getParentLow())),
-        r.getHistoryBytes());
+        r.getHistoryBytes(),
+        ChunkSalt.fromBytes(r.getSalt().toByteArray()),
+        CiphertextDigest.fromBytes(r.getCiphertextDigest().toByteArray()));
   }
 
   static MessageLite message(InlineBytes r) {

@@ -2,6 +2,8 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,8 @@ import java.util.stream.IntStream;
 /// @param shardSet its shards, if it is erasure-coded
 /// @param partOf for a shard, its parent chunk
 /// @param historyBytes the part of `liveBytes` that extents in history rows account for
+/// @param salt the salt of its key; `NONE` for a shard
+/// @param ciphertextDigest computed by its writer; `NONE` for an inline chunk
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -32,7 +36,9 @@ public record Chunk(
     long committedAtMillis,
     Optional<ShardSet> shardSet,
     Optional<ChunkId> partOf,
-    long historyBytes)
+    long historyBytes,
+    ChunkSalt salt,
+    CiphertextDigest ciphertextDigest)
     implements Row {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
   public static final int INLINE = 0;
@@ -57,7 +63,7 @@ public record Chunk(
     }
   }
 
-  /// Creates a chunk that no history row references.
+  /// Creates a chunk that no history row references, without a salt or digest.
   public Chunk(
       ChunkId id,
       int namespace,
@@ -82,7 +88,9 @@ public record Chunk(
         committedAtMillis,
         shardSet,
         partOf,
-        0);
+        0,
+        ChunkSalt.NONE,
+        CiphertextDigest.NONE);
   }
 
   /// Creates a chunk that is not erasure-coded.
@@ -164,7 +172,27 @@ public record Chunk(
         committedAtMillis,
         shardSet,
         partOf,
-        changedHistory);
+        changedHistory,
+        salt,
+        ciphertextDigest);
+  }
+
+  public Chunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
+    return new Chunk(
+        id,
+        namespace,
+        pg,
+        epoch,
+        fileKey,
+        length,
+        checksum,
+        liveBytes,
+        committedAtMillis,
+        shardSet,
+        partOf,
+        historyBytes,
+        changedSalt,
+        changedDigest);
   }
 
   /// Returns an erasure-coded copy of this row.
@@ -183,6 +211,8 @@ public record Chunk(
         committedAtMillis,
         Optional.of(shards),
         partOf,
-        historyBytes);
+        historyBytes,
+        salt,
+        ciphertextDigest);
   }
 }

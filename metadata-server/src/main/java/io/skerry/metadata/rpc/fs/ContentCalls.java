@@ -45,6 +45,8 @@ import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -334,8 +336,12 @@ public final class ContentCalls {
                   capabilities.verifyReceipts(chunk.getReceiptsList(), resolver.snapshot()))
               : new NewChunk(offset, id, chunk.getLength(), inline(chunk, location));
       chunks.add(
-          decoded.withMappings(
-              chunk.getMappingsList().stream().map(ContentCalls::extentMapping).toList()));
+          decoded
+              .withSaltAndDigest(
+                  ChunkSalt.fromBytes(chunk.getSalt().toByteArray()),
+                  CiphertextDigest.fromBytes(chunk.getCiphertextDigest().toByteArray()))
+              .withMappings(
+                  chunk.getMappingsList().stream().map(ContentCalls::extentMapping).toList()));
     }
     return chunks;
   }

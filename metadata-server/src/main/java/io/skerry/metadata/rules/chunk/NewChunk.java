@@ -3,6 +3,8 @@ package io.skerry.metadata.rules.chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,13 +17,17 @@ import java.util.Optional;
 /// @param receipts storage node receipts whose MACs have been verified
 /// @param inline the data, if it is to be stored in the metadata group instead of on storage nodes
 /// @param mappings additional file ranges stored in the same chunk (ADR 0015)
+/// @param salt the salt of its key
+/// @param ciphertextDigest computed by the writer; `NONE` for an inline chunk
 public record NewChunk(
     long offset,
     ChunkId chunk,
     int length,
     List<ChunkReceipt> receipts,
     Optional<Inline> inline,
-    List<ExtentMapping> mappings) {
+    List<ExtentMapping> mappings,
+    ChunkSalt salt,
+    CiphertextDigest ciphertextDigest) {
   public NewChunk {
     receipts = List.copyOf(receipts);
     mappings = List.copyOf(mappings);
@@ -29,12 +35,28 @@ public record NewChunk(
 
   /// Creates a chunk stored on storage nodes.
   public NewChunk(long offset, ChunkId chunk, int length, List<ChunkReceipt> receipts) {
-    this(offset, chunk, length, receipts, Optional.empty(), List.of());
+    this(
+        offset,
+        chunk,
+        length,
+        receipts,
+        Optional.empty(),
+        List.of(),
+        ChunkSalt.NONE,
+        CiphertextDigest.NONE);
   }
 
   /// Creates an inline chunk.
   public NewChunk(long offset, ChunkId chunk, int length, Inline inline) {
-    this(offset, chunk, length, List.of(), Optional.of(inline), List.of());
+    this(
+        offset,
+        chunk,
+        length,
+        List.of(),
+        Optional.of(inline),
+        List.of(),
+        ChunkSalt.NONE,
+        CiphertextDigest.NONE);
   }
 
   /// Chunk data sent with a commit.
@@ -54,7 +76,12 @@ public record NewChunk(
   public record ExtentMapping(int chunkOffset, long offset) {}
 
   public NewChunk withMappings(List<ExtentMapping> changed) {
-    return new NewChunk(offset, chunk, length, receipts, inline, changed);
+    return new NewChunk(offset, chunk, length, receipts, inline, changed, salt, ciphertextDigest);
+  }
+
+  public NewChunk withSaltAndDigest(ChunkSalt changedSalt, CiphertextDigest changedDigest) {
+    return new NewChunk(
+        offset, chunk, length, receipts, inline, mappings, changedSalt, changedDigest);
   }
 
   /// Returns the initial extent and one per mapping. Out-of-order mappings produce empty extents.

@@ -79,7 +79,10 @@ public record ChunkCommitter(
         length,
         TimeUnit.NANOSECONDS.toMillis(nowNanos),
         Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        0,
+        chunk.salt(),
+        chunk.ciphertextDigest());
   }
 
   public static RejectedException notAllocated(ChunkId chunk) {

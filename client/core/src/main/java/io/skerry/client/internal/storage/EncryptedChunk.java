@@ -3,6 +3,7 @@ package io.skerry.client.internal.storage;
 import io.skerry.client.internal.crypto.BlockCompressor;
 import io.skerry.client.internal.crypto.ChunkCipher;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
@@ -19,6 +20,8 @@ public final class EncryptedChunk {
   private final List<BlockRun> frames = new ArrayList<>();
   private ChunkCipher cipher;
   private CRC32C chunkCrc = new CRC32C();
+  private CiphertextDigest.Hasher hasher = CiphertextDigest.hasher();
+  private CiphertextDigest digest = CiphertextDigest.NONE;
   private int blocks;
   private int length;
   private long encryptedBytes;
@@ -58,11 +61,11 @@ public final class EncryptedChunk {
     return frame;
   }
 
-  private static BlockRun frame(
-      int firstBlock, byte[] encrypted, int[] lengths, boolean compressed) {
+  private BlockRun frame(int firstBlock, byte[] encrypted, int[] lengths, boolean compressed) {
     int[] checksums = new int[lengths.length];
     int position = 0;
     for (int i = 0; i < lengths.length; i++) {
+      hasher.addBlock(encrypted, position, lengths[i]);
       checksums[i] = BlockLayout.checksum(encrypted, position, lengths[i]);
       position += lengths[i];
     }
@@ -82,6 +85,8 @@ public final class EncryptedChunk {
     List<BlockRun> old = List.copyOf(frames);
     frames.clear();
     chunkCrc = new CRC32C();
+    hasher = CiphertextDigest.hasher();
+    digest = CiphertextDigest.NONE;
     encryptedBytes = 0;
     byte[] content = new byte[Math.min(blockBytes, length)];
     old.forEach(frame -> addFrame(reencryptFrame(frame, newCipher, content)));
@@ -126,6 +131,14 @@ public final class EncryptedChunk {
   /// Returns the CRC-32C of all encrypted blocks in order.
   public int checksum() {
     return (int) chunkCrc.getValue();
+  }
+
+  /// Returns the digest of all blocks. No frame may be added afterwards.
+  public CiphertextDigest digest() {
+    if (digest.equals(CiphertextDigest.NONE)) {
+      digest = hasher.finish();
+    }
+    return digest;
   }
 
   public ChunkUpload.Summary summary() {

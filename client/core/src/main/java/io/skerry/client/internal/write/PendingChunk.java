@@ -350,7 +350,10 @@ public final class PendingChunk {
   private NewChunk withReceipts(LocatedChunk target, List<Receipt> receipts)
       throws SkerryException {
     allocator.recordStored(target);
-    return describe(target).addAllReceipts(receipts).build();
+    return describe(target)
+        .addAllReceipts(receipts)
+        .setCiphertextDigest(ByteString.copyFrom(encrypted.orElseThrow().digest().toBytes()))
+        .build();
   }
 
   private NewChunk withInlineData() {

@@ -1,0 +1,75 @@
+package io.skerry.proto.types;
+
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/// A collision-resistant digest of the encrypted blocks of a chunk or shard, including their order
+/// and boundaries. The writer commits it, so that servers without the key can verify a copy (ADR
+/// 0037). Immutable.
+public record CiphertextDigest(long word0, long word1, long word2, long word3) {
+  public static final int BYTES = 32;
+
+  /// The value for inline chunks. It matches no data, and its encoding is empty.
+  public static final CiphertextDigest NONE = new CiphertextDigest(0, 0, 0, 0);
+
+  /// Decodes the result of [#toBytes].
+  ///
+  /// @throws IllegalArgumentException if the length is neither 0 nor [#BYTES]
+  public static CiphertextDigest fromBytes(byte[] bytes) {
+    if (bytes.length == 0) {
+      return NONE;
+    }
+    if (bytes.length != BYTES) {
+      throw new IllegalArgumentException(
+          "a ciphertext digest must have " + BYTES + " bytes, not " + bytes.length);
+    }
+    ByteBuffer words = ByteBuffer.wrap(bytes);
+    return new CiphertextDigest(words.getLong(), words.getLong(), words.getLong(), words.getLong());
+  }
+
+  public byte[] toBytes() {
+    return equals(NONE)
+        ? new byte[0]
+        : ByteBuffer.allocate(BYTES)
+            .putLong(word0)
+            .putLong(word1)
+            .putLong(word2)
+            .putLong(word3)
+            .array();
+  }
+
+  public static Hasher hasher() {
+    return new Hasher();
+  }
+
+  @Override
+  public String toString() {
+    return HexFormat.of().formatHex(toBytes());
+  }
+
+  /// Computes the digest of one chunk or shard. Not thread-safe.
+  public static final class Hasher {
+    private final MessageDigest digest;
+
+    private Hasher() {
+      try {
+        digest = MessageDigest.getInstance("SHA-512/256");
+      } catch (NoSuchAlgorithmException e) {
+        throw new IllegalStateException("this JVM does not support SHA-512/256", e);
+      }
+    }
+
+    /// Adds the next encrypted block, which must be passed whole and includes its tag.
+    public void addBlock(byte[] bytes, int offset, int length) {
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
+      digest.update(bytes, offset, length);
+    }
+
+    /// Returns the digest of the added blocks. The hasher must not be used afterwards.
+    public CiphertextDigest finish() {
+      return fromBytes(digest.digest());
+    }
+  }
+}
