@@ -9,6 +9,7 @@ import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.EncryptedRun;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.zip.CRC32C;
@@ -18,6 +19,9 @@ import java.util.zip.CRC32C;
 ///
 /// @param length plaintext length in bytes
 public record TestChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
+  /// The generator polynomial of CRC-32C. XORing it into data at any offset preserves the CRC.
+  private static final byte[] CRC_POLYNOMIAL = HexFormat.of().parseHex("f176ec0501");
+
   public static TestChunk random(long seed, int length, int blockBytes) {
     Random random = new Random(seed);
     List<ByteBuffer> blocks = new ArrayList<>();
@@ -39,6 +43,18 @@ public record TestChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
       blocks.set(block, whole.slice(0, Math.max(17, whole.remaining() / (2 + block))));
     }
     return new TestChunk(length, blockBytes, blocks);
+  }
+
+  /// Returns a chunk whose last block differs, but whose block and chunk checksums are the same.
+  public TestChunk forged() {
+    ByteBuffer last = ByteBuffer.allocate(blocks.getLast().remaining());
+    last.put(blocks.getLast().duplicate()).flip();
+    for (int i = 0; i < CRC_POLYNOMIAL.length; i++) {
+      last.array()[i] ^= CRC_POLYNOMIAL[i];
+    }
+    List<ByteBuffer> altered = new ArrayList<>(blocks);
+    altered.set(blocks.size() - 1, last);
+    return new TestChunk(length, blockBytes, altered);
   }
 
   public int checksum() {

@@ -12,6 +12,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
+import io.skerry.storage.chunk.IncomingChunkValidator;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -23,6 +24,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -38,6 +40,9 @@ public final class StoppedNode implements AutoCloseable {
   private static final int GROUPS = 8;
   private static final int LARGE_BYTES = 50_000;
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+  /// The generator polynomial of CRC-32C. XORing it into data at any offset preserves the CRC.
+  private static final byte[] CRC_POLYNOMIAL = HexFormat.of().parseHex("f176ec0501");
 
   private final DataDirectory data;
 
@@ -88,11 +93,33 @@ public final class StoppedNode implements AutoCloseable {
                     .collect(Collectors.toCollection(TreeSet::new)));
   }
 
+  /// Returns the keys of all stored chunks and shards.
+  public List<ChunkKey> keys() {
+    return store().keysAfter(ChunkKey.BEFORE_ALL, MAX_ROWS);
+  }
+
+  /// Alters every block of a chunk or shard but preserves the block and chunk checksums, as a
+  /// malicious node can. A second call restores the data.
+  public void forge(ChunkKey key) {
+    ChunkRecord chunk = find(key).orElseThrow();
+    int count = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
+    List<EncryptedBlock> blocks =
+        new IncomingChunkValidator(chunk.blockBytes()).accept(store().read(chunk, 0, count));
+    delete(key);
+    try (ChunkWrite write = store().restore(key, chunk.blockBytes(), chunk.epoch())) {
+      for (EncryptedBlock block : blocks) {
+        for (int i = 0; i < CRC_POLYNOMIAL.length; i++) {
+          block.bytes().put(i, (byte) (block.bytes().get(i) ^ CRC_POLYNOMIAL[i]));
+        }
+        write.append(block);
+      }
+      ChunkVerification.verify(store(), write.commit(chunk.length(), chunk.checksum()).join());
+    }
+  }
+
   /// Returns the chunks that fail checksum verification.
   public List<ChunkKey> corruptChunks() {
-    return store().keysAfter(new ChunkKey(0, new ChunkId(0, 0)), MAX_ROWS).stream()
-        .filter(this::isCorrupt)
-        .toList();
+    return keys().stream().filter(this::isCorrupt).toList();
   }
 
   private boolean isCorrupt(ChunkKey key) {
