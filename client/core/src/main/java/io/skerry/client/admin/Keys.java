@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
+import java.time.Duration;
 import java.util.List;
 
 /// Manages the master key and namespace keys; key material is never returned. Requires the admin
@@ -23,6 +24,23 @@ public interface Keys {
   ///
   /// @return the master key now in use
   MasterKeyStatus rotateMaster() throws SkerryException;
+
+  /// Returns the status of the MAC secret.
+  MacSecretStatus mac() throws SkerryException;
+
+  /// Starts replacing the MAC secret. The servers complete the rotation in the background. When
+  /// they retire the previous secret, they revoke the join and access tokens derived from it.
+  ///
+  /// @param overlap how long the previous secret remains valid once the new one is in use; at most
+  ///   365 days, and raised to one open-file lease if shorter
+  /// @throws SkerryException INVALID_ARGUMENT if a rotation is in progress
+  MacSecretStatus rotateMac(Duration overlap) throws SkerryException;
+
+  /// Shortens the overlap of a MAC secret rotation to one open-file lease, within which clients
+  /// renew their handles. Does not wait; poll [#mac]. Does nothing if no rotation is in progress.
+  ///
+  /// @param force ends the overlap now; open files may then have to be reopened
+  MacSecretStatus retireMac(boolean force) throws SkerryException;
 
   /// Irreversibly destroys a namespace key, making all its file data unreadable. Directory entries
   /// remain until they are deleted.

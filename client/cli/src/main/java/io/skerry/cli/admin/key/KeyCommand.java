@@ -5,11 +5,12 @@ import picocli.CommandLine.Command;
 /// Parent of the key management commands.
 @Command(
     name = "key",
-    header = "Manage namespace keys and the master key.",
+    header = "Manage the cluster's keys.",
     subcommands = {
       KeyList.class,
       KeyShow.class,
       KeyRotate.class,
+      KeyRetire.class,
       KeyAdd.class,
       KeyDrop.class,
       KeyErase.class

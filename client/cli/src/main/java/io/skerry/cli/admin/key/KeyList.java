@@ -5,8 +5,10 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.KeyStatus;
+import io.skerry.client.admin.MacSecretStatus;
 import io.skerry.client.admin.MasterKeyStatus;
 import java.io.IOException;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -14,7 +16,7 @@ import picocli.CommandLine.Option;
 /// Lists the keys of namespaces.
 @Command(
     name = "list",
-    header = "List namespace key versions and rotation progress.",
+    header = "List key versions and rotation progress.",
     footer = {"  skerry --as admin key list", "  skerry --as admin key list --json"})
 public final class KeyList extends AdminCommand {
   @Option(names = "--json", description = "Print a JSON object.")
@@ -24,9 +26,10 @@ public final class KeyList extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
     List<KeyStatus> keys = cluster.keys().list();
     MasterKeyStatus master = cluster.keys().master();
+    MacSecretStatus mac = cluster.keys().mac();
     if (json) {
       List<?> objects = keys.stream().map(KeyList::json).toList();
-      terminal().json(Json.object("namespaces", objects, "master", json(master)));
+      terminal().json(Json.object("namespaces", objects, "master", json(master), "mac", json(mac)));
       return;
     }
     Table table = new Table("NAMESPACE", "KEY VERSION", "STATE");
@@ -34,6 +37,16 @@ public final class KeyList extends AdminCommand {
     table.print(terminal());
     String since = master.since().map(time -> ", since " + time).orElse("");
     printLine("master key: " + master.name() + ", version " + master.version() + since);
+    printLine(summary(mac));
+  }
+
+  static String summary(MacSecretStatus mac) {
+    String state =
+        mac.retiresAt()
+            .map(time -> "previous version accepted until " + time.truncatedTo(ChronoUnit.SECONDS))
+            .orElse(mac.rotating() ? "being distributed to the servers" : "active");
+    String tokens = mac.oldTokens() == 0 ? "" : "; tokens to be revoked: " + mac.oldTokens();
+    return "MAC secret: version " + mac.version() + ", " + state + tokens;
   }
 
   static String summary(KeyStatus key) {
@@ -46,6 +59,14 @@ public final class KeyList extends AdminCommand {
         : key.retiredVersions() == 0
             ? "active"
             : "active, %d%% of file keys rewrapped".formatted(key.percent());
+  }
+
+  static Object json(MacSecretStatus mac) {
+    return Json.object(
+        "version", mac.version(),
+        "rotating", mac.rotating(),
+        "retiresAt", mac.retiresAt().map(Object::toString).orElse(""),
+        "oldTokens", mac.oldTokens());
   }
 
   static Object json(MasterKeyStatus master) {

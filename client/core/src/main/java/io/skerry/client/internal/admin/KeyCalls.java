@@ -3,6 +3,7 @@ package io.skerry.client.internal.admin;
 import io.skerry.client.admin.ErasedKeys;
 import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.Keys;
+import io.skerry.client.admin.MacSecretStatus;
 import io.skerry.client.admin.MasterKeyStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
@@ -11,10 +12,14 @@ import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
 import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListKeysReply;
 import io.skerry.proto.rpc.ListKeysRequest;
+import io.skerry.proto.rpc.MacSecretInfo;
 import io.skerry.proto.rpc.MasterKeyInfo;
 import io.skerry.proto.rpc.NamespaceKeyInfo;
+import io.skerry.proto.rpc.RetireMacSecretRequest;
+import io.skerry.proto.rpc.RotateMacSecretRequest;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -54,6 +59,14 @@ final class KeyCalls implements Keys {
             .toList());
   }
 
+  private static MacSecretStatus status(MacSecretInfo mac) {
+    return new MacSecretStatus(
+        mac.getVersion(),
+        mac.getRotating(),
+        Optional.of(mac.getRetiresAtMillis()).filter(at -> at != 0).map(Instant::ofEpochMilli),
+        mac.getOldTokens());
+  }
+
   private static KeyStatus status(NamespaceKeyInfo key) {
     return new KeyStatus(
         key.getNamespace(),
@@ -84,6 +97,27 @@ final class KeyCalls implements Keys {
             KeyServiceGrpc.getRotateMasterKeyMethod(),
             id -> RotateMasterKeyRequest.newBuilder().setId(id).build());
     return status(reply.getKey());
+  }
+
+  @Override
+  public MacSecretStatus mac() throws SkerryException {
+    return status(listKeys().getMac());
+  }
+
+  @Override
+  public MacSecretStatus rotateMac(Duration overlap) throws SkerryException {
+    var request = RotateMacSecretRequest.newBuilder().setOverlapSeconds(overlap.toSeconds());
+    return status(
+        calls.administer(
+            KeyServiceGrpc.getRotateMacSecretMethod(), id -> request.setId(id).build()));
+  }
+
+  @Override
+  public MacSecretStatus retireMac(boolean force) throws SkerryException {
+    var request = RetireMacSecretRequest.newBuilder().setForce(force);
+    return status(
+        calls.administer(
+            KeyServiceGrpc.getRetireMacSecretMethod(), id -> request.setId(id).build()));
   }
 
   @Override

@@ -1,0 +1,59 @@
+package io.skerry.cli.admin.key;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.MacSecretStatus;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Ends the overlap period of a rotation.
+@Command(
+    name = "retire",
+    header = "End the overlap period of a rotation, so that the old key is refused.",
+    description = {
+      "With --mac, waits until clients have renewed the handles of their open files, about a minute"
+          + " after the rotation. The retirement continues if this command is interrupted. It"
+          + " revokes all join and access tokens created before the rotation."
+    },
+    footer = {"  skerry --as admin key retire --mac"})
+public final class KeyRetire extends Subcommand {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  @Option(names = "--mac", description = "Retire the previous MAC secret.")
+  private boolean mac;
+
+  @Option(names = "--force", description = "Retire the key now, even if it is still in use.")
+  private boolean force;
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    if (!mac) {
+      throw CommandException.usage("specify --mac");
+    }
+    return AdminRunner.run(context(), this::retireMac);
+  }
+
+  private void retireMac(ClusterAdmin cluster) throws IOException {
+    MacSecretStatus status = cluster.keys().retireMac(force);
+    int version = status.version();
+    String shown = "";
+    while (status.rotating() && status.version() == version) {
+      if (!json && !shown.equals(KeyList.summary(status))) {
+        shown = KeyList.summary(status);
+        printLine(shown);
+      }
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      status = cluster.keys().mac();
+    }
+    printLine(json ? Json.text(KeyList.json(status)) : KeyList.summary(status));
+  }
+}
