@@ -50,6 +50,8 @@ public final class KeyHandlers implements BindableService {
     return new ServiceBuilder(KeyServiceGrpc.getServiceDescriptor())
         .unary(KeyServiceGrpc.getListKeysMethod(), _ -> listKeys())
         .unary(KeyServiceGrpc.getRotateMasterKeyMethod(), master::rotate)
+        .unary(KeyServiceGrpc.getRotateMacSecretMethod(), _ -> listKeys().getMac())
+        .unary(KeyServiceGrpc.getRetireMacSecretMethod(), _ -> listKeys().getMac())
         .unary(KeyServiceGrpc.getRotateNamespaceKeyMethod(), this::rotateNamespaceKey)
         .unary(KeyServiceGrpc.getEraseNamespaceKeysMethod(), this::eraseNamespaceKeys)
         .build();
