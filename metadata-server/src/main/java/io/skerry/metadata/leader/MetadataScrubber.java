@@ -1,6 +1,5 @@
 package io.skerry.metadata.leader;
 
-import io.skerry.daemon.runtime.ResourceExhaustion;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.model.Job;
@@ -34,7 +33,7 @@ public final class MetadataScrubber {
   private volatile Optional<String> corruption = Optional.empty();
 
   /// The local store of one metadata group.
-  record Target(int group, Reader reader) {}
+  record Target(int group, Reader reader, Supplier<Optional<String>> corruption) {}
 
   /// Verifies a range of rows. Implemented by a replica or its store.
   @FunctionalInterface
@@ -52,23 +51,33 @@ public final class MetadataScrubber {
     Supplier<List<Target>> all =
         () ->
             groups.all().stream()
-                .map(replica -> new Target(replica.group(), replica::verify))
+                .map(replica -> new Target(replica.group(), replica::verify, replica::corruption))
                 .toList();
     return new MetadataScrubber(all, () -> rootCache.isPaused(Job.SCRUB));
   }
 
-  /// Describes the corruption found, or returns an empty string. It is cleared only by a restart,
-  /// which repairing the disk requires anyway.
+  /// Describes the corruption that the scrubber or any other read has found, or returns an empty
+  /// string.
   public String corruption() {
     return corruption.orElse("");
   }
 
   void step() {
+    List<Target> all = groups.get();
+    corruption =
+        all.stream()
+            .flatMap(
+                it ->
+                    it
+                        .corruption()
+                        .get()
+                        .map(found -> "group " + it.group() + ": " + found)
+                        .stream())
+            .findFirst();
     boolean idle = groupIndex == 0 && after.length == 0 && isWithinPassInterval();
     if (idle || corruption.isPresent() || paused.getAsBoolean()) {
       return;
     }
-    List<Target> all = groups.get();
     Target target = all.get(groupIndex);
     try {
       Optional<byte[]> next = target.reader().verify(after, BYTES_PER_STEP);
@@ -78,11 +87,7 @@ public final class MetadataScrubber {
         endedAtNanos = System.nanoTime();
       }
     } catch (StoreFailedException e) {
-      if (ResourceExhaustion.isOutOfFileDescriptors(e.getMessage())) {
-        return; // the next step retries the same range
-      }
-      corruption = Optional.of("group " + target.group() + ": " + e.getMessage());
-      LOG.atError().addKeyValue("error", e.getMessage()).log("corrupt metadata rows detected");
+      LOG.debug("the next step reports this failure or, if it is transient, retries", e);
     }
   }
 

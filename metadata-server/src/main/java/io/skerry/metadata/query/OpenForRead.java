@@ -90,7 +90,18 @@ public record OpenForRead(
     return file.extras().layout() + (coded << 16);
   }
 
+  /// Supplies the data of inline chunks.
+  @FunctionalInterface
+  public interface InlineSource {
+    InlineBytes read(StateReader state, Chunk chunk);
+  }
+
+  /// Runs the query with the inline data of `live`, which is not verified.
   public Content execute(StateReader live) throws RejectedException {
+    return execute(live, (state, chunk) -> state.get(InlineBytes.key(chunk.id())).orElseThrow());
+  }
+
+  public Content execute(StateReader live, InlineSource source) throws RejectedException {
     StateReader state = HistoryView.of(live);
     Inode file = FileTypeChecks.requireRegular(file(state));
     Permissions.require(state, caller, file, Permissions.READ);
@@ -100,7 +111,7 @@ public record OpenForRead(
     int limit = Math.clamp(maxExtents, 1, MAX_EXTENTS);
     List<Extent> extents = extents(state, file, limit + 1);
     boolean more = extents.size() > limit;
-    return content(state, file, more ? extents.subList(0, limit) : extents, more);
+    return content(state, file, more ? extents.subList(0, limit) : extents, more, source);
   }
 
   private Inode file(StateReader state) throws RejectedException {
@@ -120,7 +131,7 @@ public record OpenForRead(
   }
 
   private static Content content(
-      StateReader state, Inode file, List<Extent> extents, boolean more) {
+      StateReader state, Inode file, List<Extent> extents, boolean more, InlineSource source) {
     SortedMap<ChunkId, Chunk> chunks = new TreeMap<>();
     SortedMap<Long, FileKey> keys = new TreeMap<>();
     SortedMap<ChunkId, InlineBytes> inline = new TreeMap<>();
@@ -137,7 +148,7 @@ public record OpenForRead(
         keys.put(chunk.fileKey(), state.get(key).orElseThrow());
       }
       if (chunk.isInline()) {
-        InlineBytes bytes = state.get(InlineBytes.key(chunk.id())).orElseThrow();
+        InlineBytes bytes = source.read(state, chunk);
         inlineBytes += inline.put(chunk.id(), bytes) == null ? bytes.encrypted().length : 0;
       }
       List<Chunk> storedChunks =

@@ -427,6 +427,16 @@ public final class GroupReplica implements AutoCloseable {
     return store.verify(after, bytes);
   }
 
+  /// See {@link MetadataStore#corruption}.
+  public Optional<String> corruption() {
+    return store.corruption();
+  }
+
+  /// See {@link MetadataStore#reportCorruption}.
+  public void reportCorruption(String description) {
+    store.reportCorruption(description);
+  }
+
   /// Flushes the store to disk, so that log replay after a crash starts from this point.
   public void flush() throws IOException {
     store.flush();

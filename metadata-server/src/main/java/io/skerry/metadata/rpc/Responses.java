@@ -6,6 +6,7 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.metadata.raft.RefusedException;
 import io.skerry.metadata.security.KeyServiceException;
 import io.skerry.metadata.security.KeyUnavailableException;
+import io.skerry.metadata.store.StoreFailedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.function.Consumer;
@@ -90,6 +91,11 @@ public final class Responses {
           ErrorCode.UNAVAILABLE, "the key service is unavailable: " + serviceFailure.getMessage());
     }
     LOG.atError().addKeyValue("method", method).setCause(thrown).log("call failed");
+    if (thrown instanceof StoreFailedException) {
+      // The client retries while a server with corrupt rows gives up its leadership.
+      return ErrorTrailer.exception(
+          ErrorCode.UNAVAILABLE, "the metadata server cannot read its disk");
+    }
     return ErrorTrailer.exception(ErrorCode.INTERNAL, "internal error, see the server's log");
   }
 }

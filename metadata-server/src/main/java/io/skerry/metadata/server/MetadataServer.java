@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
@@ -38,6 +39,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RpcDemultiplexer;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
@@ -177,18 +179,22 @@ public final class MetadataServer implements AutoCloseable {
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
     HealthCheck health = tasks.startHealth(state.heartbeats());
-    var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities);
+    var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
+    var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
-    JoinHandlers join = new JoinHandlers(shared, servers);
-    List<ServerInterceptor> joinInterceptors =
-        List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
-    registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
+    startJoinPort(ports, new JoinHandlers(shared, servers));
     var metrics = new Metrics(groups, state.antiEntropy(), capabilities, admission, reconcilers);
     openStatus(groups, health, register(metrics));
     register(new StepDownOnShutdown(groups, self.address()));
+  }
+
+  private void startJoinPort(Ports ports, JoinHandlers join) throws StartRefusedException {
+    List<ServerInterceptor> joinInterceptors =
+        List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
+    registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
   /// Opens the main port for Raft. The other services become available through the result.
@@ -205,6 +211,13 @@ public final class MetadataServer implements AutoCloseable {
             config.listen(),
             new Ports.MainServices(readers, interceptors, directServices, services)));
     return services;
+  }
+
+  private List<Channel> peerChannels(Peers peers, RaftTransport transport) {
+    return peers.addresses().stream()
+        .filter(address -> !address.equals(config.advertise().toString()))
+        .<Channel>map(address -> transport.peer(config.dialAddress(address)))
+        .toList();
   }
 
   private GroupCalls calls(Executor readers) {
@@ -238,6 +251,7 @@ public final class MetadataServer implements AutoCloseable {
         new TrashHandlers(shared).bindService(),
         new VersionHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
+        shared.inline().bindService(),
         new SessionHandlers(shared, clusterView.servers().peers()).bindService(),
         new ClusterHandlers(shared, clusterView).bindService(),
         new AccessTokenHandlers(shared, clusterView.servers()).bindService(),

@@ -1,8 +1,10 @@
 package io.skerry.metadata.store;
 
+import io.skerry.daemon.runtime.ResourceExhaustion;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
@@ -64,6 +66,7 @@ final class Database {
   private final LastChanges lastChanges = new LastChanges();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
+  private volatile Optional<String> corruption = Optional.empty();
 
   private Database(RocksDB rocks, Options options, Path directory) {
     this.rocks = rocks;
@@ -138,6 +141,27 @@ final class Database {
   long appliedIndex() throws RocksDBException {
     byte[] value = rocks.get(INDEX_KEY);
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
+  }
+
+  Optional<String> corruption() {
+    return corruption;
+  }
+
+  void reportCorruption(String description) {
+    if (corruption.isEmpty()) {
+      corruption = Optional.of(description);
+      LOG.atError().addKeyValue("error", description).log("corrupt metadata rows detected");
+    }
+  }
+
+  /// Records a read error as corruption, unless it is transient, and returns the exception to
+  /// throw.
+  StoreFailedException readFailed(RocksDBException e) {
+    String message = "rows in " + directory + " cannot be read: " + e.getMessage();
+    if (!ResourceExhaustion.isOutOfFileDescriptors(message)) {
+      reportCorruption(message);
+    }
+    return new StoreFailedException(message, e);
   }
 
   /// Acquires a reference. Returns false if the database is already closed.

@@ -209,10 +209,20 @@ public final class MetadataStore implements AutoCloseable {
       rows.status();
       return rows.isValid() ? Optional.of(rows.key()) : Optional.empty();
     } catch (RocksDBException e) {
-      throw new StoreFailedException("rows in " + directory + " are corrupt: " + e.getMessage(), e);
+      throw database.readFailed(e);
     } finally {
       database.release();
     }
+  }
+
+  /// Describes the first corruption that any read has found. Cleared when the rows are replaced.
+  public Optional<String> corruption() {
+    return current.database().corruption();
+  }
+
+  /// Records corruption that RocksDB's checksums did not detect.
+  public void reportCorruption(String description) {
+    current.database().reportCorruption(description);
   }
 
   /// Durably writes all rows, the applied index and the identity to a new directory.

@@ -45,7 +45,7 @@ public final class StoreView implements View {
     try {
       return get(key, snapshot.options());
     } catch (RocksDBException e) {
-      throw failed(e);
+      throw database.readFailed(e);
     }
   }
 
@@ -94,12 +94,17 @@ public final class StoreView implements View {
     try {
       values = SequentialMultiGet.values(database.rocks(), snapshot.options(), rawKeys);
     } catch (RocksDBException e) {
-      throw failed(e);
+      throw database.readFailed(e);
     }
     List<Optional<R>> rows = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
       UnflushedRows.Version changed = snapshot.unflushed().get(keys.get(i), index);
-      rows.add(changed == null ? decode(keys.get(i), values.get(i)) : (Optional<R>) changed.row());
+      if (changed != null) {
+        rows.add((Optional<R>) changed.row());
+      } else {
+        // A multi-get returns null for an unreadable row too; only a single get reports the error.
+        rows.add(values.get(i) == null ? get(keys.get(i)) : decode(keys.get(i), values.get(i)));
+      }
     }
     return rows;
   }
@@ -130,7 +135,7 @@ public final class StoreView implements View {
         database.tombstones().onScan(from, upperBound, rows.size(), startNanos);
       }
     } catch (RocksDBException e) {
-      throw failed(e);
+      throw database.readFailed(e);
     }
     return rows;
   }
@@ -184,11 +189,6 @@ public final class StoreView implements View {
     if (closed.get()) {
       throw new IllegalStateException("the view is closed");
     }
-  }
-
-  private StoreFailedException failed(RocksDBException e) {
-    return new StoreFailedException(
-        "state in " + database.directory() + " cannot be read: " + e.getMessage(), e);
   }
 
   /// Builds RocksDB keys. All tables share one key space and are prefixed with their table number.

@@ -1,6 +1,7 @@
 package io.skerry.metadata.leader;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.codec.EncodedChange;
@@ -10,6 +11,8 @@ import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.store.MetadataStore;
+import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.metadata.store.StoreView;
 import io.skerry.proto.types.ChunkId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,8 +45,8 @@ class MetadataScrubberTest {
             new MetadataScrubber(
                 () ->
                     List.of(
-                        new MetadataScrubber.Target(1, good::verify),
-                        new MetadataScrubber.Target(2, bad::verify)),
+                        new MetadataScrubber.Target(1, good::verify, good::corruption),
+                        new MetadataScrubber.Target(2, bad::verify, bad::corruption)),
                 paused::get);
         paused.set(true);
         runSteps(scrubber);
@@ -52,6 +55,23 @@ class MetadataScrubberTest {
         runSteps(scrubber);
         assertTrue(scrubber.corruption().startsWith("group 2: "), scrubber.corruption());
       }
+    }
+  }
+
+  @Test
+  void multiGetFailsOnACorruptRowInsteadOfReportingItAbsent() throws IOException {
+    fill("a");
+    flipOneByte("blob", directory.resolve("a"));
+    try (MetadataStore store = open("a");
+        StoreView view = store.view()) {
+      assertThrows(StoreFailedException.class, () -> readEachRow(view));
+      assertTrue(store.corruption().isPresent());
+    }
+  }
+
+  private static void readEachRow(StoreView view) {
+    for (int i = 1; i <= ROWS; i++) {
+      assertTrue(view.getAll(List.of(InlineBytes.key(ChunkId.of(7, 1, i)))).get(0).isPresent());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.security.KeyRing;
 
 /// The server components that all RPC handlers share.
@@ -9,4 +10,5 @@ public record HandlerDependencies(
     GroupCalls calls,
     Mutations mutations,
     KeyRing keys,
-    CapabilityIssuer capabilities) {}
+    CapabilityIssuer capabilities,
+    InlineRecovery inline) {}

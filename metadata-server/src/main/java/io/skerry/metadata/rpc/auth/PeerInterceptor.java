@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.raft.transport.FormatHeader;
 import io.skerry.metadata.rpc.AdvertisedServers;
+import io.skerry.proto.rpc.PeerServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
@@ -16,7 +17,7 @@ import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
-/// Rejects Raft messages from metadata servers that were removed or do not support the cluster's
+/// Rejects peer calls from metadata servers that were removed or do not support the cluster's
 /// format level, and attaches the server list to `UNAVAILABLE` errors. Runs after
 /// [AuthorizationInterceptor]. Until [#setPeers] is called, it only enforces the initial format
 /// level.
@@ -31,8 +32,9 @@ public final class PeerInterceptor implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     Optional<Peers> currentPeers = peers;
-    if (!AuthorizationInterceptor.RAFT_SERVICE.equals(
-        call.getMethodDescriptor().getServiceName())) {
+    String service = call.getMethodDescriptor().getServiceName();
+    if (!AuthorizationInterceptor.RAFT_SERVICE.equals(service)
+        && !PeerServiceGrpc.SERVICE_NAME.equals(service)) {
       return next.startCall(
           currentPeers.isEmpty() ? call : new ServerHintCall<>(call, currentPeers.get()), headers);
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.OpenForRead;
+import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
@@ -30,6 +31,7 @@ final class ReadCalls {
   private final Replies replies;
   private final ReadHandles handles;
   private final FileCalls files;
+  private final InlineRecovery inline;
 
   ReadCalls(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -37,11 +39,21 @@ final class ReadCalls {
     this.replies = new Replies(shared.keys(), shared.capabilities());
     this.handles = shared.capabilities().readHandles();
     this.files = new FileCalls(shared);
+    this.inline = shared.inline();
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
     Optional<Duration> staleness = staleness(request);
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
+    return inline.read(
+        resolved.location().replica(), source -> openFile(request, resolved, staleness, source));
+  }
+
+  private OpenFileReply openFile(
+      OpenFileRequest request,
+      FileCalls.ResolvedFile resolved,
+      Optional<Duration> staleness,
+      OpenForRead.InlineSource source) {
     RequestResolver.Location location = resolved.location();
     Caller caller = resolved.caller();
     FileTarget target = resolved.target();
@@ -62,7 +74,7 @@ final class ReadCalls {
     return reads.read(
         DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
         (rows, index) -> {
-          OpenForRead.Content content = query.execute(rows);
+          OpenForRead.Content content = query.execute(rows, source);
           startLease(rows, location, content, holder);
           // The handle and proof refer to the opened version, even if data was appended since.
           long version = query.expectedVersion();

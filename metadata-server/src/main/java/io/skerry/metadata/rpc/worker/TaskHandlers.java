@@ -15,6 +15,7 @@ import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;
+import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
@@ -58,6 +59,7 @@ public final class TaskHandlers implements BindableService {
 
   private final RequestResolver resolver;
   private final GroupCalls calls;
+  private final InlineRecovery inline;
   private final Mutations mutations;
   private final Replies replies;
   private final ContentCalls contentCalls;
@@ -70,6 +72,7 @@ public final class TaskHandlers implements BindableService {
   public TaskHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
+    this.inline = shared.inline();
     this.mutations = shared.mutations();
     this.replies = new Replies(shared.keys(), shared.capabilities());
     this.contentCalls = new ContentCalls(shared);
@@ -189,12 +192,20 @@ public final class TaskHandlers implements BindableService {
         new AllocateChunks(context.caller(), namespace, allocationRequest, List.of());
     GroupCalls.Applied applied =
         mutations.submit(context.replica(), context.caller(), request.getId(), allocation);
-    return calls.readApplied(
-        context.replica(), view -> buildCompactionTask(view, context, range, applied));
+    return inline.read(
+        context.replica(),
+        source ->
+            calls.readApplied(
+                context.replica(),
+                view -> buildCompactionTask(view, context, range, applied, source)));
   }
 
   private ClaimTaskReply buildCompactionTask(
-      View view, TaskContext context, CompactionRange range, GroupCalls.Applied applied)
+      View view,
+      TaskContext context,
+      CompactionRange range,
+      GroupCalls.Applied applied,
+      OpenForRead.InlineSource source)
       throws RejectedException {
     Extent first = range.extents().get(0);
     Caller caller = context.caller();
@@ -204,7 +215,7 @@ public final class TaskHandlers implements BindableService {
       int extents = range.extents().size();
       content =
           new OpenForRead(caller, file, /* alreadyOpen= */ true, first.offset(), extents, 0)
-              .execute(view);
+              .execute(view, source);
     } catch (RejectedException e) {
       return ClaimTaskReply.newBuilder().setPending(true).build(); // the file was deleted
     }

@@ -23,6 +23,7 @@ import io.skerry.proto.rpc.KeyServiceOuterClass;
 import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
+import io.skerry.proto.rpc.PeerServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
 import io.skerry.proto.rpc.SyncJobServiceOuterClass;
@@ -53,6 +54,7 @@ final class MessageFormTest {
       List.of(
           AccessTokenServiceOuterClass.getDescriptor(),
           SyncJobServiceOuterClass.getDescriptor(),
+          PeerServiceOuterClass.getDescriptor(),
           AttributeServiceOuterClass.getDescriptor(),
           BackupServiceOuterClass.getDescriptor(),
           CallServiceOuterClass.getDescriptor(),

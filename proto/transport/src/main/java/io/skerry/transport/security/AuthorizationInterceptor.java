@@ -32,6 +32,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
   private static final Map<String, Set<Role>> ROLES =
       Map.ofEntries(
           Map.entry(RAFT_SERVICE, Set.of(Role.METADATA)),
+          Map.entry("skerry.rpc.v1.PeerService", Set.of(Role.METADATA)),
           Map.entry("skerry.rpc.v1.CallService", USERS),
           Map.entry("skerry.rpc.v1.NamespaceService", USERS),
           Map.entry("skerry.rpc.v1.AttributeService", USERS),
