@@ -152,7 +152,7 @@ final class BareStreams {
         .sslContext(Sockets.tls(tls.serverContext()))
         .bossEventLoopGroup(loops)
         .workerEventLoopGroup(loops)
-        .channelFactory(() -> Sockets.server(opened -> {}))
+        .channelFactory(() -> Sockets.server(accepted -> {}, opened -> {}))
         .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
         .directExecutor()
         .flowControlWindow(WINDOW_BYTES)

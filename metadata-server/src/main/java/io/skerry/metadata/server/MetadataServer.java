@@ -14,6 +14,7 @@ import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.RootGroupCache;
+import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.leader.BackgroundTasks;
@@ -74,6 +75,7 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
@@ -112,6 +114,7 @@ public final class MetadataServer implements AutoCloseable {
 
   private final PeerInterceptor peerInterceptor = new PeerInterceptor();
   private final RevocationInterceptor revocations = new RevocationInterceptor();
+  private final ServerConnections connections = new ServerConnections();
   private final MetadataConfig config;
   private final InstantSource clock;
   private final RemovalMarker removalMarker;
@@ -166,7 +169,7 @@ public final class MetadataServer implements AutoCloseable {
     ImportedNamespaces imports = new ImportedNamespaces();
     var leases = SessionLeases.of(groups, (int) config.sessionLease().toMillis());
     BackgroundTasks tasks = startBackgroundTasks(state, leases, material, keys);
-    tasks.startCertificateChecks(revocations::sweep);
+    tasks.startCertificateChecks(rows -> sweepCertificates(rows, state.peers()));
     PerGroup<VoterReconciler> reconcilers = tasks.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
     LocalServerStatus self = localStatus(state, keys, tls, onFatal);
@@ -197,6 +200,11 @@ public final class MetadataServer implements AutoCloseable {
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
+  private void sweepCertificates(RootGroupSnapshot rows, Peers peers) {
+    revocations.sweep(rows);
+    connections.sweep(certificate -> RevocationInterceptor.isRevoked(rows, peers, certificate));
+  }
+
   /// Opens the main port for Raft. The other services become available through the result.
   private DeferredServices startMainPort(
       Ports ports, RaftTransport transport, AdmissionControl admission, ExecutorService readers)
@@ -209,6 +217,7 @@ public final class MetadataServer implements AutoCloseable {
     registerServer(
         ports.startMain(
             config.listen(),
+            connections,
             new Ports.MainServices(readers, interceptors, directServices, services)));
     return services;
   }

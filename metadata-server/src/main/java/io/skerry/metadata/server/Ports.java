@@ -16,6 +16,7 @@ import io.skerry.metadata.rpc.admission.MessageMemoryLimiter;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
@@ -85,9 +86,11 @@ final class Ports {
       List<ServerServiceDefinition> directServices,
       DeferredServices services) {}
 
-  Server startMain(HostPort listen, MainServices mainServices) throws StartRefusedException {
+  Server startMain(HostPort listen, ServerConnections connections, MainServices mainServices)
+      throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, context(tls))
+            .channelFactory(() -> Sockets.plainServer(connections::accept))
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .addStreamTracerFactory(new MessageMemoryLimiter(HeapBudget.bytes()))
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
@@ -124,6 +127,7 @@ final class Ports {
       throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, joinContext(tls))
+            .channelFactory(() -> Sockets.plainServer(_ -> {}))
             .maxInboundMessageSize(MAX_JOIN_MESSAGE_BYTES)
             .maxConcurrentCallsPerConnection(MAX_JOIN_CALLS_PER_CONNECTION)
             .maxConnectionAge(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
@@ -138,7 +142,6 @@ final class Ports {
     return NettyServerBuilder.forAddress(listen.socketAddress())
         .bossEventLoopGroup(LOOPS)
         .workerEventLoopGroup(LOOPS)
-        .channelFactory(Sockets::plainServer)
         .sslContext(context)
         .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS)
         .maxInboundMetadataSize(MAX_METADATA_BYTES)

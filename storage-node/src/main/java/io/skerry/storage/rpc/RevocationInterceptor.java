@@ -32,14 +32,16 @@ public final class RevocationInterceptor implements ServerInterceptor {
     return next.startCall(call, headers);
   }
 
+  /// Returns whether the certificate was revoked as of the last heartbeat. Does not block.
+  public static boolean isRevoked(MembershipView membership, PeerCertificate certificate) {
+    return membership.serving().filter(it -> it.revocations().isRevoked(certificate)).isPresent();
+  }
+
   /// Checks a certificate. Also called during streams, which a client can keep open indefinitely.
   ///
   /// @throws ChunkRefusedException `UNAUTHENTICATED` if it was revoked
   static void requireNotRevoked(MembershipView membership, PeerCertificate certificate) {
-    if (membership
-        .serving()
-        .filter(member -> member.revocations().isRevoked(certificate))
-        .isPresent()) {
+    if (isRevoked(membership, certificate)) {
       String name = certificate.identity().map(PeerIdentity::name).orElse("the caller");
       throw new ChunkRefusedException(
           ErrorCode.UNAUTHENTICATED, "the certificate of " + name + " was revoked");

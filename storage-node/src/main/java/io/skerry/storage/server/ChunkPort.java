@@ -10,11 +10,12 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.BlockLayout;
-import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.CongestionInterceptor;
 import io.skerry.storage.rpc.IncompleteRequestLimiter;
 import io.skerry.storage.rpc.RevocationInterceptor;
+import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
@@ -24,7 +25,6 @@ import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -64,9 +64,9 @@ final class ChunkPort implements AutoCloseable {
   static ChunkPort open(
       StorageConfig config,
       MutualTls tls,
-      MembershipView membership,
+      ChunkCallContext calls,
       ChunkServiceEndpoint service,
-      Executor workers)
+      ServerConnections connections)
       throws StartRefusedException {
     HostPort listen = config.listen();
     int window = (int) config.writeWindow().bytes();
@@ -85,14 +85,16 @@ final class ChunkPort implements AutoCloseable {
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
-              .channelFactory(() -> Sockets.server(onConnect.andThen(congestion::register)))
+              .channelFactory(
+                  () ->
+                      Sockets.server(connections::accept, onConnect.andThen(congestion::register)))
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
-              .executor(workers)
+              .executor(calls.workers())
               .intercept(congestion)
               .intercept(
                   // interceptors run last to first
                   new IncompleteRequestLimiter(maxIncompleteRequests()))
-              .intercept(new RevocationInterceptor(membership))
+              .intercept(new RevocationInterceptor(calls.membership()))
               .intercept(new AuthorizationInterceptor(config.cluster()))
               .addService(MalformedRequests.guard(service.bindService()))
               .maxInboundMessageSize(MAX_MESSAGE_BYTES)

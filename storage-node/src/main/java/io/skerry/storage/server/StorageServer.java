@@ -25,6 +25,7 @@ import io.skerry.storage.heartbeat.TaskExecutor.FetchLimits;
 import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.ForwardingContext;
+import io.skerry.storage.rpc.RevocationInterceptor;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.scrub.PriorityScrubQueue;
 import io.skerry.storage.scrub.ScrubSchedule;
@@ -35,6 +36,7 @@ import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
+import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -119,7 +121,7 @@ public final class StorageServer implements Daemon.Server {
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
       var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
       var service = new ChunkServiceEndpoint(calls, forwarding);
-      port = register(ChunkPort.open(config, tls, membership, service, workers));
+      port = register(ChunkPort.open(config, tls, calls, service, connections(timer)));
       ServerMetrics metrics = metrics(calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
@@ -131,6 +133,13 @@ public final class StorageServer implements Daemon.Server {
         closeComponents();
       }
     }
+  }
+
+  private ServerConnections connections(ScheduledExecutorService timer) {
+    ServerConnections connections = new ServerConnections();
+    Runnable sweep = () -> connections.sweep(it -> RevocationInterceptor.isRevoked(membership, it));
+    var _ = timer.scheduleWithFixedDelay(sweep, 1, 1, TimeUnit.SECONDS);
+    return connections;
   }
 
   private TaskExecutor taskExecutor(PeerChannels peers, StalledStreamMonitor stalls) {

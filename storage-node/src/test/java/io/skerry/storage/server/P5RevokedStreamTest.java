@@ -4,6 +4,8 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
@@ -61,6 +63,12 @@ final class P5RevokedStreamTest {
         assertRevoked(() -> reading.forEachRemaining(frame -> {}));
         assertRevoked(
             () -> TestChunkClient.await(writing.send(chunk).end(chunk.length(), chunk.checksum())));
+
+        ManagedChannel idle = alice.channel();
+        await()
+            .atMost(Duration.ofMinutes(1))
+            .until(() -> idle.getState(false) != ConnectivityState.READY);
+        assertRevoked(() -> alice.read(read, 0, 1));
       }
     }
   }

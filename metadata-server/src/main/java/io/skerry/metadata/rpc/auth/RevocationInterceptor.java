@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.rpc.MultiplexedCall;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorTrailer;
@@ -65,6 +66,19 @@ public final class RevocationInterceptor implements ServerInterceptor {
         call.abort();
       }
     }
+  }
+
+  /// Returns whether the certificate was revoked or its server removed. Does not block.
+  public static boolean isRevoked(
+      RootGroupSnapshot snapshot, Peers peers, PeerCertificate certificate) {
+    return certificate
+        .identity()
+        .filter(
+            it ->
+                it.role() == Role.METADATA
+                    ? peers.isRemoved(it.name())
+                    : RevocationCheck.check(snapshot, certificate).isPresent())
+        .isPresent();
   }
 
   /// A call that can be aborted without involving its handler.

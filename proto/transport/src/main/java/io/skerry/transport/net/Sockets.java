@@ -113,15 +113,26 @@ public final class Sockets {
 
   /// Creates an unbound server channel for bulk transfer.
   ///
+  /// @param accepted called for each connection before its handshake
   /// @param opened called on each connection's event loop after its handshake
-  public static ServerChannel server(Consumer<Opened> opened) {
-    return newServerChannel(accepted -> configureForBulk(accepted, new Congestion(), opened));
+  public static ServerChannel server(Consumer<Channel> accepted, Consumer<Opened> opened) {
+    return newServerChannel(accepted.andThen(it -> configureForBulk(it, new Congestion(), opened)));
   }
 
   /// Creates an unbound server channel for small messages. Uses gRPC's defaults, plus the limit on
   /// unauthenticated connections.
-  public static ServerChannel plainServer() {
-    return newServerChannel(accepted -> {});
+  ///
+  /// @param accepted called for each connection before its handshake
+  public static ServerChannel plainServer(Consumer<Channel> accepted) {
+    return newServerChannel(accepted);
+  }
+
+  /// Closes a socket, bypassing the TLS and HTTP/2 handlers, which would wait for the peer.
+  public static void forceClose(Channel connection) {
+    ChannelHandlerContext first = connection.pipeline().firstContext();
+    if (first != null) {
+      ChannelFuture unused = first.close();
+    }
   }
 
   private static ServerChannel newServerChannel(Consumer<Channel> prepare) {

@@ -2,7 +2,6 @@ package io.skerry.transport.net;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -61,7 +60,7 @@ final class UnauthenticatedConnectionLimiter {
       @Override
       public void channelActive(ChannelHandlerContext context) {
         context.fireChannelActive();
-        add(from, context.channel()).ifPresent(UnauthenticatedConnectionLimiter::forceClose);
+        add(from, context.channel()).ifPresent(Sockets::forceClose);
       }
 
       @Override
@@ -80,14 +79,6 @@ final class UnauthenticatedConnectionLimiter {
         context.fireChannelInactive();
       }
     };
-  }
-
-  /// Bypasses the TLS and HTTP/2 handlers, whose graceful close would wait for the peer.
-  private static void forceClose(Channel connection) {
-    ChannelHandlerContext first = connection.pipeline().firstContext();
-    if (first != null) {
-      ChannelFuture unused = first.close();
-    }
   }
 
   /// Registers a connection and returns the one to evict, if any.

@@ -34,9 +34,11 @@ public record PeerCertificate(
   /// Returns the peer certificate from a call's attributes, or empty if the peer presented none.
   public static Optional<PeerCertificate> of(Attributes attributes) {
     @Nullable SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
-    if (session == null) {
-      return Optional.empty();
-    }
+    return session == null ? Optional.empty() : of(session);
+  }
+
+  /// Returns the peer certificate of a TLS session, or empty if the peer presented none.
+  public static Optional<PeerCertificate> of(SSLSession session) {
     if (session.getValue(SESSION_CACHE_KEY) instanceof PeerCertificate cached) {
       return Optional.of(cached);
     }
