@@ -35,6 +35,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
@@ -229,7 +230,13 @@ public final class MetadataFixture {
       int length = scheme.shardBytes(blocks, blockBytes, i);
       receipts.addAll(writtenChunk(session, shards.get(i), 0, length, 1).receipts());
     }
-    return new CommitErasureCoding(worker, session, chunk.id(), scheme, receipts, nowMillis());
+    return new CommitErasureCoding(
+        worker, session, chunk.id(), scheme, receipts, digests(shards), nowMillis());
+  }
+
+  /// Returns a distinct digest for each shard.
+  public static List<CiphertextDigest> digests(List<ChunkId> shards) {
+    return shards.stream().map(id -> new CiphertextDigest(1, 2, 3, id.low())).toList();
   }
 
   /// Returns a chunk with receipts from the first `replicas` members of its placement group.

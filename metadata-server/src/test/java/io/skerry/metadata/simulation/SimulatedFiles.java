@@ -89,6 +89,7 @@ final class SimulatedFiles {
                   chunk.id(),
                   SCHEME,
                   receipts,
+                  MetadataFixture.digests(done.chunks()),
                   fixture.nowMillis()));
     }
   }

@@ -1,5 +1,6 @@
 package io.skerry.worker.task;
 
+import com.google.protobuf.ByteString;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.layout.BlockRequest;
@@ -7,30 +8,27 @@ import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.storage.ChunkUpload;
+import io.skerry.client.internal.storage.CorruptionReport;
 import io.skerry.client.internal.storage.EncryptedBlocks;
 import io.skerry.client.internal.storage.HedgedRead;
 import io.skerry.client.internal.storage.UploadRequirements;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.CommitShardsRequest;
 import io.skerry.proto.rpc.EncodeTask;
+import io.skerry.proto.rpc.NewShard;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.StripeRow;
 import io.skerry.transport.marshal.BlockRun;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
@@ -45,10 +43,8 @@ final class ErasureCodingTask {
   private final ErasureScheme scheme;
   private final int blocks;
 
-  /// The expected size and checksum of a chunk or shard.
-  ///
-  /// @param checksum CRC-32C of all its encrypted blocks
-  private record ExpectedChunk(int blocks, int blockBytes, int checksum) {}
+  /// The expected size and ciphertext digest of a chunk or shard.
+  private record ExpectedChunk(int blocks, int blockBytes, ByteString digest) {}
 
   ErasureCodingTask(DataContext context, EncodeTask task) throws SkerryException {
     this.context = context;
@@ -59,7 +55,8 @@ final class ErasureCodingTask {
       throw taskFailure("this worker does not support the requested erasure scheme");
     }
     this.blocks = BlockLayout.blocks(task.getLength(), Math.max(1, task.getBlockBytes()));
-    if (!scheme.canEncode(task.getLength(), Math.max(1, task.getBlockBytes()))
+    if (task.getLength() <= 0
+        || task.getBlockBytes() <= 0
         || task.getWriteGrantsCount() != scheme.shards()
         || task.getReadGrantsCount() != scheme.shards()) {
       throw taskFailure("the server sent an invalid task");
@@ -94,9 +91,10 @@ final class ErasureCodingTask {
     }
   }
 
-  /// Reads the chunk and splits its encrypted blocks, unmodified, into data shards.
+  /// Reads the chunk and splits its encrypted blocks, unmodified, into data shards. Some are empty
+  /// if the chunk has fewer blocks than data shards.
   private List<List<byte[]>> readDataShards() throws SkerryException, InterruptedException {
-    List<byte[]> all = readMatchingReplicas();
+    List<byte[]> all = readAuthenticReplica();
     List<List<byte[]>> shards = new ArrayList<>();
     for (int i = 0; i < scheme.data(); i++) {
       shards.add(all.subList(scheme.firstBlock(blocks, i), scheme.firstBlock(blocks, i + 1)));
@@ -104,49 +102,26 @@ final class ErasureCodingTask {
     return shards;
   }
 
-  /// Reads replicas until two are identical, unless the chunk has only one. A malicious node can
-  /// alter blocks while preserving their CRCs, which cannot be detected without the key. Trusting
-  /// one replica could therefore cause the good ones to be deleted.
-  private List<byte[]> readMatchingReplicas() throws SkerryException, InterruptedException {
+  /// Reads replicas until one matches the writer's digest. A malicious node can alter blocks while
+  /// preserving their CRCs.
+  private List<byte[]> readAuthenticReplica() throws SkerryException, InterruptedException {
     LocatedChunk source = LocatedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
-    ExpectedChunk chunk = new ExpectedChunk(blocks, task.getBlockBytes(), task.getChecksum());
-    Set<String> unmatchedDigests = new HashSet<>();
+    ExpectedChunk chunk =
+        new ExpectedChunk(blocks, task.getBlockBytes(), task.getCiphertextDigest());
     List<String> failures = new ArrayList<>();
-    List<byte[]> previous = List.of();
     for (ChunkReplica member : context.nodes().readOrder(source.members())) {
-      Optional<List<byte[]>> replica = read(List.of(member), chunk, previous, failures);
-      if (replica.isEmpty()) {
-        continue;
-      }
-      if (task.getSource().getMembersCount() == 1
-          || Arrays.deepEquals(replica.get().toArray(), previous.toArray())) {
+      Optional<List<byte[]>> replica = read(List.of(member), chunk, List.of(), failures);
+      if (replica.isPresent()) {
         return replica.get();
       }
-      if (!previous.isEmpty()) {
-        unmatchedDigests.add(digest(previous));
-        if (unmatchedDigests.contains(digest(replica.get()))) {
-          return replica.get();
-        }
-      }
-      previous = replica.get();
-      failures.add(member.name() + ": matches no other replica");
     }
-    throw taskFailure("no two replicas match (" + String.join("; ", failures) + ')');
+    throw taskFailure("no intact replica is readable (" + String.join("; ", failures) + ')');
   }
 
-  /// Hashes a replica, including its block boundaries, so that it can be compared after it has left
-  /// memory. Used only after a mismatch, because hashing costs more than the rest of the task.
-  private static String digest(List<byte[]> replica) {
-    try {
-      MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] block : replica) {
-        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(block.length).flip());
-        digest.update(block);
-      }
-      return HexFormat.of().formatHex(digest.digest());
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM does not support SHA-256", e);
-    }
+  private static ByteString digest(List<byte[]> blocks) {
+    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher();
+    blocks.forEach(block -> hasher.addBlock(block, 0, block.length));
+    return ByteString.copyFrom(hasher.finish().toBytes());
   }
 
   private List<byte[]> computeParity(List<List<byte[]>> data, int shard) {
@@ -168,7 +143,7 @@ final class ErasureCodingTask {
   }
 
   /// Uploads all shards concurrently and verifies them by reading them back.
-  private List<Receipt> uploadAndVerify(List<List<byte[]>> shards)
+  private List<NewShard> uploadAndVerify(List<List<byte[]>> shards)
       throws SkerryException, InterruptedException {
     List<LocatedChunk> targets = LocatedChunk.of(task.getWriteGrantsList(), task.getNodesList());
     List<ChunkUpload> uploads = new ArrayList<>();
@@ -181,9 +156,9 @@ final class ErasureCodingTask {
                 context.nodes(),
                 new UploadRequirements(blockBytes, 1, /* waitForAllReplicas= */ true)));
       }
-      List<ChunkUpload.Summary> summaries = new ArrayList<>();
+
       for (int i = 0; i < uploads.size(); i++) {
-        summaries.add(send(shards.get(i), uploads.get(i), blockBytes));
+        send(shards.get(i), uploads.get(i), blockBytes);
       }
       List<Receipt> receipts = new ArrayList<>();
       for (ChunkUpload upload : uploads) {
@@ -193,22 +168,28 @@ final class ErasureCodingTask {
         }
         receipts.add(receipt.get().get(0));
       }
+      List<NewShard> verified = new ArrayList<>();
       List<LocatedChunk> written = LocatedChunk.of(task.getReadGrantsList(), task.getNodesList());
       for (int i = 0; i < written.size(); i++) {
         List<String> failures = new ArrayList<>();
         ExpectedChunk shard =
-            new ExpectedChunk(shards.get(i).size(), blockBytes, summaries.get(i).checksum());
+            new ExpectedChunk(shards.get(i).size(), blockBytes, digest(shards.get(i)));
         if (read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
           throw taskFailure("shard " + i + " cannot be read back (" + failures.get(0) + ')');
         }
+        verified.add(
+            NewShard.newBuilder()
+                .setReceipt(receipts.get(i))
+                .setCiphertextDigest(shard.digest())
+                .build());
       }
-      return receipts;
+      return verified;
     } finally {
       uploads.forEach(ChunkUpload::cancel);
     }
   }
 
-  private static ChunkUpload.Summary send(List<byte[]> shard, ChunkUpload upload, int blockBytes)
+  private static void send(List<byte[]> shard, ChunkUpload upload, int blockBytes)
       throws InterruptedException {
     CRC32C chunkCrc = new CRC32C();
     long bytes = 0;
@@ -225,17 +206,15 @@ final class ErasureCodingTask {
     ChunkUpload.Summary sum =
         new ChunkUpload.Summary(shard.size() * blockBytes, (int) chunkCrc.getValue(), bytes);
     upload.end(sum);
-    return sum;
   }
 
-  /// Reads all encrypted blocks of a chunk and verifies their checksums.
+  /// Reads all encrypted blocks of a chunk and verifies their digest.
   ///
-  /// @param reusable blocks already in memory, or empty; identical blocks share these arrays
+  /// @param reusable the expected blocks, or empty if unknown; identical blocks share these arrays
   /// @param failures receives the reason if the result is empty
   private Optional<List<byte[]>> read(
       List<ChunkReplica> members, ExpectedChunk chunk, List<byte[]> reusable, List<String> failures)
       throws InterruptedException {
-    CRC32C chunkCrc = new CRC32C();
     int count = chunk.blocks();
     int blocksPerRead = Math.max(1, FileRange.MAX_BYTES / chunk.blockBytes());
     List<byte[]> read = new ArrayList<>(count);
@@ -262,15 +241,18 @@ final class ErasureCodingTask {
             bytes = new byte[block.remaining()];
             block.get(bytes);
           }
-          chunkCrc.update(bytes);
+
           read.add(bytes);
         }
       }
     } finally {
       pendingReads.forEach(HedgedRead::cancel);
     }
-    if ((int) chunkCrc.getValue() != chunk.checksum()) {
-      failures.add(members.get(0).name() + ": checksum mismatch");
+    // Blocks that equal the expected ones share their arrays and need no hashing.
+    if (!read.equals(reusable) && !digest(read).equals(chunk.digest())) {
+      context.nodes().markSuspect(members.get(0));
+      CorruptionReport.send(members.get(0), context.nodes());
+      failures.add(members.get(0).name() + ": digest mismatch");
       return Optional.empty();
     }
     return Optional.of(read);

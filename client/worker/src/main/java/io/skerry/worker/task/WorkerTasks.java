@@ -93,6 +93,14 @@ public final class WorkerTasks {
   private Step compact(int group, CompactTask task) throws SkerryException, InterruptedException {
     CompactionTask compaction = new CompactionTask(context, task);
     var request = compaction.write().toBuilder().setGroup(group);
+    if (task.hasEncode() && request.getChunk().getReceiptsCount() > 0) { // not inline
+      EncodeTask encode =
+          task.getEncode().toBuilder()
+              .setLength(request.getChunk().getLength())
+              .setCiphertextDigest(request.getChunk().getCiphertextDigest())
+              .build();
+      request.addAllShards(new ErasureCodingTask(context, encode).write().getShardsList());
+    }
     calls.administer(
         Sessions.scope(group),
         TaskServiceGrpc.getReplaceExtentsMethod(),

@@ -27,11 +27,9 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// P6: a chunk with three replicas is encoded into nine shards, and a single faulty node cannot
-/// corrupt them.
+/// P6: a chunk with three replicas is encoded into nine shards, and faulty nodes cannot corrupt
+/// them.
 @Timeout(60)
 final class P6ErasureCodingTaskTest {
   private static final String PATH = "/demo/file";
@@ -84,7 +82,7 @@ final class P6ErasureCodingTaskTest {
         EncodeTask.newBuilder()
             .setSource(grant(chunk.getChunk(), members))
             .setLength(chunk.getLength())
-            .setChecksum(chunk.getReceipts(0).getChecksum())
+            .setCiphertextDigest(chunk.getCiphertextDigest())
             .setBlockBytes(FakeFiles.BLOCK_BYTES)
             .setDataShards(SCHEME.data())
             .setParityShards(SCHEME.parity())
@@ -160,10 +158,10 @@ final class P6ErasureCodingTaskTest {
     assertArrayEquals(Arrays.copyOf(content, 10), readShards(10));
   }
 
-  @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3})
-  void forgedReplicaWithValidChecksumIsOutvoted(int faultyNode) throws IOException {
-    cluster.storages().get(faultyNode - 1).forge();
+  @Test
+  void identicallyForgedReplicasAreSkipped() throws IOException {
+    cluster.storages().get(0).forge();
+    cluster.storages().get(1).forge();
 
     encode(1, 2, 3);
 
@@ -171,15 +169,22 @@ final class P6ErasureCodingTaskTest {
   }
 
   @Test
-  void encodingRequiresTwoMatchingReplicas() {
+  void soleForgedReplicaIsNotEncoded() {
     cluster.storages().get(0).forge();
 
-    String mismatchError = String.valueOf(assertThrows(SkerryException.class, () -> encode(1, 2)));
-    String singleReplicaError =
-        String.valueOf(assertThrows(SkerryException.class, () -> encode(1, 4)));
+    String error = String.valueOf(assertThrows(SkerryException.class, () -> encode(1)));
 
-    assertTrue(mismatchError.contains("s1") && mismatchError.contains("s2"), mismatchError);
-    assertTrue(singleReplicaError.contains("cannot erasure-code chunk"), singleReplicaError);
+    assertTrue(error.contains("s1: digest mismatch"), error);
     assertEquals(0, cluster.tasks().shardCommits());
+  }
+
+  @Test
+  void readSucceedsWithThreeForgedShards() throws IOException {
+    encode(2);
+    IntStream.of(0, 2, 6).forEach(shard -> cluster.storages().get(shard).forge());
+
+    assertArrayEquals(content, readShards());
+    IntStream.of(1, 3, 4, 5, 7, 8)
+        .forEach(shard -> assertEquals(0, cluster.storages().get(shard).corruptionReports()));
   }
 }

@@ -3,11 +3,13 @@ package io.skerry.metadata.command.compaction;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.chunk.RewriteRedundancy;
 import io.skerry.metadata.rules.extent.ChunkCommitter;
 import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.extent.FileContent;
@@ -18,6 +20,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Replaces an exact list of contiguous extents with one chunk that holds the same data. Rejected
@@ -26,6 +29,7 @@ import java.util.concurrent.TimeUnit;
 /// Outcome: the inode ID.
 ///
 /// @param fileKey ID of the key that encrypted the chunk
+/// @param shards commits the shards of the chunk; see [RewriteRedundancy] for when it needs them
 public record ReplaceExtents(
     long nowNanos,
     Caller caller,
@@ -34,10 +38,24 @@ public record ReplaceExtents(
     InodeId inode,
     List<Extent> extents,
     long fileKey,
-    NewChunk chunk)
+    NewChunk chunk,
+    Optional<CommitErasureCoding> shards)
     implements Command {
   public ReplaceExtents {
     extents = List.copyOf(extents);
+  }
+
+  /// Creates the command for a replicated or inline chunk.
+  public ReplaceExtents(
+      long nowNanos,
+      Caller caller,
+      long session,
+      int namespace,
+      InodeId inode,
+      List<Extent> extents,
+      long fileKey,
+      NewChunk chunk) {
+    this(nowNanos, caller, session, namespace, inode, extents, fileKey, chunk, Optional.empty());
   }
 
   @Override
@@ -59,6 +77,10 @@ public record ReplaceExtents(
     requireSameRange(start, end);
     new ChunkCommitter(state, session, namespace, fileKey, commitTimeNanos(state))
         .commit(chunk, file.size());
+    if (shards.isPresent()) {
+      var _ = shards.get().execute(state);
+    }
+    RewriteRedundancy.of(state, extents).require(state, chunk.chunk());
     new FileContent(state, file, nowNanos).removeRange(start, end);
     state.put(new Extent(namespace, inode, start, chunk.chunk(), 0, chunk.length()));
     state.put(file.withNextLayout());

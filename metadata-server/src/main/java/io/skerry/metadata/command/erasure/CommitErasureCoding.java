@@ -18,6 +18,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -28,6 +30,7 @@ import java.util.Optional;
 /// the data. Outcome: 1 if the replicas will be deleted, otherwise 0.
 ///
 /// @param receipts one per shard, data shards first, with verified MACs
+/// @param digests one per shard, computed by the worker
 /// @param replicasUntilMillis earliest deletion time of the replicas, which lets current readers
 ///   finish
 public record CommitErasureCoding(
@@ -36,6 +39,7 @@ public record CommitErasureCoding(
     ChunkId chunk,
     ErasureScheme scheme,
     List<ChunkReceipt> receipts,
+    List<CiphertextDigest> digests,
     long replicasUntilMillis)
     implements Command {
   /// Each shard is stored on one node.
@@ -43,6 +47,7 @@ public record CommitErasureCoding(
 
   public CommitErasureCoding {
     receipts = List.copyOf(receipts);
+    digests = List.copyOf(digests);
   }
 
   /// Returns whether the chunk is live, replicated and not yet erasure-coded.
@@ -66,7 +71,7 @@ public record CommitErasureCoding(
         state.get(Namespace.key(parent.namespace())).orElseThrow().policy().blockBytes();
     int blocks = BlockLayout.blocks(parent.length(), blockBytes);
     for (int i = 0; i < receipts.size(); i++) {
-      commitShard(state, parent, receipts.get(i), scheme.shardBytes(blocks, blockBytes, i));
+      commitShard(state, parent, i, scheme.shardBytes(blocks, blockBytes, i));
     }
     Optional<BackupPins> pins =
         state.get(BackupPins.singletonKey()).filter(row -> row.covers(parent.id()));
@@ -81,7 +86,7 @@ public record CommitErasureCoding(
   }
 
   private void requireStripe() throws RejectedException {
-    boolean stripe = receipts.size() == scheme.shards();
+    boolean stripe = receipts.size() == scheme.shards() && digests.size() == scheme.shards();
     for (int i = 1; stripe && i < receipts.size(); i++) {
       ChunkId before = receipts.get(i - 1).chunk();
       stripe = receipts.get(i).chunk().equals(new ChunkId(before.high(), before.low() + 1));
@@ -96,8 +101,9 @@ public record CommitErasureCoding(
     }
   }
 
-  private void commitShard(Overlay state, Chunk parent, ChunkReceipt receipt, int length)
+  private void commitShard(Overlay state, Chunk parent, int shard, int length)
       throws RejectedException {
+    ChunkReceipt receipt = receipts.get(shard);
     Allocation allocation =
         state
             .get(Allocation.key(session, receipt.chunk()))
@@ -124,6 +130,9 @@ public record CommitErasureCoding(
             1,
             parent.committedAtMillis(),
             Optional.empty(),
-            Optional.of(parent.id())));
+            Optional.of(parent.id()),
+            0,
+            ChunkSalt.NONE,
+            digests.get(shard)));
   }
 }

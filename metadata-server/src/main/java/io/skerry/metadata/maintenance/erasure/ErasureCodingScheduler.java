@@ -4,7 +4,6 @@ import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.DropReplicas;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.StateReader;
@@ -83,15 +82,6 @@ public final class ErasureCodingScheduler {
     return found;
   }
 
-  /// Returns whether a replicated chunk exists on only one member. A worker cannot cross-check a
-  /// single source, so the chunk is not assigned until a second member has it.
-  public static boolean awaitsSecondReplica(StateReader state, Chunk chunk) {
-    return state
-        .get(PlacementGroup.key(chunk.pg()))
-        .filter(group -> group.replicas() > 1 && group.holdersForEpoch(chunk.epoch()).size() == 1)
-        .isPresent();
-  }
-
   private Optional<Candidate> find(StateReader state, long nowMillis) {
     leases.values().removeIf(until -> until <= nowMillis);
     noSpaceUntil.values().removeIf(until -> until <= nowMillis);
@@ -109,7 +99,7 @@ public final class ErasureCodingScheduler {
           droppable.add(chunk.id());
         }
         Optional<Candidate> candidate = candidateFor(chunk, codedNamespaces, nowMillis);
-        if (candidate.isPresent() && !awaitsSecondReplica(state, chunk)) {
+        if (candidate.isPresent()) {
           unscanned = unscanned.after(chunk.key());
           return candidate;
         }

@@ -1,10 +1,12 @@
 package io.skerry.metadata.rpc.worker;
 
+import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.erasure.AllocateStripe;
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.DropReplicas;
 import io.skerry.metadata.maintenance.erasure.ErasureCodingScheduler;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
@@ -19,6 +21,7 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.Replies;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.chunk.RewriteRedundancy;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.ClaimTaskReply;
@@ -26,8 +29,12 @@ import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CommitShardsRequest;
 import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.MutationReply;
+import io.skerry.proto.rpc.NewShard;
+import io.skerry.proto.rpc.ReplaceExtentsRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -112,49 +119,142 @@ final class ErasureCodingTasks {
     }
     assigned.assign(caller, due.get().chunk().id());
     List<ChunkId> shards = applied.outcome().chunks();
-    Replies.Writer writer = new Replies.Writer(request.getId().getSession(), resolver.snapshot());
-    Replies.Access read = new Replies.Access(ChunkOperation.READ, caller);
-    return calls.readApplied(
-        replica,
-        view ->
-            task(view, due.get(), caller, replies.allocationGrants(view, shards, caller, writer))
-                .map(
-                    task ->
-                        task.addAllReadGrants(
-                            replies.allocationGrants(view, shards, read, writer).grants()))
-                .map(
-                    task ->
-                        ClaimTaskReply.newBuilder()
-                            .setPending(true)
-                            .setLeaseMillis((int) ErasureCodingScheduler.LEASE.toMillis())
-                            .setEncode(task)
-                            .build()));
+    Stripe stripe =
+        new Stripe(due.get().namespace().policy(), caller, allocation.session(), shards);
+    return calls
+        .readApplied(replica, view -> task(view, due.get().chunk().id(), stripe))
+        .map(
+            task ->
+                ClaimTaskReply.newBuilder()
+                    .setPending(true)
+                    .setLeaseMillis((int) ErasureCodingScheduler.LEASE.toMillis())
+                    .setEncode(task)
+                    .build());
   }
 
-  /// Builds the task. Returns empty if the chunk was deleted or is being moved.
-  private Optional<EncodeTask.Builder> task(
-      View view, ErasureCodingScheduler.Candidate due, Caller caller, Replies.ChunkGrants shards) {
-    Optional<Chunk> chunk =
-        view.get(Chunk.key(due.chunk().id()))
-            .filter(
-                row ->
-                    CommitErasureCoding.isEligible(row)
-                        && !ErasureCodingScheduler.awaitsSecondReplica(view, row));
+  /// The shards allocated to a worker's session under the erasure scheme of `policy`.
+  record Stripe(Namespace.Policy policy, Caller caller, long session, List<ChunkId> shards) {}
+
+  /// Allocates shards for the chunk that will replace the extents, unless replicas suffice.
+  ///
+  /// @throws RpcException `NO_SPACE` if no stripe is writable
+  Optional<Stripe> allocateForRewrite(
+      GroupReplica replica, Caller caller, List<Extent> extents, AllocationRequest allocation) {
+    RewriteRedundancy redundancy =
+        calls.readApplied(replica, view -> RewriteRedundancy.of(view, extents));
+    // The request ID belongs to the allocation of the chunk. Unused shards end with the session.
+    return redundancy
+        .requiredScheme()
+        .map(
+            scheme ->
+                new AllocateStripe(caller, extents.getFirst().namespace(), scheme, allocation))
+        .map(command -> mutations.submitWithoutSession(replica, caller, command).outcome().chunks())
+        .map(shards -> new Stripe(redundancy.policy(), caller, allocation.session(), shards));
+  }
+
+  /// Adds the encoding of the new chunk to a compaction task, if it has a stripe.
+  ClaimTaskReply withEncoding(View view, ClaimTaskReply reply, Optional<Stripe> stripe) {
+    Optional<EncodeTask.Builder> task = stripe.flatMap(it -> withoutSource(view, it));
+    if (task.isEmpty() || reply.getCompact().getTarget().getGrantsCount() == 0) {
+      return reply;
+    }
+    ChunkId chunk = RequestMapper.chunk(reply.getCompact().getTarget().getGrants(0).getChunk());
+    Replies.ChunkGrants source =
+        grants(view, List.of(chunk), ChunkOperation.READ, stripe.orElseThrow());
+    task.get().setSource(source.grants().getFirst()).addAllNodes(source.nodes());
+    return reply.toBuilder()
+        .setCompact(reply.getCompact().toBuilder().setEncode(task.get()))
+        .build();
+  }
+
+  /// Builds the task. Returns empty if the chunk was deleted or the session has ended.
+  private Optional<EncodeTask.Builder> task(View view, ChunkId id, Stripe stripe) {
+    Optional<Chunk> chunk = view.get(Chunk.key(id)).filter(CommitErasureCoding::isEligible);
     Optional<PlacementGroup> group = chunk.flatMap(row -> view.get(PlacementGroup.key(row.pg())));
-    if (group.isEmpty() || shards.grants().size() != due.rule().scheme().shards()) {
+    if (group.isEmpty()) {
+      return Optional.empty();
+    }
+    return withoutSource(view, stripe)
+        .map(
+            task ->
+                task.setSource(
+                        replies.readGrant(
+                            chunk.get(), stripe.caller(), group.get(), resolver.snapshot()))
+                    .setLength(chunk.get().length())
+                    .setCiphertextDigest(
+                        ByteString.copyFrom(chunk.get().ciphertextDigest().toBytes()))
+                    .addAllNodes(
+                        CapabilityIssuer.nodes(List.of(group.get()), resolver.snapshot())));
+  }
+
+  private Optional<EncodeTask.Builder> withoutSource(View view, Stripe stripe) {
+    ErasureScheme scheme = stripe.policy().erasureRule().orElseThrow().scheme();
+    Replies.ChunkGrants writes = grants(view, stripe.shards(), ChunkOperation.WRITE, stripe);
+    if (writes.grants().size() != scheme.shards()) {
       return Optional.empty();
     }
     return Optional.of(
         EncodeTask.newBuilder()
-            .setSource(replies.readGrant(chunk.get(), caller, group.get(), resolver.snapshot()))
-            .setLength(chunk.get().length())
-            .setChecksum(chunk.get().checksum())
-            .setBlockBytes(due.namespace().policy().blockBytes())
-            .setDataShards(due.rule().scheme().data())
-            .setParityShards(due.rule().scheme().parity())
-            .addAllWriteGrants(shards.grants())
-            .addAllNodes(shards.nodes())
-            .addAllNodes(CapabilityIssuer.nodes(List.of(group.get()), resolver.snapshot())));
+            .setBlockBytes(stripe.policy().blockBytes())
+            .setDataShards(scheme.data())
+            .setParityShards(scheme.parity())
+            .addAllWriteGrants(writes.grants())
+            .addAllReadGrants(grants(view, stripe.shards(), ChunkOperation.READ, stripe).grants())
+            .addAllNodes(writes.nodes()));
+  }
+
+  private Replies.ChunkGrants grants(
+      View view, List<ChunkId> chunks, ChunkOperation operation, Stripe stripe) {
+    return replies.allocationGrants(
+        view,
+        chunks,
+        new Replies.Access(operation, stripe.caller()),
+        new Replies.Writer(stripe.session(), resolver.snapshot()));
+  }
+
+  /// Returns the command that commits the shards of a rewritten chunk, if it has any. Its replicas
+  /// never have readers, so they need no grace period.
+  Optional<CommitErasureCoding> rewriteCommand(ReplaceExtentsRequest request, Namespace namespace) {
+    if (request.getShardsCount() == 0) {
+      return Optional.empty();
+    }
+    Namespace.ErasureRule rule =
+        namespace
+            .policy()
+            .erasureRule()
+            .orElseThrow(() -> RpcException.stale("erasure coding was disabled"));
+    return Optional.of(
+        command(
+            request.getId().getSession(),
+            RequestMapper.chunk(request.getChunk().getChunk()),
+            rule.scheme(),
+            request.getShardsList(),
+            mutations.nowMillis()));
+  }
+
+  private CommitErasureCoding command(
+      long session,
+      ChunkId chunk,
+      ErasureScheme scheme,
+      List<NewShard> shards,
+      long replicasUntilMillis) {
+    return new CommitErasureCoding(
+        resolver.caller(),
+        session,
+        chunk,
+        scheme,
+        capabilities.verifyReceipts(
+            shards.stream().map(NewShard::getReceipt).toList(), resolver.snapshot()),
+        shards.stream().map(ErasureCodingTasks::digest).toList(),
+        replicasUntilMillis);
+  }
+
+  private static CiphertextDigest digest(NewShard shard) {
+    if (shard.getCiphertextDigest().size() != CiphertextDigest.BYTES) {
+      throw RpcException.invalid(
+          "each shard needs a digest of " + CiphertextDigest.BYTES + " bytes");
+    }
+    return CiphertextDigest.fromBytes(shard.getCiphertextDigest().toByteArray());
   }
 
   /// Commits the uploaded shards, which replace the chunk's replicas.
@@ -175,12 +275,11 @@ final class ErasureCodingTasks {
     }
     long retentionSeconds = Math.min(REPLICA_RETENTION.toSeconds(), rule.get().afterSeconds());
     CommitErasureCoding command =
-        new CommitErasureCoding(
-            caller,
+        command(
             request.getId().getSession(),
             id,
             rule.get().scheme(),
-            capabilities.verifyReceipts(request.getShardsList(), resolver.snapshot()),
+            request.getShardsList(),
             mutations.nowMillis()
                 + replica.openFiles().ttlMillis()
                 + Duration.ofSeconds(retentionSeconds).toMillis());

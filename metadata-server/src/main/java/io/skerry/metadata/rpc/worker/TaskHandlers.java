@@ -187,6 +187,18 @@ public final class TaskHandlers implements BindableService {
             random.nextLong(),
             request.getAvoidNodesList(),
             resolver.snapshot().mapVersion());
+    Optional<ErasureCodingTasks.Stripe> stripe;
+    try {
+      stripe =
+          erasureCoding.allocateForRewrite(
+              context.replica(), context.caller(), range.extents(), allocationRequest);
+    } catch (RpcException e) {
+      if (e.code() != ErrorCode.NO_SPACE) {
+        throw e;
+      }
+      // The health check reports the shortage of nodes.
+      return ClaimTaskReply.newBuilder().setNextPollMillis(POLL_INTERVAL_MILLIS).build();
+    }
     int namespace = range.extents().get(0).namespace();
     AllocateChunks allocation =
         new AllocateChunks(context.caller(), namespace, allocationRequest, List.of());
@@ -197,7 +209,9 @@ public final class TaskHandlers implements BindableService {
         source ->
             calls.readApplied(
                 context.replica(),
-                view -> buildCompactionTask(view, context, range, applied, source)));
+                view ->
+                    erasureCoding.withEncoding(
+                        view, buildCompactionTask(view, context, range, applied, source), stripe)));
   }
 
   private ClaimTaskReply buildCompactionTask(
@@ -276,12 +290,11 @@ public final class TaskHandlers implements BindableService {
             inode,
             extents,
             request.getKey(),
-            contentCalls.newChunks(List.of(request.getChunk()), location).get(0));
+            contentCalls.newChunks(List.of(request.getChunk()), location).get(0),
+            erasureCoding.rewriteCommand(request, location.namespace()));
+    var region = CompactionCandidate.regionOf(extents.get(0).offset());
     RowKey<CompactionCandidate> candidate =
-        CompactionCandidate.key(
-            location.namespace().id(),
-            inode,
-            CompactionCandidate.regionOf(extents.get(0).offset()));
+        CompactionCandidate.key(command.namespace(), inode, region);
     CompactionScheduler scheduler = scheduler(location.replica());
     try {
       GroupCalls.Applied applied =

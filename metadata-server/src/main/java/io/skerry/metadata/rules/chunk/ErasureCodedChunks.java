@@ -52,7 +52,7 @@ public final class ErasureCodedChunks {
                 && availableShards(state, chunk) >= chunk.shardSet().get().scheme().data()));
   }
 
-  private static long availableShards(StateReader state, Chunk chunk) {
+  static long availableShards(StateReader state, Chunk chunk) {
     return shards(state, chunk).stream().filter(shard -> isAvailable(state, shard)).count();
   }
 

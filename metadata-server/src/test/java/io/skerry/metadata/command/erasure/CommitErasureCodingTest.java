@@ -243,6 +243,7 @@ class CommitErasureCodingTest {
         command.chunk(),
         command.scheme(),
         receipts,
+        command.digests(),
         command.replicasUntilMillis());
   }
 }

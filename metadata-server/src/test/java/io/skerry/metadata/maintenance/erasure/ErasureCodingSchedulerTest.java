@@ -6,7 +6,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
@@ -67,27 +66,6 @@ class ErasureCodingSchedulerTest {
     assertEquals(Optional.empty(), take(now));
     assertEquals(Optional.empty(), take(now + AGE), "both chunks are leased");
     assertEquals(Optional.of(FIRST), take(now + 4 * AGE), "the worker's lease expired");
-  }
-
-  @Test
-  void chunkOnOnlyOneOfSeveralMembersIsDeferred() {
-    write(FIRST, LENGTH);
-    setErasureRule(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
-    int pg = store.get(Chunk.key(FIRST)).orElseThrow().pg();
-    List<PlacementGroup.Member> members =
-        List.of(
-            new PlacementGroup.Member(1, PlacementGroup.State.FULL, 1),
-            new PlacementGroup.Member(2, PlacementGroup.State.BACKFILLING, 9));
-    put(new Change.Put(new PlacementGroup(pg, 9, 2, members)));
-    assertEquals(Optional.empty(), take(CREATED + 2 * AGE));
-
-    put(new Change.Put(new PlacementGroup(pg, 10, List.of(1, 2))));
-    assertEquals(Optional.of(FIRST), take(CREATED + 3 * AGE));
-
-    put(new Change.Put(new PlacementGroup(pg, 11, List.of(1))));
-    assertTrue(
-        new ErasureCodingScheduler().hasWork(store, CREATED + AGE),
-        "a single-member placement group needs no second replica");
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.compaction.ReplaceExtents;
 import io.skerry.metadata.command.compaction.SplitExtent;
 import io.skerry.metadata.command.erasure.AllocateStripe;
+import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.erasure.StartTranscode;
 import io.skerry.metadata.command.erasure.StopTranscode;
@@ -24,9 +25,11 @@ import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.health.NamespaceActivityReport;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Row;
@@ -245,6 +248,53 @@ class TranscodeTest {
     assertEquals(List.of("0-2"), runTasks());
   }
 
+  @Test
+  void p6WriteQuorumDoesNotReplaceTwoParityShards() {
+    fixture.runOk(fixture.stripe(21, List.of(1, 2, 3, 4)));
+    fixture.runOk(encode(writeReplicated("f", 0, 2), new ErasureScheme(2, 2)));
+    List<Extent> extents = store.all(Extent.class);
+
+    fixture.assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, rewrite(extents, 2, Optional.empty()));
+    fixture.runOk(rewrite(extents, 3, Optional.empty()));
+  }
+
+  @Test
+  void p6WriteQuorumReplacesOnlyDegradedReplicas() {
+    Chunk old = writeReplicated("f", 0, 2);
+    ReplaceExtents rewrite = rewrite(store.all(Extent.class), 2, Optional.empty());
+    fixture.assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, rewrite);
+
+    put(new MissingReplica(2, old.pg(), old.id()));
+    fixture.runOk(rewrite);
+  }
+
+  @Test
+  void p6ThreeParityShardsAreReplacedOnlyByAvailableShards() {
+    ErasureScheme scheme = new ErasureScheme(2, 3);
+    Node two = store.get(Node.key(2)).orElseThrow();
+    Node five = new Node(5, "s5", Role.STORAGE, two.location(), "", true, two.space());
+    put(five);
+    fixture.runOk(fixture.stripe(21, List.of(1, 2, 3, 4, 5)));
+    setScheme(scheme);
+    writeReplicated("f", 0, 1);
+    fixture.runOk(encode(writeReplicated("f", 1, 3), scheme));
+    List<Extent> extents = store.all(Extent.class);
+    ReplaceExtents encoded = rewrite(extents, 2, Optional.of(scheme));
+
+    fixture.assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, rewrite(extents, 3, Optional.empty()));
+    put(five.withState(false, "", five.space()));
+    fixture.assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, encoded);
+    put(five);
+    fixture.runOk(encoded);
+
+    assertEquals(
+        encoded.shards().orElseThrow().digests(),
+        ErasureCodedChunks.shards(store, chunk(encoded.chunk().chunk())).stream()
+            .map(Chunk::ciphertextDigest)
+            .toList());
+    assertEquals(3 * MIB, store.counter(Counter.Kind.ERASURE_CODED_BYTES, NAMESPACE));
+  }
+
   private void assertWaitsForNodes() {
     assertFalse(scheduler.hasWork(store, nowMillis));
     assertTrue(activities().contains("waiting for storage nodes"), this::activities);
@@ -285,19 +335,7 @@ class TranscodeTest {
     List<String> done = new ArrayList<>();
     for (Optional<CompactionRange> next = take(); next.isPresent(); next = take()) {
       CompactionRange it = next.get();
-      Inode file = store.get(Inode.key(NAMESPACE, it.extents().getFirst().inode())).orElseThrow();
-      ChunkId id = fixture.allocateChunks(WORKER, worker, 1).getFirst();
-      NewChunk chunk = fixture.writtenChunk(worker, id, it.start(), (int) it.bytes(), 3);
-      fixture.runOk(
-          new ReplaceExtents(
-              fixture.tick(),
-              WORKER,
-              worker,
-              NAMESPACE,
-              file.id(),
-              it.extents(),
-              file.fileKey(),
-              chunk));
+      fixture.runOk(rewrite(it.extents(), 3, Optional.empty()));
       done.add(it.start() / MIB + "-" + it.end() / MIB);
     }
     return done;
@@ -322,11 +360,34 @@ class TranscodeTest {
 
   private Chunk writeErasureCoded(String name, int fromMib, int toMib) {
     Chunk chunk = writeReplicated(name, fromMib, toMib);
+    fixture.runOk(encode(chunk, OLD_SCHEME));
+    return chunk;
+  }
+
+  private CommitErasureCoding encode(Chunk chunk, ErasureScheme scheme) {
     AllocationRequest request = new AllocationRequest(worker, 1, 7, List.of(), 0);
     List<ChunkId> shards =
-        fixture.runOk(new AllocateStripe(WORKER, NAMESPACE, OLD_SCHEME, request)).chunks();
-    fixture.runOk(fixture.commitShards(WORKER, worker, chunk, OLD_SCHEME, shards));
-    return chunk;
+        fixture.runOk(new AllocateStripe(WORKER, NAMESPACE, scheme, request)).chunks();
+    return fixture.commitShards(WORKER, worker, chunk, scheme, shards);
+  }
+
+  private ReplaceExtents rewrite(
+      List<Extent> extents, int replicas, Optional<ErasureScheme> scheme) {
+    CompactionRange range = new CompactionRange(extents);
+    Inode file = store.get(Inode.key(NAMESPACE, extents.getFirst().inode())).orElseThrow();
+    ChunkId id = fixture.allocateChunks(WORKER, worker, 1).getFirst();
+    NewChunk chunk = fixture.writtenChunk(worker, id, range.start(), (int) range.bytes(), replicas);
+    Chunk row = new Chunk(id, NAMESPACE, 1, 1, 0, chunk.length(), 0, 1);
+    return new ReplaceExtents(
+        fixture.tick(),
+        WORKER,
+        worker,
+        NAMESPACE,
+        file.id(),
+        extents,
+        file.fileKey(),
+        chunk,
+        scheme.map(it -> encode(row, it)));
   }
 
   private Chunk chunk(ChunkId id) {

@@ -27,6 +27,9 @@ import java.util.Set;
 /// Reconstructs blocks of an unreadable shard from the same range of other shards. A slow shard
 /// read is hedged by reading a spare shard.
 final class ShardReconstruction {
+  /// Bounds the search for intact shards. Covers all combinations of schemes up to rs-20-4.
+  private static final int MAX_ATTEMPTS = 2_000;
+
   private final ShardLocations locations;
   private final int missingShard;
   private final int chunkBlocks;
@@ -41,6 +44,7 @@ final class ShardReconstruction {
   private final Set<ShardRead> late = new HashSet<>();
 
   private final List<ShardData> arrived = new ArrayList<>();
+  private int attempts;
 
   /// A shard read in flight.
   ///
@@ -71,22 +75,23 @@ final class ShardReconstruction {
   }
 
   /// Reconstructs and decrypts the range. A corrupt shard is detected only when decryption fails;
-  /// one more shard is then fetched, and each of the others is excluded in turn.
+  /// further shards are then fetched one at a time, and each new combination is tried.
   ///
   /// @return empty if too few intact shards are readable
   Optional<PlaintextRange> read(Decryptor decryptor)
       throws UnreadableBlockException, InterruptedException {
     int needed = locations.scheme().data();
     try {
-      if (!gather(needed)) {
-        return Optional.empty();
+      for (int count = needed; attempts < MAX_ATTEMPTS && gather(count); count++) {
+        Optional<PlaintextRange> plain = search(arrived, 0, decryptor);
+        if (plain.isPresent()) {
+          return plain;
+        }
       }
-      Optional<PlaintextRange> plain = decryptor.decrypt(decode(arrived));
-      if (plain.isPresent()) {
-        return plain;
+      if (attempts > 0) {
+        failures.add("the remaining shards are inconsistent");
       }
-      failures.add("the remaining shards are inconsistent");
-      return gather(needed + 1) ? excludeEachInTurn(decryptor) : Optional.empty();
+      return Optional.empty();
     } finally {
       if (arrived.size() >= needed) {
         late.forEach(read -> read.hedgedRead().finish());
@@ -95,21 +100,35 @@ final class ShardReconstruction {
     }
   }
 
-  private Optional<PlaintextRange> excludeEachInTurn(Decryptor decryptor)
+  /// Tries every way to omit surplus shards from index `from` on. The last shard is never omitted,
+  /// because the combinations without it have already failed.
+  private Optional<PlaintextRange> search(List<ShardData> used, int from, Decryptor decryptor)
       throws UnreadableBlockException {
-    for (ShardData suspect : arrived.subList(0, arrived.size() - 1)) {
-      List<ShardData> others =
-          arrived.stream().filter(read -> read.shard() != suspect.shard()).toList();
-      Optional<PlaintextRange> plain = decryptor.decrypt(decode(others));
+    if (used.size() == locations.scheme().data()) {
+      attempts++;
+      Optional<PlaintextRange> plain = decryptor.decrypt(decode(used));
       if (plain.isPresent()) {
-        for (ChunkReplica member : locations.shards().get(suspect.shard()).members()) {
-          nodes.markSuspect(member);
-          CorruptionReport.send(member, nodes);
-        }
+        arrived.stream().filter(shard -> !used.contains(shard)).forEach(this::reportCorrupt);
+      }
+      return plain;
+    }
+    int last = locations.scheme().data() - 1;
+    for (int i = from; i <= last && attempts < MAX_ATTEMPTS; i++) {
+      List<ShardData> others = new ArrayList<>(used);
+      others.remove(i);
+      Optional<PlaintextRange> plain = search(others, i, decryptor);
+      if (plain.isPresent()) {
         return plain;
       }
     }
     return Optional.empty();
+  }
+
+  private void reportCorrupt(ShardData shard) {
+    for (ChunkReplica member : locations.shards().get(shard.shard()).members()) {
+      nodes.markSuspect(member);
+      CorruptionReport.send(member, nodes);
+    }
   }
 
   /// Reads until `count` shards have arrived, and returns whether they did.
