@@ -3,10 +3,6 @@ package io.skerry.metadata.rules.chunk;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.MissingReplica;
-/// The redundancy that a worker's new chunk needs before it replaces extents (P6): that of the best
-/// protected chunk among them, unless the namespace's policy now specifies less.
-///
-/// @param losses number of storage node losses that the new chunk must tolerate
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -18,6 +14,10 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
+/// The redundancy that a worker's new chunk needs before it replaces extents (P6): that of the best
+/// protected chunk among them, unless the namespace's policy now specifies less.
+///
+/// @param losses number of storage node losses that the new chunk must tolerate
 public record RewriteRedundancy(Namespace.Policy policy, int losses) {
   /// @param extents at least one; those whose chunks no longer exist are ignored
   public static RewriteRedundancy of(StateReader state, List<Extent> extents) {
