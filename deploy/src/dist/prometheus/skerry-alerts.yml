@@ -74,6 +74,13 @@ groups:
           summary: "The scrubber found corrupt replicas on {{ $labels.machine }} ({{ $labels.instance }})"
           description: "They are repaired automatically from healthy replicas. Replace the disk if this recurs."
 
+      - alert: SkerryDigestMismatch
+        expr: increase(skerry_storage_digest_mismatches_total[1d]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.machine }} ({{ $labels.instance }}) stored or received altered replicas"
+          description: "A node may have been tampered with. Run 'skerry health' and check the metadata leader's log."
+
       - alert: SkerryStorageDiskFailed
         expr: skerry_storage_disks_failed > 0
         labels: {severity: warning}

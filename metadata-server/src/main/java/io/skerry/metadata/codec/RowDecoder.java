@@ -248,7 +248,13 @@ final class RowDecoder {
 
   private static Row missingReplica(MissingReplicaRow r) {
     ChunkId chunk = new ChunkId(r.getHigh(), r.getLow());
-    return new MissingReplica(r.getNode(), r.getPg(), chunk, r.getReplace(), r.getGeneration());
+    return new MissingReplica(
+        r.getNode(),
+        r.getPg(),
+        chunk,
+        r.getReplace(),
+        r.getGeneration(),
+        r.getRejectedSourcesList());
   }
 
   private static Row inconsistency(InconsistencyRow r) {

@@ -221,6 +221,7 @@ final class RowEncoder {
         .setHigh(r.chunk().high())
         .setLow(r.chunk().low())
         .setReplace(r.replace())
+        .addAllRejectedSources(r.rejectedSources())
         .setGeneration(r.generation())
         .build();
   }

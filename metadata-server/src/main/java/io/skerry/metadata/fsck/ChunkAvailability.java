@@ -2,12 +2,12 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +94,11 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
     List<Integer> deleting =
         state.get(Garbage.key(chunk.id())).map(Garbage::nodes).orElse(List.of());
     return state.get(PlacementGroup.key(chunk.pg())).stream()
-        .flatMap(group -> group.members().stream())
+        .flatMap(
+            group -> {
+              Set<Integer> suspect = SuspectReplicas.of(state, group, chunk.id());
+              return group.members().stream().filter(member -> !suspect.contains(member.node()));
+            })
         .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
         .flatMap(
             member ->
@@ -114,12 +118,9 @@ record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
   }
 
   private boolean mayHave(Member member, Chunk chunk) {
-    boolean expected =
-        member.state() != State.BACKFILLING
-            || chunk.epoch() >= member.since()
-            || isSwept(member, chunk);
-    return expected
-        && state.get(MissingReplica.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
+    return member.state() != State.BACKFILLING
+        || chunk.epoch() >= member.since()
+        || isSwept(member, chunk);
   }
 
   /// Returns whether the member's backfill sweep has passed the chunk.

@@ -7,12 +7,14 @@ import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /// Health messages about storage nodes whose chunks differ from the metadata.
 final class InconsistencyReport {
@@ -41,13 +43,21 @@ final class InconsistencyReport {
   /// @return the number of inconsistent (placement group, node) pairs
   long addProblems(List<HealthProblem> problems) {
     Map<Integer, List<Inconsistency>> byNode = new TreeMap<>();
+    Map<Integer, List<MissingReplica>> bySource = new TreeMap<>();
     long unrecoverable = 0;
     for (StateReader state : groups) {
       for (Inconsistency row : state.scan(Inconsistency.all(), MAX_ROWS)) {
         byNode.computeIfAbsent(row.node(), node -> new ArrayList<>()).add(row);
       }
-      unrecoverable += countWithoutGoodReplica(state);
+      List<MissingReplica> corrupt = corruptOrRejecting(state);
+      unrecoverable += countWithoutGoodReplica(state, corrupt);
+      for (MissingReplica row : corrupt) {
+        row.rejectedSources()
+            .forEach(
+                source -> bySource.computeIfAbsent(source, node -> new ArrayList<>()).add(row));
+      }
     }
+    bySource.forEach((source, reports) -> problems.add(rejectedSource(nodeName(source), reports)));
     byNode.forEach(
         (node, inconsistencies) -> addProblems(nodeName(node), inconsistencies, problems));
     if (unrecoverable > 0) {
@@ -62,6 +72,21 @@ final class InconsistencyReport {
                   + " files from a backup (skerry fsck --data lists them)"));
     }
     return byNode.values().stream().flatMap(List::stream).filter(Inconsistency::differs).count();
+  }
+
+  private HealthProblem rejectedSource(String node, List<MissingReplica> reports) {
+    return new HealthProblem(
+        "storage node " + node,
+        "sent %d chunk(s) that do not match the committed digest, according to %s"
+            .formatted(
+                reports.stream().map(MissingReplica::chunk).distinct().count(),
+                reports.stream()
+                    .map(row -> nodeName(row.node()))
+                    .distinct()
+                    .collect(Collectors.joining(", "))),
+        "these replicas are retained but do not count; repair uses other members",
+        "if this persists, check these nodes for tampering, and list the affected files: skerry"
+            + " fsck --data");
   }
 
   private String nodeName(int node) {
@@ -121,11 +146,16 @@ final class InconsistencyReport {
     return RepairReport.formatGroupIds(rows.stream().map(Inconsistency::pg).toList());
   }
 
-  /// Counts the chunks that are lost or corrupt on one node and present on no other member.
-  private static long countWithoutGoodReplica(StateReader state) {
+  private static List<MissingReplica> corruptOrRejecting(StateReader state) {
     return state.scan(MissingReplica.all(), MAX_MISSING_REPLICAS).stream()
-        .filter(MissingReplica::replace)
+        .filter(row -> row.replace() || !row.rejectedSources().isEmpty())
         .limit(MAX_REPLICAS)
+        .toList();
+  }
+
+  /// Counts the chunks that are lost or corrupt on one node and present on no other member.
+  private static long countWithoutGoodReplica(StateReader state, List<MissingReplica> corrupt) {
+    return corrupt.stream()
         .filter(missingReplica -> state.get(Chunk.key(missingReplica.chunk())).isPresent())
         .filter(missingReplica -> isMissingEverywhere(state, missingReplica))
         .map(MissingReplica::chunk)
@@ -137,8 +167,7 @@ final class InconsistencyReport {
     int pg = missingReplica.pg();
     Optional<PlacementGroup> group = state.get(PlacementGroup.key(pg));
     return group.isPresent()
-        && group.get().holders().stream()
-            .map(node -> MissingReplica.key(node, pg, missingReplica.chunk()))
-            .allMatch(key -> state.get(key).isPresent());
+        && SuspectReplicas.of(state, group.get(), missingReplica.chunk())
+            .containsAll(group.get().holders());
   }
 }

@@ -1,15 +1,34 @@
 package io.skerry.metadata.model;
 
 import io.skerry.proto.types.ChunkId;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// A replica that the policy requires but that does not exist yet. Cleared only by a receipt from
 /// that node.
 ///
-/// @param replace whether the node was found not to hold the committed data; anything it has of the
-///   chunk is discarded once another member has supplied a good replica
+/// @param replace whether the node was reported not to hold the committed data; if its replica
+///   fails verification, it is discarded once another member has supplied a good one
 /// @param generation no snapshot up to this generation references the chunk; 0 if unknown
-public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace, long generation)
+/// @param rejectedSources members from which the node reports having received other data than was
+///   committed
+public record MissingReplica(
+    int node,
+    int pg,
+    ChunkId chunk,
+    boolean replace,
+    long generation,
+    List<Integer> rejectedSources)
     implements Row {
+  public MissingReplica {
+    rejectedSources = List.copyOf(rejectedSources);
+  }
+
+  /// Creates a row without rejected sources.
+  public MissingReplica(int node, int pg, ChunkId chunk, boolean replace, long generation) {
+    this(node, pg, chunk, replace, generation, List.of());
+  }
+
   /// Creates the row for a chunk that any snapshot may reference.
   public MissingReplica(int node, int pg, ChunkId chunk, boolean replace) {
     this(node, pg, chunk, replace, 0);
@@ -40,6 +59,16 @@ public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace, l
 
   public static RowRange<MissingReplica> all() {
     return RowRange.all(Table.MISSING_REPLICA);
+  }
+
+  public MissingReplica withRejectedSource(int source) {
+    return new MissingReplica(
+        node,
+        pg,
+        chunk,
+        replace,
+        generation,
+        Stream.concat(rejectedSources.stream(), Stream.of(source)).toList());
   }
 
   @Override

@@ -250,6 +250,7 @@ public final class SampleRows {
           new Allocation(77, CHUNK, 3, 21, 2),
           new MissingReplica(4, 21, CHUNK),
           new MissingReplica(4, 21, CHUNK, true, 9),
+          new MissingReplica(4, 21, CHUNK, true, 9).withRejectedSource(2),
           new Inconsistency(21, 4, 1_700_000_000_000L, true, 2, 3),
           new Garbage(CHUNK, 21, 1_700_000_000_000L, List.of(1, 2, 3)),
           INLINE_BYTES,

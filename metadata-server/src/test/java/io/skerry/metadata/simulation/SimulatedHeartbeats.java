@@ -93,9 +93,7 @@ final class SimulatedHeartbeats {
   /// Returns whether the node reports the fetch as successful.
   private boolean fetch(Disk disk, NodeTasks.Fetch fetch) {
     ChunkId chunk = fetch.chunk().id();
-    if (!fetch.replace() && disk.chunks.contains(chunk)) {
-      return !disk.mismatched.contains(chunk); // bit rot goes undetected here
-    }
+
     boolean sourceAvailable =
         fetch.sources().stream()
                 .map(disks::of)

@@ -11,6 +11,18 @@ public interface ChunkStore extends AutoCloseable {
   /// Returns the chunk if it is completely stored.
   Optional<ChunkRecord> find(ChunkKey key);
 
+  /// Reads the whole chunk and returns it if it matches the task's length, checksum and digest.
+  default Optional<ChunkRecord> findVerified(ReplicationTask task) {
+    try {
+      return find(task.key())
+          .filter(chunk -> chunk.matches(task.length(), task.checksum()))
+          .filter(chunk -> ChunkVerification.digest(this, chunk).equals(task.digest()));
+    } catch (ChunkRefusedException e) {
+      e.rethrowUnlessCorruption();
+      return Optional.empty();
+    }
+  }
+
   /// Starts writing a new chunk. A chunk can have only one write in progress.
   ///
   /// @throws ChunkRefusedException `CHUNK_CONFLICT` if another write is in progress or the chunk

@@ -1,6 +1,7 @@
 package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.function.IntConsumer;
 
@@ -22,9 +23,34 @@ public final class ChunkVerification {
   /// @param throttle called with the size in bytes of each read; may block
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
   public static void verify(ChunkStore store, ChunkRecord chunk, IntConsumer throttle) {
+    read(store, chunk, new IncomingChunkValidator(chunk.blockBytes()), throttle);
+  }
+
+  /// Reads and verifies the whole chunk, and computes its digest.
+  ///
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
+  public static CiphertextDigest digest(ChunkStore store, ChunkRecord chunk) {
+    IncomingChunkValidator validator = new IncomingChunkValidator(chunk.blockBytes());
+    validator.enableDigest();
+    read(store, chunk, validator, bytes -> {});
+    return validator.digest();
+  }
+
+  /// Checks a repeated write against the stored chunk, which a relay may have forged.
+  ///
+  /// @throws ChunkRefusedException `CHUNK_CONFLICT` if the stored blocks have another digest
+  public static void requireDigest(ChunkStore store, ChunkRecord chunk, CiphertextDigest received) {
+    if (!digest(store, chunk).equals(received)) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHUNK_CONFLICT, chunk.key() + " already exists with different data");
+    }
+  }
+
+  private static void read(
+      ChunkStore store, ChunkRecord chunk, IncomingChunkValidator validator, IntConsumer throttle) {
     int total = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
     int blocksPerRead = Math.max(1, RUN_BYTES / chunk.blockBytes());
-    IncomingChunkValidator validator = new IncomingChunkValidator(chunk.blockBytes());
+
     for (int block = 0; block < total; block += blocksPerRead) {
       int blocks = Math.min(blocksPerRead, total - block);
       EncryptedRun run = store.read(chunk, block, blocks);

@@ -1,11 +1,13 @@
 package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /// Validates the order, sizes and checksums of a chunk's blocks as they arrive, and finally the
@@ -16,6 +18,7 @@ import java.util.zip.CRC32C;
 public final class IncomingChunkValidator {
   private final int blockBytes;
   private final CRC32C chunkCrc = new CRC32C();
+  private Optional<CiphertextDigest.Hasher> hasher = Optional.empty();
   private int blocks;
   private int plainBytes;
   private int lastPlainBytes;
@@ -33,6 +36,16 @@ public final class IncomingChunkValidator {
                   BlockLayout.MAX_BLOCK_BYTES));
     }
     this.blockBytes = blockBytes;
+  }
+
+  /// Enables [#digest]. Must be called before the first block; payloads must be heap buffers.
+  public void enableDigest() {
+    hasher = Optional.of(CiphertextDigest.hasher(blockBytes));
+  }
+
+  /// Returns the digest of all blocks, or `NONE` unless it was enabled. May be called only once.
+  public CiphertextDigest digest() {
+    return hasher.map(CiphertextDigest.Hasher::finish).orElse(CiphertextDigest.NONE);
   }
 
   /// Validates the next run and returns its blocks.
@@ -103,6 +116,8 @@ public final class IncomingChunkValidator {
           ErrorCode.CHECKSUM_MISMATCH, "block " + blocks + " does not match its checksum");
     }
     chunkCrc.update(encrypted.duplicate());
+    hasher.ifPresent(
+        it -> it.addBlock(encrypted.array(), encrypted.arrayOffset(), encrypted.remaining()));
     lastPlainBytes = plain;
     plainBytes += plain;
     return new EncryptedBlock(blocks++, checksum, encrypted);

@@ -3,6 +3,7 @@ package io.skerry.storage.chunk;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.Revocations;
 import java.time.Instant;
@@ -106,7 +107,9 @@ public record Membership(
   }
 
   /// Signs a receipt stating that this node stores the chunk durably.
-  public SignedReceipt receipt(ChunkRecord chunk, int epoch) {
+  ///
+  /// @param forwardedDigest see [ChunkReceipt]
+  public SignedReceipt receipt(ChunkRecord chunk, int epoch, CiphertextDigest forwardedDigest) {
     int newest = keys.keySet().stream().max(Integer::compare).orElseThrow();
     NodeKeys signer = keys.get(newest);
     if (signer == null) {
@@ -120,7 +123,8 @@ public record Membership(
             node,
             chunk.key().chunk(),
             chunk.length(),
-            chunk.checksum()));
+            chunk.checksum(),
+            forwardedDigest));
   }
 
   private static Optional<ChunkRefusedException> reject(String reason) {

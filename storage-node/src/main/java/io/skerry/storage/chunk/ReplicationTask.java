@@ -1,5 +1,6 @@
 package io.skerry.storage.chunk;
 
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
@@ -8,15 +9,14 @@ import java.util.Optional;
 ///
 /// @param length plaintext length in bytes
 /// @param checksum CRC-32C of all encrypted blocks in order
-/// @param replace whether to replace a corrupt or mismatching local replica once a source is
-///   verified
+/// @param digest committed by the writer; a copy counts only if it matches
 /// @param rebuild for a shard, how to reconstruct it from other shards
 public record ReplicationTask(
     ChunkKey key,
     int epoch,
     int length,
     int checksum,
-    boolean replace,
+    CiphertextDigest digest,
     List<Source> sources,
     Optional<Rebuild> rebuild) {
   public ReplicationTask {
@@ -25,13 +25,13 @@ public record ReplicationTask(
 
   /// Creates a task without the option of reconstruction.
   public ReplicationTask(
-      ChunkKey key, int epoch, int length, int checksum, boolean replace, List<Source> sources) {
-    this(key, epoch, length, checksum, replace, sources, Optional.empty());
-  }
-
-  /// Returns this task with `replace` set.
-  public ReplicationTask replacing() {
-    return new ReplicationTask(key, epoch, length, checksum, true, sources, rebuild);
+      ChunkKey key,
+      int epoch,
+      int length,
+      int checksum,
+      CiphertextDigest digest,
+      List<Source> sources) {
+    this(key, epoch, length, checksum, digest, sources, Optional.empty());
   }
 
   /// The other shards of a stripe. Any `scheme.data()` of them suffice to reconstruct
@@ -49,7 +49,7 @@ public record ReplicationTask(
       List<Source> others = task.sources.stream().skip(1).toList();
       ReplicationTask next =
           new ReplicationTask(
-              task.key, task.epoch, task.length, task.checksum, task.replace, others);
+              task.key, task.epoch, task.length, task.checksum, task.digest, others);
       return others.isEmpty() ? Optional.empty() : Optional.of(new Shard(number, next));
     }
   }

@@ -80,6 +80,7 @@ public final class ChunkMessages {
         .setChunk(chunk(receipt.chunk()))
         .setLength(receipt.length())
         .setChecksum(receipt.checksum())
+        .setCiphertextDigest(ByteString.copyFrom(receipt.forwardedDigest().toBytes()))
         .setKeyVersion(signed.keyVersion())
         .setMac(ByteString.copyFrom(signed.mac()))
         .build();

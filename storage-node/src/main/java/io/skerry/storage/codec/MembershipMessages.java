@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.ShardRebuildInfo;
 import io.skerry.proto.rpc.ShardSourceInfo;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.Membership;
@@ -78,7 +79,7 @@ public final class MembershipMessages {
         task.getEpoch(),
         task.getLength(),
         task.getChecksum(),
-        task.getReplace(),
+        CiphertextDigest.fromBytes(task.getCiphertextDigest().toByteArray()),
         sources(task.getSource(), addresses),
         task.hasRebuild() ? Optional.of(rebuild(task, addresses)) : Optional.empty());
   }
@@ -100,7 +101,7 @@ public final class MembershipMessages {
                     grant.getEpoch(),
                     source.getLength(),
                     source.getChecksum(),
-                    /* replace= */ false,
+                    CiphertextDigest.fromBytes(source.getCiphertextDigest().toByteArray()),
                     holders)));
       }
     }

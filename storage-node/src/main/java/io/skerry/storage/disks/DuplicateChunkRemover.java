@@ -1,16 +1,21 @@
 package io.skerry.storage.disks;
 
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkVerification;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -24,6 +29,11 @@ final class DuplicateChunkRemover implements AutoCloseable {
   private static final int BATCH_KEYS = 1_024;
   private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
+  private static final Duration MAX_CONFLICT_DELAY = Duration.ofHours(1);
+
+  /// Chunks whose replicas differ although each has valid checksums.
+  private final Set<ChunkKey> conflicts = new HashSet<>();
+
   private final MultiDiskStore store;
   private final Thread thread =
       Thread.ofPlatform().name("duplicate-remover").daemon().unstarted(this::run);
@@ -31,6 +41,8 @@ final class DuplicateChunkRemover implements AutoCloseable {
   private long removed;
 
   private record Replica(Disk disk, ChunkRecord chunk) {}
+
+  private record Content(int length, CiphertextDigest digest) {}
 
   DuplicateChunkRemover(MultiDiskStore store) {
     this.store = store;
@@ -43,7 +55,8 @@ final class DuplicateChunkRemover implements AutoCloseable {
     }
   }
 
-  /// Returns whether every chunk is on exactly one disk. Once true, it stays true.
+  /// Returns whether the scan is complete. Unresolved conflicts count twice in the totals, so
+  /// anti-entropy reports the node as inconsistent.
   boolean isFinished() {
     return finished;
   }
@@ -61,8 +74,21 @@ final class DuplicateChunkRemover implements AutoCloseable {
       }
       finished = true;
       log.atInfo().addKeyValue("duplicates", removed).log("duplicate scan finished");
+      awaitConflictsResolved();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the scan runs again after a restart
+    }
+  }
+
+  /// Only the committed digest can resolve a conflict. A suspect chunk is compared with it by
+  /// [MultiDiskStore#findVerified].
+  private void awaitConflictsResolved() throws InterruptedException {
+    Duration delay = RETRY_DELAY;
+    while (!conflicts.isEmpty()) {
+      conflicts.forEach(store.inUse().getFirst().store()::markSuspect);
+      Thread.sleep(delay);
+      delay = Collections.min(List.of(delay.multipliedBy(2), MAX_CONFLICT_DELAY));
+      conflicts.removeIf(key -> !store.isDuplicated(key));
     }
   }
 
@@ -90,7 +116,7 @@ final class DuplicateChunkRemover implements AutoCloseable {
   }
 
   /// Keeps one replica, preferring one that passes verification now (P6). Among identical replicas
-  /// the preferred disk wins; among differing ones, the newest.
+  /// the preferred disk wins. If intact replicas differ, one may be forged, and all are kept.
   private void keepOne(ChunkKey key) throws InterruptedException, ExecutionException {
     List<Replica> replicas = new ArrayList<>();
     for (Disk disk : store.preferenceOrder(key)) {
@@ -99,25 +125,27 @@ final class DuplicateChunkRemover implements AutoCloseable {
     if (replicas.isEmpty()) {
       return;
     }
-    if (replicas.stream().map(replica -> replica.chunk().digest()).distinct().count() > 1) {
-      replicas.sort(Comparator.comparingLong(replica -> -replica.chunk().writtenAtMillis()));
+    Map<Content, Replica> intact = new LinkedHashMap<>();
+    replicas.forEach(replica -> content(replica).ifPresent(it -> intact.putIfAbsent(it, replica)));
+    if (intact.size() > 1) {
+      conflicts.add(key);
+      return;
     }
-    Replica survivor =
-        replicas.stream()
-            .filter(DuplicateChunkRemover::isIntact)
-            .findFirst()
-            .orElse(replicas.getFirst());
+    Replica survivor = intact.values().stream().findFirst().orElse(replicas.getFirst());
     store.keepOnly(survivor.disk(), survivor.chunk()).get();
     removed++;
   }
 
-  private static boolean isIntact(Replica replica) {
+  /// Returns empty if the replica is corrupt.
+  private static Optional<Content> content(Replica replica) {
     try {
-      ChunkVerification.verify(replica.disk().store(), replica.chunk(), bytes -> {});
-      return true;
+      return Optional.of(
+          new Content(
+              replica.chunk().length(),
+              ChunkVerification.digest(replica.disk().store(), replica.chunk())));
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();
-      return false;
+      return Optional.empty();
     }
   }
 

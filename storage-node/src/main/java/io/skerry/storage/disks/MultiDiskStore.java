@@ -8,6 +8,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedRun;
+import io.skerry.storage.chunk.ReplicationTask;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -66,6 +67,25 @@ final class MultiDiskStore implements ChunkStore {
       throw unreadable.get();
     }
     return Optional.empty();
+  }
+
+  /// Tries every disk, and deletes the duplicates of a verified replica.
+  @Override
+  public Optional<ChunkRecord> findVerified(ReplicationTask task) {
+    for (Disk disk : preferenceOrder(task.key())) {
+      Optional<ChunkRecord> verified = disk.store().findVerified(task);
+      if (verified.isPresent()) {
+        if (isDuplicated(task.key())) {
+          keepOnly(disk, verified.get()).join();
+        }
+        return verified;
+      }
+    }
+    return Optional.empty();
+  }
+
+  boolean isDuplicated(ChunkKey key) {
+    return inUse().stream().filter(disk -> disk.tryFind(key).isPresent()).count() > 1;
   }
 
   @Override

@@ -34,6 +34,9 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   /// Maximum number of corrupt replicas that the leader accepts per heartbeat.
   private static final int MAX_CORRUPT_REPLICAS = 256;
 
+  /// Low enough for the resulting tasks to fit in the fetch queues.
+  private static final int MAX_SUSPECTS = 8;
+
   private final int group;
   private final LeaderClient leader;
   private final MembershipView membership;
@@ -102,9 +105,16 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private long sendHeartbeat(Membership member) {
     Map<ChunkId, TaskResults.Result> batch = results.nextBatch();
     List<ChunkKey> corrupt = executor.corruptReplicas().dueReports(group, MAX_CORRUPT_REPLICAS);
-    GroupHeartbeatRequest request = request(member, batch, corrupt);
-    GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request));
-    results.acknowledge(batch);
+    List<ChunkKey> suspect = executor.corruptReplicas().suspects(group, MAX_SUSPECTS);
+    List<TaskResults.Rejection> rejected = results.rejections();
+    GroupHeartbeatRequest.Builder request = request(member, batch);
+    corrupt.forEach(key -> request.addCorrupt(reference(key)));
+    suspect.forEach(key -> request.addSuspect(reference(key)));
+    rejected.forEach(
+        it -> request.addRejectedBuilder().setReplica(reference(it.key())).setNode(it.node()));
+    GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request.build()));
+    results.acknowledge(batch, rejected);
+    executor.corruptReplicas().removeSuspects(suspect);
     executor.corruptReplicas().markReported(corrupt);
     busyIntervalMillis =
         nextBusyIntervalMillis(busyIntervalMillis, executor.queued(), batch.size());
@@ -132,8 +142,8 @@ final class GroupHeartbeatLoop implements AutoCloseable {
         backlogged ? lastMillis * 2 : lastMillis / 2, MIN_INTERVAL_MILLIS, INTERVAL_MILLIS);
   }
 
-  private GroupHeartbeatRequest request(
-      Membership member, Map<ChunkId, TaskResults.Result> batch, List<ChunkKey> corrupt) {
+  private GroupHeartbeatRequest.Builder request(
+      Membership member, Map<ChunkId, TaskResults.Result> batch) {
     GroupHeartbeatRequest.Builder request =
         GroupHeartbeatRequest.newBuilder()
             .setGroup(group)
@@ -154,14 +164,12 @@ final class GroupHeartbeatLoop implements AutoCloseable {
                             reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))));
           }
         });
-    corrupt.forEach(
-        replica ->
-            request.addCorrupt(
-                ChunkRef.newBuilder()
-                    .setChunk(ChunkMessages.chunk(replica.chunk()))
-                    .setPg(replica.pg())));
     digests.addDigests(request);
-    return request.build();
+    return request;
+  }
+
+  private static ChunkRef reference(ChunkKey key) {
+    return ChunkRef.newBuilder().setChunk(ChunkMessages.chunk(key.chunk())).setPg(key.pg()).build();
   }
 
   /// Returns false for a response with an older Raft index than one already seen. Its tasks must be

@@ -3,6 +3,7 @@ package io.skerry.storage.heartbeat;
 import static java.util.Objects.requireNonNullElse;
 
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkStore;
@@ -118,13 +119,8 @@ public final class TaskExecutor implements AutoCloseable {
     }
   }
 
-  /// Fetches a chunk asynchronously and adds its receipt to `results`. Skips a replica known to be
-  /// corrupt if there is no source to repair it from.
+  /// Fetches a chunk asynchronously and adds its receipt to `results`.
   void fetch(ReplicationTask task, TaskResults results) {
-    boolean noSource = task.sources().isEmpty() && task.rebuild().isEmpty();
-    if (task.replace() && noSource && corruptReplicas.isKnownCorrupt(task.key())) {
-      return;
-    }
     ChunkId chunk = task.key().chunk();
     if (queuedFetches.replace(chunk, task) != null || !inProgress.add(chunk)) {
       return;
@@ -172,15 +168,18 @@ public final class TaskExecutor implements AutoCloseable {
     long networkNanos = 0;
     long bytes = 0;
     try {
-      boolean present = fetcher.hasLocalReplica(task);
-      if (!present && !space.get().hasFreeSpace()) {
+      if (fetcher.isDeferred(task)) {
+        return 0;
+      }
+      if (!fetcher.hasLocalReplica(task) && !space.get().hasFreeSpace()) {
         // Heartbeats report the full disk. Existing chunks are still confirmed or replaced.
         return 0;
       }
-      ChunkFetcher.Fetched fetched = fetcher.fetch(task);
+      ChunkFetcher.Fetched fetched =
+          fetcher.fetch(task, node -> results.addRejection(task.key(), node));
       ChunkRecord chunk = fetched.chunk();
       networkNanos = fetched.networkNanos();
-      bytes = present && !task.replace() ? 0 : task.length();
+      bytes = task.length();
       corruptReplicas.remove(task.key());
       membership
           .serving()
@@ -188,7 +187,8 @@ public final class TaskExecutor implements AutoCloseable {
               member ->
                   results.add(
                       task.key().chunk(),
-                      new TaskResults.Fetched(member.receipt(chunk, task.epoch()))));
+                      new TaskResults.Fetched(
+                          member.receipt(chunk, task.epoch(), CiphertextDigest.NONE))));
     } catch (RuntimeException e) {
       recordFailure(task.key(), results, "fetch", e);
     } finally {

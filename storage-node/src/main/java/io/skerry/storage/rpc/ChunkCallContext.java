@@ -1,9 +1,12 @@
 package io.skerry.storage.rpc;
 
 import io.skerry.proto.rpc.CapabilityProof;
+import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.DiskSpace;
@@ -67,12 +70,25 @@ public record ChunkCallContext(
     };
   }
 
+  /// Returns whether a write from this caller is forwarded, and may therefore have been altered.
+  static boolean isRelay(PeerIdentity caller) {
+    return caller.role() == Role.STORAGE;
+  }
+
+  /// Signs the receipt for a write, which requires a valid lease.
+  ///
+  /// @param digest of the received blocks; included if the caller is a relay
+  Receipt receipt(PeerIdentity caller, ChunkRecord chunk, int epoch, CiphertextDigest digest) {
+    return ChunkMessages.receipt(
+        requireServing().receipt(chunk, epoch, isRelay(caller) ? digest : CiphertextDigest.NONE));
+  }
+
   /// Verifies that the capability permits the caller to perform the operation, and returns it.
   PresentedCapability authorize(
       Membership member, CapabilityProof proof, ChunkOperation operation, PeerIdentity caller) {
     PresentedCapability presented = ChunkMessages.capability(proof, member.node());
     // A forwarding node presents the original writer's capability.
-    boolean relayed = operation == ChunkOperation.WRITE && caller.role() == Role.STORAGE;
+    boolean relayed = operation == ChunkOperation.WRITE && isRelay(caller);
     String principal = relayed ? presented.capability().principal() : caller.principal();
     member
         .checkCapability(presented, operation, principal, nanoClock.getAsLong())

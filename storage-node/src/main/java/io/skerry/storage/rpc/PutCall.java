@@ -5,9 +5,11 @@ import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.IncomingChunkValidator;
@@ -28,6 +30,7 @@ final class PutCall {
   private final ServerCallStreamObserver<Receipt> responses;
   private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private Object chunk = "unknown";
+  private CiphertextDigest digest = CiphertextDigest.NONE;
   private boolean closed;
 
   PutCall(
@@ -78,11 +81,16 @@ final class PutCall {
                       new ChunkRefusedException(
                           ErrorCode.INVALID_ARGUMENT, "malformed put: it has no blocks"));
       IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
+      Optional<ChunkRecord> existing = context.store().find(authorized.key());
+      if (existing.isPresent() || ChunkCallContext.isRelay(caller)) {
+        validator.enableDigest();
+      }
       List<EncryptedBlock> blocks = validator.accept(ChunkMessages.run(run));
       validator.finish(end.getLength(), end.getChecksum());
-      Optional<ChunkRecord> existing = context.store().find(authorized.key());
+      digest = validator.digest();
       if (existing.isPresent()) {
         existing.get().requireMatch(end.getLength(), end.getChecksum());
+        ChunkVerification.requireDigest(context.store(), existing.get(), digest);
         sendReceipt(existing.get(), epoch);
         return;
       }
@@ -113,9 +121,8 @@ final class PutCall {
     }
   }
 
-  /// Sends the receipt. Signing one requires a valid lease.
   private void sendReceipt(ChunkRecord stored, int epoch) {
-    Receipt receipt = ChunkMessages.receipt(context.requireServing().receipt(stored, epoch));
+    Receipt receipt = context.receipt(caller, stored, epoch, digest);
     close();
     responses.onNext(receipt);
     responses.onCompleted();

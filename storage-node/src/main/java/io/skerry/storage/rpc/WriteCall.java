@@ -6,10 +6,12 @@ import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.EncryptedRun;
@@ -44,6 +46,7 @@ final class WriteCall
   private Optional<Target> target = Optional.empty();
   private long deadlineMillis;
   private boolean ended;
+  private CiphertextDigest digest = CiphertextDigest.NONE;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
   private volatile long congestionBaselineNanos;
@@ -113,6 +116,9 @@ final class WriteCall
     }
     try {
       opened.existing = context.store().find(opened.key);
+      if (opened.existing.isPresent() || ChunkCallContext.isRelay(caller)) {
+        opened.validator.enableDigest();
+      }
       if (opened.existing.isEmpty()) {
         opened.write =
             Optional.of(context.store().write(opened.key, opened.blockBytes, opened.epoch));
@@ -161,6 +167,7 @@ final class WriteCall
     requireAllowed();
     ended = true;
     open.validator.finish(end.getLength(), end.getChecksum());
+    digest = open.validator.digest();
     if (open.write.isPresent()) {
       var committed = open.write.get().commit(end.getLength(), end.getChecksum());
       var _ = committed.whenCompleteAsync(this::onCommitted, context.workers());
@@ -168,6 +175,7 @@ final class WriteCall
     }
     ChunkRecord existing = open.existing.orElseThrow();
     existing.requireMatch(end.getLength(), end.getChecksum());
+    ChunkVerification.requireDigest(context.store(), existing, digest);
     sendReceipt(existing, open.epoch);
   }
 
@@ -187,9 +195,8 @@ final class WriteCall
     }
   }
 
-  /// Sends the receipt. Signing one requires a valid lease.
   private void sendReceipt(ChunkRecord chunk, int epoch) {
-    Receipt receipt = ChunkMessages.receipt(context.requireServing().receipt(chunk, epoch));
+    Receipt receipt = context.receipt(caller, chunk, epoch, digest);
     close();
     responder.sendReceipt(receipt);
   }

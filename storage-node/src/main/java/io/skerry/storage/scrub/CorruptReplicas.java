@@ -3,9 +3,11 @@ package io.skerry.storage.scrub;
 import io.skerry.storage.chunk.ChunkKey;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -22,6 +24,7 @@ public final class CorruptReplicas {
 
   private final LongSupplier nanoClock;
   private final Map<ChunkKey, ReplicaState> replicas = new LinkedHashMap<>();
+  private final Set<ChunkKey> suspects = new LinkedHashSet<>();
 
   /// @param reported whether a leader has acknowledged the report
   private record ReplicaState(long readAtNanos, boolean reported, long reportedAtNanos) {}
@@ -106,6 +109,24 @@ public final class CorruptReplicas {
         key ->
             replicas.computeIfPresent(
                 key, (k, state) -> new ReplicaState(state.readAtNanos(), true, now)));
+  }
+
+  /// Records a suspect replica whose checksums are valid. Only the leader has the digest that shows
+  /// whether it was forged.
+  synchronized void addSuspect(ChunkKey key) {
+    if (suspects.size() < MAX_ENTRIES && !replicas.containsKey(key)) {
+      suspects.add(key);
+    }
+  }
+
+  /// Returns up to `max` suspect replicas of a metadata group.
+  public synchronized List<ChunkKey> suspects(int group, int max) {
+    return suspects.stream().filter(key -> key.chunk().group() == group).limit(max).toList();
+  }
+
+  /// Removes suspects that the leader has received.
+  public synchronized void removeSuspects(List<ChunkKey> keys) {
+    keys.forEach(suspects::remove);
   }
 
   synchronized boolean allReported() {

@@ -104,6 +104,7 @@ public final class Scrubber implements AutoCloseable {
         Optional<ChunkKey> next = suspect.or(corruptReplicas::nextToRecheck);
         if (next.isPresent()) {
           check(next.get(), schedule::maxBytesPerSecond);
+          corruptReplicas.addSuspect(next.get());
         }
       }
     } catch (InterruptedException e) {

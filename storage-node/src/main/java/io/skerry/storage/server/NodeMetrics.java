@@ -44,6 +44,10 @@ final class NodeMetrics {
         "Local disk reads that failed checksum verification.",
         counters.checksumMismatches()::sum);
     metrics.counter(
+        "skerry_storage_digest_mismatches_total",
+        "Local or fetched replicas that did not match the committed digest.",
+        counters.digestMismatches()::sum);
+    metrics.counter(
         "skerry_storage_requests_rejected_total", "Requests rejected.", counters.rejections()::sum);
   }
 

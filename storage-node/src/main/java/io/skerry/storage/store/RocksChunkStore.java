@@ -245,6 +245,11 @@ public final class RocksChunkStore implements DiskStore {
     suspectListener = listener;
   }
 
+  /// Requests that a chunk be verified ahead of schedule.
+  public void markSuspect(ChunkKey key) {
+    suspectListener.accept(key);
+  }
+
   /// Marks the next bulk chunk as suspect after a failed ingestion, because RocksDB reads that
   /// chunk's first block when it ingests a file.
   void suspectNextBulkChunk(ChunkKey failed) {

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 /// @param chunksWritten chunks stored for writers
 /// @param chunksFetched chunks copied from other members
 /// @param checksumMismatches local reads that failed checksum verification
+/// @param digestMismatches local or fetched replicas that did not match the committed digest
 /// @param rejections calls that ended with an error
 public record TrafficCounters(
     LongAdder bytesWritten,
@@ -19,9 +20,11 @@ public record TrafficCounters(
     LongAdder chunksFetched,
     LongAdder chunksDeleted,
     LongAdder checksumMismatches,
+    LongAdder digestMismatches,
     LongAdder rejections) {
   public TrafficCounters() {
     this(
+        new LongAdder(),
         new LongAdder(),
         new LongAdder(),
         new LongAdder(),

@@ -7,7 +7,6 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
-import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.IncomingChunkValidator;
@@ -17,7 +16,6 @@ import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.transport.marshal.BulkMessage;
-import io.skerry.transport.marshal.BulkMethods;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -25,7 +23,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
-import java.util.function.Predicate;
+import java.util.function.IntConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,6 +35,10 @@ public final class ChunkFetcher {
   /// Each rebuild holds a whole shard in memory and one stream per source.
   private static final int MAX_REBUILDS = 2;
 
+  /// Stands for reconstruction in [SourceBackoff]; not a valid node name.
+  private static final String OTHER_SHARDS = "";
+
+  private final SourceBackoff backoff = new SourceBackoff(System::nanoTime);
   private final ChunkStore store;
   private final PeerChannels channels;
   private final TrafficCounters counters;
@@ -64,33 +66,55 @@ public final class ChunkFetcher {
     this.rebuilder = new ShardRebuilder(channels, stalls);
   }
 
-  /// Returns once the chunk is durable on this node.
+  /// Returns whether every way to obtain the chunk has recently produced corrupt data, so that the
+  /// task should be skipped for now.
+  public boolean isDeferred(ReplicationTask task) {
+    if (!dueSources(task).isEmpty() || dueRebuild(task).isPresent()) {
+      return false;
+    }
+    boolean hasSource = !task.sources().isEmpty() || task.rebuild().isPresent();
+    return corruptReplicas.isKnownCorrupt(task.key()) || (hasSource && !hasLocalReplica(task));
+  }
+
+  private List<ReplicationTask.Source> dueSources(ReplicationTask task) {
+    return task.sources().stream().filter(it -> backoff.isDue(task.key(), it.name())).toList();
+  }
+
+  private Optional<ReplicationTask.Rebuild> dueRebuild(ReplicationTask task) {
+    return task.rebuild().filter(_ -> backoff.isDue(task.key(), OTHER_SHARDS));
+  }
+
+  /// Returns once a replica that matches the task's digest is durable on this node.
   ///
+  /// @param rejected receives the node ID of each source that sent other data
   /// @throws ChunkRefusedException if no source can provide it
-  public Fetched fetch(ReplicationTask assigned) {
-    ReplicationTask task = hasMismatchingReplica(assigned) ? assigned.replacing() : assigned;
-    Optional<ChunkRecord> existing = task.replace() ? findVerified(task) : findMatching(task);
+  public Fetched fetch(ReplicationTask task, IntConsumer rejected) {
+    Optional<ChunkRecord> existing = verifyLocalReplica(task);
     if (existing.isPresent()) {
       return new Fetched(existing.get(), 0);
     }
     List<String> reasons = new ArrayList<>();
     for (ReplicationTask.Source source :
-        channels.unresponsive().prioritize(task.sources(), ReplicationTask.Source::name)) {
+        channels.unresponsive().prioritize(dueSources(task), ReplicationTask.Source::name)) {
       try {
-        if (task.replace() && hasLocalReplica(task)) {
-          verifySourceAndDrop(task, source);
-        }
-        ChunkRecord chunk = readFrom(source, task, frames -> store(task, frames));
-        counters.chunksFetched().increment();
-        return new Fetched(chunk, latencies.networkNanos(source.name(), task.length()));
+        return new Fetched(
+            copy(task, source), latencies.networkNanos(source.name(), task.length()));
+      } catch (VerifiedRead.SourceMismatchException e) {
+        counters.digestMismatches().increment();
+        backoff.recordCorrupt(task.key(), source.name());
+        rejected.accept(source.capability().capability().node());
+        reasons.add(source.name() + ": " + e.getMessage());
       } catch (StatusRuntimeException | ChunkRefusedException | IllegalArgumentException e) {
+        backOffIfCorrupt(task, source.name(), e);
         reasons.add(source.name() + ": " + ErrorTrailer.reason(e));
       }
     }
-    if (task.rebuild().isPresent()) {
+    Optional<ReplicationTask.Rebuild> plan = dueRebuild(task);
+    if (plan.isPresent()) {
       try {
-        return new Fetched(rebuild(task, task.rebuild().get()), 0);
+        return new Fetched(rebuild(task, plan.get()), 0);
       } catch (ChunkRefusedException e) {
+        backOffIfCorrupt(task, OTHER_SHARDS, e);
         reasons.add(e.getMessage());
       }
     }
@@ -98,50 +122,36 @@ public final class ChunkFetcher {
         ErrorCode.CHUNK_NOT_FOUND, "no source could provide " + task.key() + ": " + reasons);
   }
 
-  /// Returns whether the local replica differs from the committed chunk, as happens if a writer
-  /// sends different data to each member. Anti-entropy would not notice, because it skips replicas
-  /// recorded as missing.
-  private boolean hasMismatchingReplica(ReplicationTask task) {
-    return hasReplica(task, chunk -> !chunk.matches(task.length(), task.checksum()));
+  private void backOffIfCorrupt(ReplicationTask task, String source, RuntimeException failure) {
+    Optional<ErrorCode> code =
+        failure instanceof ChunkRefusedException refusal
+            ? Optional.of(refusal.code())
+            : ErrorTrailer.detail(failure).map(it -> ErrorCode.ofNumber(it.getCode()));
+    if (code.equals(Optional.of(ErrorCode.CHECKSUM_MISMATCH))) {
+      backoff.recordCorrupt(task.key(), source);
+    }
   }
 
-  private Optional<ChunkRecord> findMatching(ReplicationTask task) {
-    Optional<ChunkRecord> present =
-        store.find(task.key()).filter(chunk -> chunk.matches(task.length(), task.checksum()));
-    if (present.isPresent() && corruptReplicas.isKnownCorrupt(task.key())) {
-      // The corruption is being reported, and the leader will schedule a replacement.
-      throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, task.key() + " exists on this node but is corrupt");
-    }
-    return present;
-  }
-
-  /// Returns the local replica if it matches the task and passes full verification.
-  private Optional<ChunkRecord> findVerified(ReplicationTask task) {
-    if (corruptReplicas.isKnownCorrupt(task.key())) {
+  /// Returns the local replica if it matches the task, and records it as corrupt if not. Its
+  /// checksums prove nothing, because it may have come from a relay.
+  private Optional<ChunkRecord> verifyLocalReplica(ReplicationTask task) {
+    if (corruptReplicas.isKnownCorrupt(task.key()) || !hasLocalReplica(task)) {
       return Optional.empty();
     }
-    try {
-      Optional<ChunkRecord> present =
-          store.find(task.key()).filter(it -> it.matches(task.length(), task.checksum()));
-      present.ifPresent(chunk -> ChunkVerification.verify(store, chunk));
-      return present;
-    } catch (ChunkRefusedException e) {
-      e.rethrowUnlessCorruption();
-      corruptReplicas.add(task.key());
-      return Optional.empty();
+    Optional<ChunkRecord> verified = store.findVerified(task);
+    if (verified.isEmpty() && corruptReplicas.add(task.key())) {
+      counters.digestMismatches().increment();
+      log.atError()
+          .addKeyValue("chunk", task.key())
+          .log("replica does not match the committed digest");
     }
+    return verified;
   }
 
   /// Returns whether this node has a replica under the task's key, intact or not.
   public boolean hasLocalReplica(ReplicationTask task) {
-    return hasReplica(task, chunk -> true);
-  }
-
-  /// Also returns true if the local replica's row is corrupt.
-  private boolean hasReplica(ReplicationTask task, Predicate<ChunkRecord> condition) {
     try {
-      return store.find(task.key()).filter(condition).isPresent();
+      return store.find(task.key()).isPresent();
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();
       return true;
@@ -165,7 +175,7 @@ public final class ChunkFetcher {
   /// Stores a rebuilt shard. Deleting a bad local replica first is safe because a verified one is
   /// in memory (P6).
   private ChunkRecord storeRebuilt(ReplicationTask task, ShardRebuilder.RebuiltShard shard) {
-    if (task.replace() && hasLocalReplica(task)) {
+    if (hasLocalReplica(task)) {
       drop(task, "rebuilt from shards", shard.blocks().size());
     }
     try (ChunkWrite write = store.restore(task.key(), shard.blockBytes(), task.epoch())) {
@@ -178,9 +188,22 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Deletes the local replica, but only after verifying the source's entire replica (P6).
-  private void verifySourceAndDrop(ReplicationTask task, ReplicationTask.Source source) {
-    drop(task, source.name(), readFrom(source, task, frames -> verifyFrames(task, frames)));
+  /// Deletes a local replica only after verifying the source's entire replica (P6). The local one
+  /// is checked again, because the source may send other data the second time.
+  private ChunkRecord copy(ReplicationTask task, ReplicationTask.Source source) {
+    if (hasLocalReplica(task)) {
+      int blocks =
+          readFrom(source, task, frames -> new VerifiedRead(task, frames).forEachBlock(_ -> {}));
+      Optional<ChunkRecord> intact = store.findVerified(task);
+      if (intact.isPresent()) {
+        return intact.get();
+      }
+      drop(task, source.name(), blocks);
+    }
+    ChunkRecord chunk =
+        readFrom(source, task, frames -> store(task, new VerifiedRead(task, frames)));
+    counters.chunksFetched().increment();
+    return chunk;
   }
 
   private void drop(ReplicationTask task, String source, int blocks) {
@@ -196,21 +219,6 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Reads and validates a whole chunk without storing it.
-  ///
-  /// @return the number of blocks
-  /// @throws ChunkRefusedException if it does not match the task
-  private static int verifyFrames(ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
-    BulkMessage<ReadFrame> frame = readFirstFrame(task, frames);
-    IncomingChunkValidator validator = new IncomingChunkValidator(frame.envelope().getBlockBytes());
-    int blocks = validate(validator, frame).size();
-    while (frames.hasNext()) {
-      blocks += validate(validator, frames.next()).size();
-    }
-    validator.finish(task.length(), task.checksum());
-    return blocks;
-  }
-
   private <T> T readFrom(
       ReplicationTask.Source source,
       ReplicationTask task,
@@ -224,40 +232,13 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Reads the first frame and checks its chunk length and checksum against the task.
-  private static BulkMessage<ReadFrame> readFirstFrame(
-      ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
-    if (!frames.hasNext()) {
-      throw mismatch(task, "no data");
-    }
-    BulkMessage<ReadFrame> firstFrame = frames.next();
-    ReadFrame header = firstFrame.envelope();
-    if (header.getChunkLength() != task.length() || header.getChunkChecksum() != task.checksum()) {
-      throw mismatch(task, "a different length or checksum");
-    }
-    return firstFrame;
-  }
-
-  private ChunkRecord store(ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
-    BulkMessage<ReadFrame> firstFrame = readFirstFrame(task, frames);
-    ReadFrame header = firstFrame.envelope();
-    IncomingChunkValidator validator = new IncomingChunkValidator(header.getBlockBytes());
-    try (ChunkWrite write = store.restore(task.key(), header.getBlockBytes(), task.epoch())) {
-      append(validator, write, firstFrame);
-      while (frames.hasNext()) {
-        append(validator, write, frames.next());
-      }
-      validator.finish(task.length(), task.checksum());
+  private ChunkRecord store(ReplicationTask task, VerifiedRead read) {
+    try (ChunkWrite write = store.restore(task.key(), read.blockBytes(), task.epoch())) {
+      read.forEachBlock(write::append);
       return write.commit(task.length(), task.checksum()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ChunkRefusedException refusal ? refusal : e;
     }
-  }
-
-  private static void append(
-      IncomingChunkValidator validator, ChunkWrite write, BulkMessage<ReadFrame> frame) {
-    validate(validator, frame).forEach(write::append);
-    frame.run().ifPresent(BulkMethods::release);
   }
 
   static List<EncryptedBlock> validate(

@@ -15,6 +15,7 @@ import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Files;
@@ -204,6 +205,24 @@ final class DiskSetTest {
     }
     try (DiskSet both = open("a", "b")) {
       assertEquals(corruptDisk.equals("a") ? List.of(0, 1) : List.of(1, 0), counts(both));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a", "b"})
+  void p6OnlyCommittedDigestDecidesBetweenDifferingDuplicates(String goodDisk) throws Exception {
+    TestChunk good = chunk(1);
+    for (String name : List.of("a", "b")) {
+      try (DiskSet disk = open(name)) {
+        (name.equals(goodDisk) ? good : good.forged()).storeIn(disk.store(), key(1));
+      }
+    }
+    try (DiskSet both = open("a", "b")) {
+      assertEquals(List.of(1, 1), counts(both));
+      var task =
+          new ReplicationTask(key(1), 1, good.length(), good.checksum(), good.digest(), List.of());
+      assertTrue(both.store().findVerified(task).isPresent());
+      assertContainsExactly(both, 1, 2);
     }
   }
 

@@ -4,6 +4,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.DiskSpace;
@@ -46,7 +47,7 @@ final class TaskExecutorTest {
                 new TaskExecutor.FetchLimits(0, 1))) {
       TaskResults results = new TaskResults();
       ChunkKey key = new ChunkKey(1, ChunkId.of(1, 1, 1));
-      executor.fetch(new ReplicationTask(key, 1, 9, 0, false, List.of()), results);
+      executor.fetch(new ReplicationTask(key, 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
       await().until(() -> executor.queued() == 0);
       assertEquals(0, results.size());
     }

@@ -21,6 +21,7 @@ import io.skerry.proto.rpc.FetchTask;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RejectedSource;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -69,6 +70,7 @@ final class MembershipTest {
 
   @TempDir private Path directory;
   private final Deque<AutoCloseable> resources = new ArrayDeque<>();
+  private final long expiresAtMillis = System.currentTimeMillis() + 600_000;
   private TestCa ca;
   private FakeMembershipService metadata;
 
@@ -111,14 +113,7 @@ final class MembershipTest {
   private PresentedCapability capability(
       String node, ChunkId chunk, ChunkOperation operation, String principal) {
     return FakeMembershipService.sign(
-        new Capability(
-            chunk,
-            PG,
-            1,
-            operation,
-            principal,
-            metadata.nodeId(node),
-            System.currentTimeMillis() + 60_000));
+        new Capability(chunk, PG, 1, operation, principal, metadata.nodeId(node), expiresAtMillis));
   }
 
   private PresentedCapability aliceCapability(
@@ -283,6 +278,61 @@ final class MembershipTest {
     assertEquals(of(ErrorCode.CHUNK_NOT_FOUND), errorOf(() -> readAsAlice(s2, chunk(1))));
   }
 
+  @Test
+  void p6FetchAcceptsOnlyCommittedDigest() throws Exception {
+    List<TestNodeDirectory> nodes = List.of(dir("s1"), dir("s2"), dir("s3"));
+    for (TestNodeDirectory node : nodes) {
+      startNode(node);
+    }
+    TestChunkClient target = alice(nodes.get(1));
+    TestChunk good = TestChunk.compressed(1, 20 * BLOCK + 900, BLOCK);
+    List<TestChunk> forgeries =
+        List.of(good.forged(), new TestChunk(good.length(), BLOCK + 1, good.blocks()));
+    for (int i = 0; i < 4; i++) {
+      ChunkId id = chunk(1 + i);
+      TestChunk forged = forgeries.get(i % 2);
+      alice(nodes.get(0)).write(aliceCapability("s1", id, ChunkOperation.WRITE), forged);
+      alice(nodes.get(2)).write(aliceCapability("s3", id, ChunkOperation.WRITE), good);
+      if (i >= 2) {
+        target.write(aliceCapability("s2", id, ChunkOperation.WRITE), forged);
+      }
+
+      metadata.assignFetch("s2", fetch(id, good, nodes.get(0), nodes.get(2)));
+
+      await().atMost(TIMEOUT).until(() -> receipt(id).isPresent());
+      assertEquals(List.of(metadata.nodeId("s1")), rejectedSources(id));
+      assertEquals(
+          good.blocks(), target.read(aliceCapability("s2", id, ChunkOperation.READ), 0, 0));
+    }
+  }
+
+  @Test
+  void p6WrongCommittedDigestDeletesNothing() throws Exception {
+    TestChunk content = TestChunk.random(1, 1000, BLOCK);
+    List<TestNodeDirectory> nodes = List.of(dir("s1"), dir("s2"));
+    for (TestNodeDirectory node : nodes) {
+      startNode(node);
+      alice(node).write(aliceCapability(node.name(), chunk(1), ChunkOperation.WRITE), content);
+    }
+
+    metadata.assignFetch("s2", fetch(chunk(1), content.forged(), nodes.get(0)));
+
+    await().atMost(TIMEOUT).until(() -> !rejectedSources(chunk(1)).isEmpty());
+    assertEquals(Optional.empty(), receipt(chunk(1)));
+    assertEquals(
+        content.blocks(),
+        alice(nodes.get(1)).read(aliceCapability("s2", chunk(1), ChunkOperation.READ), 0, 0));
+  }
+
+  private List<Integer> rejectedSources(ChunkId id) {
+    return metadata.reports().stream()
+        .flatMap(report -> report.getRejectedList().stream())
+        .filter(it -> it.getReplica().getChunk().equals(ChunkMessages.chunk(id)))
+        .map(RejectedSource::getNode)
+        .distinct()
+        .toList();
+  }
+
   private void readAsAlice(TestNodeDirectory dir, ChunkId id) {
     try {
       alice(dir).read(aliceCapability(dir.name(), id, ChunkOperation.READ), 0, 0);
@@ -291,6 +341,11 @@ final class MembershipTest {
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  private FetchTask fetch(
+      ChunkId id, TestChunk content, TestNodeDirectory first, TestNodeDirectory second) {
+    return fetch(id, content, first).toBuilder().mergeFrom(fetch(id, content, second)).build();
   }
 
   private FetchTask fetch(ChunkId id, TestChunk content, TestNodeDirectory source) {
@@ -302,6 +357,7 @@ final class MembershipTest {
         .setEpoch(1)
         .setLength(content.length())
         .setChecksum(content.checksum())
+        .setCiphertextDigest(ByteString.copyFrom(content.digest().toBytes()))
         .setSource(
             ChunkGrant.newBuilder()
                 .setChunk(ChunkMessages.chunk(id))

@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.types.Capability;
@@ -122,7 +124,31 @@ final class RelayTest {
       assertTrue(response.hasReceipt(), responses.toString());
       assertEquals(node, response.getReceipt().getNode());
       assertEquals(CHUNK.checksum(), response.getReceipt().getChecksum());
+      assertEquals(
+          i == 0 ? ByteString.EMPTY : ByteString.copyFrom(CHUNK.digest().toBytes()),
+          response.getReceipt().getCiphertextDigest());
       assertStored(i, chunk);
+    }
+  }
+
+  @Test
+  void p6ForgedWriteGetsNoReceiptForWritersData() throws Exception {
+    TestChunk written = TestChunk.random(2, BLOCK + 9, BLOCK);
+    TestChunk forged = written.forged();
+    try (var relay = new TestChunkClient(nodes.get(1), ca.issue(Role.STORAGE, "s1"))) {
+      for (boolean streamed : new boolean[] {true, false}) {
+        PresentedCapability write = capability("s2", newChunk(), ChunkOperation.WRITE);
+        for (int attempt = 0; attempt < 2; attempt++) {
+          Receipt receipt = streamed ? relay.write(write, forged) : relay.put(write, forged);
+          assertEquals(written.checksum(), receipt.getChecksum());
+          assertEquals(
+              ByteString.copyFrom(forged.digest().toBytes()), receipt.getCiphertextDigest());
+        }
+        for (TestChunkClient sender : List.of(relay, clients.get(1))) {
+          assertThrows(StatusRuntimeException.class, () -> sender.write(write, written));
+          assertThrows(StatusRuntimeException.class, () -> sender.put(write, written));
+        }
+      }
     }
   }
 

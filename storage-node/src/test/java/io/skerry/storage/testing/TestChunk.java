@@ -1,6 +1,7 @@
 package io.skerry.storage.testing;
 
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkStore;
@@ -55,6 +56,12 @@ public record TestChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
     List<ByteBuffer> altered = new ArrayList<>(blocks);
     altered.set(blocks.size() - 1, last);
     return new TestChunk(length, blockBytes, altered);
+  }
+
+  public CiphertextDigest digest() {
+    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
+    blocks.forEach(block -> hasher.addBlock(block.array(), block.arrayOffset(), block.remaining()));
+    return hasher.finish();
   }
 
   public int checksum() {

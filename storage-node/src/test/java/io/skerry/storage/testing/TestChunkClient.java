@@ -162,6 +162,7 @@ public final class TestChunkClient implements AutoCloseable {
     return EncryptedBlockBatch.newBuilder()
         .setFirstBlock(run.firstBlock())
         .addAllChecksums(run.checksums())
+        .addAllLengths(run.lengths())
         .setPayload(ByteString.copyFrom(run.payload().duplicate()))
         .build();
   }
@@ -194,8 +195,10 @@ public final class TestChunkClient implements AutoCloseable {
       ReadFrame frame = frames.next();
       encryptedBlockBytes = Math.max(encryptedBlockBytes, frame.getBlockBytes() + 16);
       ByteBuffer payload = ByteBuffer.wrap(frame.getBlocks().getPayload().toByteArray());
+      Iterator<Integer> lengths = frame.getBlocks().getLengthsList().iterator();
       while (payload.hasRemaining()) {
-        int bytes = Math.min(encryptedBlockBytes, payload.remaining());
+        int bytes =
+            lengths.hasNext() ? lengths.next() : Math.min(encryptedBlockBytes, payload.remaining());
         read.add(payload.slice(payload.position(), bytes));
         payload.position(payload.position() + bytes);
       }

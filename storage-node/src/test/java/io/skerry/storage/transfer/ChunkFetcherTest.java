@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -54,12 +55,19 @@ final class ChunkFetcherTest {
       String address = "127.0.0.1:" + stalled.getLocalPort();
       ReplicationTask task =
           new ReplicationTask(
-              KEY, 1, 5, 5, false, List.of(source("s2", address), source("s3", "x")));
+              KEY,
+              1,
+              5,
+              5,
+              CiphertextDigest.NONE,
+              List.of(source("s2", address), source("s3", "x")));
       String reason =
           String.valueOf(
               assertTimeoutPreemptively(
                       Duration.ofSeconds(15),
-                      () -> assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(task)))
+                      () ->
+                          assertThrows(
+                              ChunkRefusedException.class, () -> fetcher.fetch(task, _ -> {})))
                   .getMessage());
       assertTrue(
           reason.contains("s2: the source has stalled") && reason.contains("is not host:port"),
@@ -67,7 +75,8 @@ final class ChunkFetcherTest {
 
       String next =
           String.valueOf(
-              assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(task)).getMessage());
+              assertThrows(ChunkRefusedException.class, () -> fetcher.fetch(task, _ -> {}))
+                  .getMessage());
       assertTrue(next.contains("[s3: "), "the stalled source must be tried last: " + next);
     }
   }

@@ -25,6 +25,7 @@ import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -116,7 +117,11 @@ final class ShardRebuilderTest {
         1,
         SCHEME.shardBytes(BLOCKS, BLOCK_BYTES, index),
         (int) crc.getValue(),
-        false,
+        new TestChunk(
+                0,
+                ErasureScheme.shardBlockBytes(BLOCK_BYTES),
+                shards.get(index).stream().map(ByteBuffer::wrap).toList())
+            .digest(),
         sourceNames.stream()
             .map(
                 name ->

@@ -118,8 +118,8 @@ final class ErasureCodingTask {
     throw taskFailure("no intact replica is readable (" + String.join("; ", failures) + ')');
   }
 
-  private static ByteString digest(List<byte[]> blocks) {
-    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher();
+  private static ByteString digest(List<byte[]> blocks, int blockBytes) {
+    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(blockBytes);
     blocks.forEach(block -> hasher.addBlock(block, 0, block.length));
     return ByteString.copyFrom(hasher.finish().toBytes());
   }
@@ -173,7 +173,7 @@ final class ErasureCodingTask {
       for (int i = 0; i < written.size(); i++) {
         List<String> failures = new ArrayList<>();
         ExpectedChunk shard =
-            new ExpectedChunk(shards.get(i).size(), blockBytes, digest(shards.get(i)));
+            new ExpectedChunk(shards.get(i).size(), blockBytes, digest(shards.get(i), blockBytes));
         if (read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
           throw taskFailure("shard " + i + " cannot be read back (" + failures.get(0) + ')');
         }
@@ -249,7 +249,7 @@ final class ErasureCodingTask {
       pendingReads.forEach(HedgedRead::cancel);
     }
     // Blocks that equal the expected ones share their arrays and need no hashing.
-    if (!read.equals(reusable) && !digest(read).equals(chunk.digest())) {
+    if (!read.equals(reusable) && !digest(read, chunk.blockBytes()).equals(chunk.digest())) {
       context.nodes().markSuspect(members.get(0));
       CorruptionReport.send(members.get(0), context.nodes());
       failures.add(members.get(0).name() + ": digest mismatch");

@@ -38,7 +38,12 @@ public record ReplaceCorruptReplicas(int node, List<Replica> replicas) implement
   static boolean markForReplacement(Overlay state, int node, int pg, ChunkId chunk) {
     boolean needed = needsMarking(state, node, new Replica(pg, chunk));
     if (needed) {
-      state.put(new MissingReplica(node, pg, chunk, true));
+      List<Integer> rejected =
+          state
+              .get(MissingReplica.key(node, pg, chunk))
+              .map(MissingReplica::rejectedSources)
+              .orElse(List.of());
+      state.put(new MissingReplica(node, pg, chunk, true, 0, rejected));
     }
     return needed;
   }

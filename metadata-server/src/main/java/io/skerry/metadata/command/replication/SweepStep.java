@@ -12,6 +12,7 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.GarbageRows;
+import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
@@ -239,9 +240,8 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
           .filter(parent -> ErasureCodedChunks.allShardsAvailable(state, parent))
           .isPresent();
     }
-    return healthyMembers(state, group)
-            .filter(node -> state.get(MissingReplica.key(node, group.id(), chunk)).isEmpty())
-            .count()
+    Set<Integer> suspect = SuspectReplicas.of(state, group, chunk);
+    return healthyMembers(state, group).filter(node -> !suspect.contains(node)).count()
         >= group.replicas();
   }
 

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Selects the delete and fetch tasks that a metadata group sends to a storage node. Each heartbeat
 /// advances a round-robin cursor, so that blocked tasks do not starve the others.
@@ -81,7 +82,7 @@ public final class NodeTasks {
 
   /// A task to fetch one replica.
   ///
-  /// @param replace whether an existing local replica is suspect and must be verified
+  /// @param replace whether the node's replica was reported as lost or corrupt
   /// @param sources members that may store the chunk, best first
   /// @param rebuild for a shard, how to reconstruct it if no source has it
   public record Fetch(
@@ -199,6 +200,20 @@ public final class NodeTasks {
     return List.copyOf(batch.fetches.values());
   }
 
+  /// Returns a task without sources, which makes a member compare its replica with the committed
+  /// digest. Empty if the replica is not needed or is being fetched anyway.
+  public static Optional<Fetch> verification(StateReader state, int node, ChunkId id) {
+    return state
+        .get(Chunk.key(id))
+        .filter(chunk -> state.get(MissingReplica.key(node, chunk.pg(), id)).isEmpty())
+        .flatMap(
+            chunk ->
+                state
+                    .get(PlacementGroup.key(chunk.pg()))
+                    .filter(group -> group.member(node).isPresent())
+                    .map(group -> new Fetch(chunk, group, false, List.of(), Optional.empty())));
+  }
+
   /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
   /// starts over.
   private List<MissingReplica> atRisk(StateReader state, int node) {
@@ -292,20 +307,24 @@ public final class NodeTasks {
     if (target.isEmpty()) {
       return Optional.empty();
     }
-    List<Integer> sources = sources(state, missingReplica, group.get());
+    List<Integer> sources =
+        Stream.concat(
+                sources(state, missingReplica, group.get()).stream(),
+                reportedCorrupt(state, missingReplica, group.get()))
+            .toList();
     Optional<Rebuild> rebuild = rebuild(state, chunk.get());
     if (rebuild.isPresent()) {
       sources = sources.stream().filter(source -> isUp(state, source)).toList();
     }
-    // Always verify an existing shard: it becomes the only replica once the old one is deleted.
-    boolean replace = missingReplica.replace() || group.get().isStriped();
+
     // If a receipt was lost, the node may hold the only replica even though it is recorded as
     // missing. So a leaving member, which normally gets no new replicas, still gets the task unless
     // a confirmed holder is up.
     return target.get().acceptsWrites()
             || ErasureCodedChunks.holders(state, chunk.get()).stream()
                 .noneMatch(node -> isUp(state, node))
-        ? Optional.of(new Fetch(chunk.get(), group.get(), replace, sources, rebuild))
+        ? Optional.of(
+            new Fetch(chunk.get(), group.get(), missingReplica.replace(), sources, rebuild))
         : Optional.empty();
   }
 
@@ -361,6 +380,17 @@ public final class NodeTasks {
                 .thenComparingLong(member -> rotation(missingReplica, group, member)))
         .map(Member::node)
         .toList();
+  }
+
+  /// Returns the sources of last resort. A report of corruption may be false, and the fetching node
+  /// verifies what it receives.
+  private static Stream<Integer> reportedCorrupt(
+      StateReader state, MissingReplica target, PlacementGroup group) {
+    return group.nodes().stream()
+        .filter(node -> node != target.node())
+        .flatMap(node -> state.get(MissingReplica.key(node, group.id(), target.chunk())).stream())
+        .filter(MissingReplica::replace)
+        .map(MissingReplica::node);
   }
 
   private static long rotation(MissingReplica missingReplica, PlacementGroup group, Member member) {

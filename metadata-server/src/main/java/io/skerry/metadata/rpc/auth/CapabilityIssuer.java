@@ -14,6 +14,7 @@ import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
 import java.time.InstantSource;
@@ -134,6 +135,7 @@ public final class CapabilityIssuer {
   public List<ChunkReceipt> verifyReceipts(List<Receipt> receipts, RootGroupSnapshot rows) {
     List<ChunkReceipt> verified = new ArrayList<>();
     for (Receipt receipt : receipts) {
+      byte[] digest = receipt.getCiphertextDigest().toByteArray();
       ChunkReceipt claim =
           new ChunkReceipt(
               receipt.getIncarnation(),
@@ -142,7 +144,10 @@ public final class CapabilityIssuer {
               receipt.getNode(),
               RequestMapper.chunk(receipt.getChunk()),
               receipt.getLength(),
-              receipt.getChecksum());
+              receipt.getChecksum(),
+              digest.length == CiphertextDigest.BYTES
+                  ? CiphertextDigest.fromBytes(digest)
+                  : CiphertextDigest.NONE);
       if (isValid(claim, receipt, rows)) {
         verified.add(claim);
       } else {

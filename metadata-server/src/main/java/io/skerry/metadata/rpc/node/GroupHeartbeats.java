@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc.node;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.replication.ConfirmTasks;
+import io.skerry.metadata.command.replication.RejectSources;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -28,6 +29,7 @@ import org.slf4j.LoggerFactory;
 final class GroupHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHeartbeats.class);
   private static final int MAX_REPORTS = 4_096;
+  private static final int MAX_SUSPECTS = 256;
 
   /// Heartbeat interval while anti-entropy is narrowing down a difference.
   private static final int BUSY_INTERVAL_MILLIS = 100;
@@ -59,6 +61,9 @@ final class GroupHeartbeats {
     resolver.requireNotRevoked();
     Node node = checkNode(request, RequestResolver.identity());
     ByteString progressToken = progressTokens.exchange(replica, request.getProgressToken());
+    checkLimits(request);
+    // First, because a receipt ends the fetch and may permit a deletion.
+    rejectSources(replica, node, request);
     confirmTasks(replica, node, request);
     corruptionReports.handle(replica, node, request);
     List<ChunkDigestRequest> digestRequests =
@@ -68,7 +73,8 @@ final class GroupHeartbeats {
             .map(it -> DigestMessages.exchange(it, node.id(), request))
             .orElse(List.of());
     GroupHeartbeatReply reply =
-        calls.readApplied(replica, view -> tasks.buildReply(view, replica, node));
+        calls.readApplied(
+            replica, view -> tasks.buildReply(view, replica, node, request.getSuspectList()));
     return withDigestRequests(digestRequests, reply).setProgressToken(progressToken).build();
   }
 
@@ -97,11 +103,54 @@ final class GroupHeartbeats {
                     identity.principal() + " is not node " + request.getNode()));
   }
 
-  private void confirmTasks(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
-    int reports = request.getDeletedCount() + request.getFetchedCount();
-    if (reports > MAX_REPORTS || request.getFailedCount() > MAX_REPORTS) {
+  private static void checkLimits(GroupHeartbeatRequest request) {
+    if (request.getDeletedCount() + request.getFetchedCount() > MAX_REPORTS
+        || request.getFailedCount() > MAX_REPORTS
+        || request.getRejectedCount() > MAX_REPORTS) {
       throw RpcException.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
     }
+    if (request.getSuspectCount() > MAX_SUSPECTS) {
+      throw RpcException.invalid(
+          "a heartbeat can report at most " + MAX_SUSPECTS + " suspect replicas");
+    }
+  }
+
+  private void rejectSources(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
+    if (request.getRejectedCount() == 0) {
+      return;
+    }
+    List<RejectSources.Source> reported =
+        request.getRejectedList().stream()
+            .map(
+                it ->
+                    new RejectSources.Source(
+                        it.getNode(),
+                        it.getReplica().getPg(),
+                        RequestMapper.chunk(it.getReplica().getChunk())))
+            .toList();
+    List<RejectSources.Source> sources =
+        calls.readApplied(
+            replica,
+            view ->
+                reported.stream().filter(it -> RejectSources.isNew(view, node.id(), it)).toList());
+    if (!sources.isEmpty()) {
+      mutations.submitWithoutSession(
+          replica, Caller.SERVICE, new RejectSources(node.id(), sources));
+      LOG.atWarn()
+          .addKeyValue("node", node.name())
+          .addKeyValue(
+              "sources",
+              sources.stream()
+                  .flatMap(it -> resolver.snapshot().node(it.node()).stream())
+                  .map(Node::name)
+                  .distinct()
+                  .toList())
+          .addKeyValue("firstChunk", sources.getFirst().chunk())
+          .log("node received data that does not match the committed digest");
+    }
+  }
+
+  private void confirmTasks(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     if (request.getFailedCount() > 0) {
       LOG.atWarn()
           .addKeyValue("node", node.name())
@@ -109,7 +158,7 @@ final class GroupHeartbeats {
           .addKeyValue("firstError", request.getFailed(0).getReason())
           .log("node reported failed tasks");
     }
-    if (reports > 0) {
+    if (request.getDeletedCount() + request.getFetchedCount() > 0) {
       List<ChunkReceipt> fetched =
           capabilities.verifyReceipts(request.getFetchedList(), resolver.snapshot()).stream()
               .filter(receipt -> receipt.node() == node.id())

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.node;
 
+import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
@@ -57,7 +58,10 @@ final class NodeTaskMessages {
   }
 
   /// Returns a heartbeat response with the node's pending tasks.
-  GroupHeartbeatReply buildReply(View view, GroupReplica replica, Node node) {
+  ///
+  /// @param suspects replicas that the node wants to verify
+  GroupHeartbeatReply buildReply(
+      View view, GroupReplica replica, Node node, List<ChunkRef> suspects) {
     NodeTasks groupTasks = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
     RootGroupSnapshot rows = resolver.snapshot();
     List<Garbage> deletes =
@@ -76,6 +80,10 @@ final class NodeTaskMessages {
           ChunkRef.newBuilder().setChunk(RequestMapper.chunk(garbage.chunk())).setPg(garbage.pg()));
     }
     fetches.forEach(fetch -> reply.addFetch(task(fetch, node, rows)));
+    for (ChunkRef suspect : suspects) {
+      NodeTasks.verification(view, node.id(), RequestMapper.chunk(suspect.getChunk()))
+          .ifPresent(fetch -> reply.addFetch(task(fetch, node, rows)));
+    }
     return reply.build();
   }
 
@@ -104,7 +112,7 @@ final class NodeTaskMessages {
         .setEpoch(fetch.placementGroup().epoch())
         .setLength(fetch.chunk().length())
         .setChecksum(fetch.chunk().checksum())
-        .setReplace(fetch.replace())
+        .setCiphertextDigest(ByteString.copyFrom(fetch.chunk().ciphertextDigest().toBytes()))
         .setSource(capabilities.grant(readAccess, fetch.placementGroup(), rows))
         .addAllNodes(CapabilityIssuer.nodes(groups, rows))
         .build();
@@ -127,6 +135,7 @@ final class NodeTaskMessages {
               .setShard(coded.indexOf(id))
               .setLength(source.chunk().length())
               .setChecksum(source.chunk().checksum())
+              .setCiphertextDigest(ByteString.copyFrom(source.chunk().ciphertextDigest().toBytes()))
               .setGrant(capabilities.grant(readAccess, source.placementGroup(), rows)));
     }
     return rebuild;

@@ -61,6 +61,7 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
 
   private boolean matches(NewChunk chunk, PlacementGroup group, ChunkReceipt receipt) {
     return receipt.chunk().equals(chunk.chunk())
+        && !receipt.contradicts(chunk.ciphertextDigest())
         && receipt.length() == chunk.length()
         && receipt.incarnation() == incarnation
         && receipt.pg() == group.id()

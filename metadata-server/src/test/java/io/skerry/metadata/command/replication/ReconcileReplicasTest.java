@@ -18,8 +18,11 @@ import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -28,10 +31,17 @@ import org.junit.jupiter.api.Test;
 /// garbage on that node. Required replicas, and chunks whose ID this incarnation did not issue, are
 /// never deleted.
 class ReconcileReplicasTest {
+  private static final CiphertextDigest WRITTEN = new CiphertextDigest(1, 2, 3, 4);
+
   private final MetadataFixture fixture = new MetadataFixture();
 
   /// Commits a chunk with a replica on every member of its placement group.
   private Chunk commitChunk(String path) {
+    return commitChunk(path, WRITTEN);
+  }
+
+  /// @param forwarded the digest in the first member's receipt
+  private Chunk commitChunk(String path, CiphertextDigest forwarded) {
     long session = fixture.openSession(MetadataFixture.ALICE);
     ChunkId id = fixture.allocateChunks(MetadataFixture.ALICE, session, 1).get(0);
     int pg =
@@ -46,11 +56,22 @@ class ReconcileReplicasTest {
             .map(
                 node ->
                     new ChunkReceipt(
-                        MetadataFixture.INCARNATION, pg, group.epoch(), node, id, 100, 7))
+                        MetadataFixture.INCARNATION,
+                        pg,
+                        group.epoch(),
+                        node,
+                        id,
+                        100,
+                        7,
+                        node.equals(group.nodes().getFirst()) ? forwarded : CiphertextDigest.NONE))
             .toList();
     Inode file = fixture.createFile(MetadataFixture.ALICE, path, 0644);
     fixture.runOk(
-        fixture.commit(MetadataFixture.ALICE, session, file, new NewChunk(0, id, 100, receipts)));
+        fixture.commit(
+            MetadataFixture.ALICE,
+            session,
+            file,
+            new NewChunk(0, id, 100, receipts).withSaltAndDigest(new ChunkSalt(1, 1), WRITTEN)));
     return fixture.store().get(Chunk.key(id)).orElseThrow();
   }
 
@@ -98,13 +119,74 @@ class ReconcileReplicasTest {
       assertEquals(List.of(0L), reportCorrupt(members.get(i), chunk), "duplicate report");
       NodeTasks.Fetch task = tasks.fetches(fixture.store(), members.get(i)).get(0);
       assertTrue(task.replace());
-      assertEquals(Set.copyOf(members.subList(i + 1, members.size())), Set.copyOf(task.sources()));
+      assertEquals(
+          Set.copyOf(members.subList(i + 1, members.size())),
+          Set.copyOf(task.sources().subList(0, members.size() - i - 1)),
+          "good replicas come first");
     }
     assertEquals(List.of(), fixture.store().all(Garbage.class));
     fixture.runOk(new Unlink(fixture.tick(), MetadataFixture.ALICE, MetadataFixture.at("f")));
     fixture.runOk(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
     assertEquals(List.of(), fixture.store().all(MissingReplica.class));
     assertEquals(List.of(0L), reportCorrupt(members.get(0), chunk), "the chunk was deleted");
+  }
+
+  @Test
+  void forwardedReplicaWithOtherDigestIsRecordedAsMissing() {
+    commitChunk("f", new CiphertextDigest(4, 3, 2, 1));
+    assertEquals(1, fixture.store().all(MissingReplica.class).size());
+  }
+
+  private long reject(int reporter, int source, Chunk chunk) {
+    var rejected = new RejectSources.Source(source, chunk.pg(), chunk.id());
+    return fixture.runOk(new RejectSources(reporter, List.of(rejected))).ids().getFirst();
+  }
+
+  private void confirm(int node, Chunk chunk) {
+    var receipt =
+        new ChunkReceipt(
+            MetadataFixture.INCARNATION, chunk.pg(), 1, node, chunk.id(), 100, chunk.checksum());
+    fixture.runOk(new ConfirmTasks(node, List.of(), List.of(receipt)));
+  }
+
+  @Test
+  void rejectedSourceBlocksDeletionsUntilItIsVerified() {
+    Chunk chunk = commitChunk("f");
+    PlacementGroup group = fixture.store().get(PlacementGroup.key(chunk.pg())).orElseThrow();
+    int reporter = group.nodes().get(0);
+    int source = group.nodes().get(1);
+    assertEquals(0, reject(reporter, source, chunk), "the reporter is not fetching the chunk");
+    reportCorrupt(reporter, chunk);
+    assertEquals(0, reject(reporter, 99, chunk), "not a member");
+    assertEquals(1, reject(reporter, source, chunk));
+
+    confirm(reporter, chunk);
+    assertFalse(SweepStep.hasEnoughReplicas(fixture.store(), group, chunk.id()));
+    confirm(source, chunk);
+    assertTrue(SweepStep.hasEnoughReplicas(fixture.store(), group, chunk.id()));
+  }
+
+  @Test
+  void disputedReplicaRemainsSourceAndIsVerifiedOnlyOnce() {
+    Chunk chunk = commitChunk("f");
+    PlacementGroup group = fixture.store().get(PlacementGroup.key(chunk.pg())).orElseThrow();
+    List<Integer> members = group.nodes();
+    int source = members.get(1);
+    reportCorrupt(members.get(0), chunk);
+    reportCorrupt(members.get(2), chunk);
+    reject(members.get(0), source, chunk);
+    assertTrue(
+        new NodeTasks()
+            .fetches(fixture.store(), members.get(2))
+            .getFirst()
+            .sources()
+            .contains(source));
+
+    confirm(source, chunk);
+    assertEquals(0, reject(members.get(0), source, chunk));
+    assertEquals(List.of(), new NodeTasks().fetches(fixture.store(), source));
+    assertEquals(Set.copyOf(members), SuspectReplicas.of(fixture.store(), group, chunk.id()));
+    assertEquals(List.of(), fixture.store().all(Garbage.class));
   }
 
   @Test

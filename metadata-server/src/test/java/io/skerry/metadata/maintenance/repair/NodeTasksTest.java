@@ -130,17 +130,6 @@ class NodeTasksTest {
     assertEquals(List.of(2, 1), tasks.fetches(state, 4).getFirst().sources());
   }
 
-  @Test
-  void p6ExistingShardIsVerifiedBeforeItCounts() {
-    Overlay state = backfillingState(100);
-    state.put(state.get(PlacementGroup.key(2)).orElseThrow().in(2));
-    state.delete(PlacementGroup.key(1));
-    assertTrue(tasks.fetches(state, 4).getFirst().replace());
-    assertFalse(
-        tasks.fetches(backfillingState(100), 4).getFirst().replace(),
-        "replicas are not reread because other replicas exist");
-  }
-
   /// Returns a state in which node 4 backfills two placement groups and is missing 1,000 chunks of
   /// each. The second group has only one full member.
   private static Overlay backfillingState(int length) {

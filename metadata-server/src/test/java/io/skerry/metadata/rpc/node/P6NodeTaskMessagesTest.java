@@ -111,7 +111,7 @@ final class P6NodeTaskMessagesTest {
   private static List<Long> deletes(NodeTaskMessages messages, GroupReplica data) {
     try (View view = data.appliedView()) {
       Node node = view.get(Node.key(NODE)).orElseThrow();
-      return messages.buildReply(view, data, node).getDeleteList().stream()
+      return messages.buildReply(view, data, node, List.of()).getDeleteList().stream()
           .map(it -> it.getChunk().getLow())
           .toList();
     }

@@ -7,13 +7,33 @@ import java.nio.ByteBuffer;
 ///
 /// @param length plaintext length in bytes
 /// @param checksum CRC-32C of all encrypted blocks, in order
+/// @param forwardedDigest digest of the stored blocks if another storage node forwarded the write,
+///   otherwise `NONE`
 public record ChunkReceipt(
-    long incarnation, int pg, int epoch, int node, ChunkId chunk, int length, int checksum) {
+    long incarnation,
+    int pg,
+    int epoch,
+    int node,
+    ChunkId chunk,
+    int length,
+    int checksum,
+    CiphertextDigest forwardedDigest) {
+  /// Creates a receipt for a chunk that came directly from its writer, or was fetched and verified.
+  public ChunkReceipt(
+      long incarnation, int pg, int epoch, int node, ChunkId chunk, int length, int checksum) {
+    this(incarnation, pg, epoch, node, chunk, length, checksum, CiphertextDigest.NONE);
+  }
+
+  /// Returns whether the node received other data from a relay than the writer sent.
+  public boolean contradicts(CiphertextDigest written) {
+    return !forwardedDigest.equals(CiphertextDigest.NONE) && !forwardedDigest.equals(written);
+  }
 
   /// Returns the bytes to sign, big-endian: format tag 2, incarnation, pg, epoch, node, chunk ID,
-  /// length, checksum.
+  /// length, checksum and the digest, if any.
   public byte[] canonicalBytes() {
-    return ByteBuffer.allocate(1 + 8 + 12 + ChunkId.BYTES + 8)
+    byte[] digest = forwardedDigest.toBytes();
+    return ByteBuffer.allocate(1 + 8 + 12 + ChunkId.BYTES + 8 + digest.length)
         .put((byte) 2)
         .putLong(incarnation)
         .putInt(pg)
@@ -23,6 +43,7 @@ public record ChunkReceipt(
         .putLong(chunk.low())
         .putInt(length)
         .putInt(checksum)
+        .put(digest)
         .array();
   }
 }

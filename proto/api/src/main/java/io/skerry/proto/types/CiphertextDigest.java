@@ -40,8 +40,10 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
             .array();
   }
 
-  public static Hasher hasher() {
-    return new Hasher();
+  /// @param blockBytes plaintext size of a full block; part of the digest, because it determines
+  ///   which blocks a node serves as compressed
+  public static Hasher hasher(int blockBytes) {
+    return new Hasher(blockBytes);
   }
 
   @Override
@@ -53,12 +55,13 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
   public static final class Hasher {
     private final MessageDigest digest;
 
-    private Hasher() {
+    private Hasher(int blockBytes) {
       try {
         digest = MessageDigest.getInstance("SHA-512/256");
       } catch (NoSuchAlgorithmException e) {
         throw new IllegalStateException("this JVM does not support SHA-512/256", e);
       }
+      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(blockBytes).array());
     }
 
     /// Adds the next encrypted block, which must be passed whole and includes its tag.

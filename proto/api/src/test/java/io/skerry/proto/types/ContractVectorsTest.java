@@ -42,6 +42,11 @@ class ContractVectorsTest {
   @Test
   void receiptBytesAreFixed() {
     ChunkReceipt receipt = new ChunkReceipt(1, 2, 3, 4, CHUNK, 5, 6);
+    CiphertextDigest digest = new CiphertextDigest(7, 8, 9, 10);
+    assertEquals(
+        HexFormat.of().formatHex(receipt.canonicalBytes()) + digest,
+        HexFormat.of()
+            .formatHex(new ChunkReceipt(1, 2, 3, 4, CHUNK, 5, 6, digest).canonicalBytes()));
     assertEquals(
         "02"
             + "0000000000000001"

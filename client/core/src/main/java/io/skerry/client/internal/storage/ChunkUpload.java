@@ -1,5 +1,6 @@
 package io.skerry.client.internal.storage;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.internal.layout.ChunkReplica;
@@ -10,6 +11,7 @@ import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
@@ -38,6 +40,7 @@ public final class ChunkUpload {
   private final SlowReplicaPolicy policy;
   private int length;
   private int checksum;
+  private ByteString digest = ByteString.EMPTY;
   private boolean ended;
   private long encryptedBytes;
   private long quorumAtNanos;
@@ -46,7 +49,13 @@ public final class ChunkUpload {
   ///
   /// @param length plaintext bytes
   /// @param checksum CRC-32C of all encrypted blocks in order
-  public record Summary(int length, int checksum, long encryptedBytes) {}
+  /// @param digest what the receipts of forwarded replicas must contain
+  public record Summary(int length, int checksum, long encryptedBytes, CiphertextDigest digest) {
+    /// Describes a chunk that is uploaded without relays.
+    public Summary(int length, int checksum, long encryptedBytes) {
+      this(length, checksum, encryptedBytes, CiphertextDigest.NONE);
+    }
+  }
 
   private ChunkUpload(
       LocatedChunk located, StorageNodeTracker nodes, UploadRequirements requirements) {
@@ -142,6 +151,7 @@ public final class ChunkUpload {
     synchronized (monitor) {
       length = summary.length();
       checksum = summary.checksum();
+      digest = ByteString.copyFrom(summary.digest().toBytes());
       encryptedBytes = summary.encryptedBytes();
       ended = true;
     }
@@ -341,16 +351,19 @@ public final class ChunkUpload {
   }
 
   /// Returns an error message if a receipt does not match this chunk.
-  Optional<String> validateReceipt(ChunkReplica member, Receipt response) {
+  Optional<String> validateReceipt(ReplicaStream<?> stream, Receipt response) {
     boolean matches =
         ended
-            && response.getNode() == member.node()
+            && response.getNode() == stream.member().node()
             && response.getPg() == located.pg()
             && response.getEpoch() <= located.epoch()
             && response.getChunk().getHigh() == located.chunk().high()
             && response.getChunk().getLow() == located.chunk().low()
             && response.getLength() == length
-            && response.getChecksum() == checksum;
+            && response.getChecksum() == checksum
+            && response
+                .getCiphertextDigest()
+                .equals(stream.isRelayed() ? digest : ByteString.EMPTY);
     return matches ? Optional.empty() : Optional.of("returned a mismatched receipt");
   }
 

@@ -20,7 +20,7 @@ public final class EncryptedChunk {
   private final List<BlockRun> frames = new ArrayList<>();
   private ChunkCipher cipher;
   private CRC32C chunkCrc = new CRC32C();
-  private CiphertextDigest.Hasher hasher = CiphertextDigest.hasher();
+  private CiphertextDigest.Hasher hasher;
   private CiphertextDigest digest = CiphertextDigest.NONE;
   private int blocks;
   private int length;
@@ -32,6 +32,7 @@ public final class EncryptedChunk {
     this.blockBytes = blockBytes;
     this.buffers = buffers;
     this.compressor = compressor;
+    this.hasher = CiphertextDigest.hasher(blockBytes);
   }
 
   /// Encrypts the next frame. Only the chunk's last block may be partial.
@@ -85,7 +86,7 @@ public final class EncryptedChunk {
     List<BlockRun> old = List.copyOf(frames);
     frames.clear();
     chunkCrc = new CRC32C();
-    hasher = CiphertextDigest.hasher();
+    hasher = CiphertextDigest.hasher(blockBytes);
     digest = CiphertextDigest.NONE;
     encryptedBytes = 0;
     byte[] content = new byte[Math.min(blockBytes, length)];
@@ -142,7 +143,7 @@ public final class EncryptedChunk {
   }
 
   public ChunkUpload.Summary summary() {
-    return new ChunkUpload.Summary(length, checksum(), encryptedBytes);
+    return new ChunkUpload.Summary(length, checksum(), encryptedBytes, digest());
   }
 
   /// Drops the frames.

@@ -232,9 +232,9 @@ final class ReplicaStream<M extends MessageLite>
       if (!isPending()) {
         return;
       }
-      Optional<String> error = upload.validateReceipt(member, response);
+      Optional<String> error = upload.validateReceipt(this, response);
       if (error.isPresent()) {
-        fail(error.get(), true);
+        fail(error.get(), !isRelayed()); // the relay may have altered the data or the receipt
         return;
       }
       receipt = Optional.of(response);

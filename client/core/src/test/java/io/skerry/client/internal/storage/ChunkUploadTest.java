@@ -3,12 +3,14 @@ package io.skerry.client.internal.storage;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
 import io.skerry.client.fake.FakeStorage.Behavior;
 import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.transport.marshal.BlockRun;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +81,26 @@ final class ChunkUploadTest {
 
     fixture.storage(2).forge(receipt -> receipt.setEpoch(receipt.getEpoch() + 1));
     assertEquals(List.of(1, 3), store(start(ALL_REPLICAS, /* secondIsUp= */ true)));
+  }
+
+  @Test
+  void p6ForwardedReplicaCountsOnlyWithWritersDigest() throws Exception {
+    CiphertextDigest written = new CiphertextDigest(1, 2, 3, 4);
+    ChunkUpload upload = start(ALL_REPLICAS, /* secondIsUp= */ true);
+    send(upload, 0);
+    upload.end(
+        new ChunkUpload.Summary(
+            /* length= */ BLOCK_BYTES, checksum, /* encryptedBytes= */ block.length, written));
+    Receipt receipt = upload.awaitReceipts().orElseThrow().get(1);
+    List<ChunkReplica> members = upload.located().members();
+    for (CiphertextDigest signed :
+        List.of(written, CiphertextDigest.NONE, new CiphertextDigest(4, 3, 2, 1))) {
+      var forwarded = new ReplicaStream<>(members.get(0), upload).forwardTo(members.get(1));
+      forwarded.onNext(
+          receipt.toBuilder().setCiphertextDigest(ByteString.copyFrom(signed.toBytes())).build());
+      assertEquals(signed.equals(written), forwarded.receipt().isPresent());
+    }
+    assertEquals(Set.of(), fixture.nodes().suspects(), "the retry needs the relay's targets");
   }
 
   @Test
