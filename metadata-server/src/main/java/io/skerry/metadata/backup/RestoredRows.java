@@ -31,6 +31,7 @@ import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
+import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Mirror;
@@ -129,7 +130,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
       case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
-      case OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
+      case MacRotation _, OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
       case FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);

@@ -4,11 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.FileKey;
+import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.stored.ActiveMasterKeyRow;
 import io.skerry.proto.stored.FileKeyRow;
+import io.skerry.proto.stored.MacRotationRow;
 import io.skerry.proto.stored.RetiredKeyRow;
 
 /// Converts key rows to and from protobuf.
@@ -24,6 +26,15 @@ final class KeyRows {
         .setChunks(r.chunks())
         .setFileExists(r.usedByFile())
         .setKeyVersion(r.wrapped().version())
+        .build();
+  }
+
+  static MessageLite message(MacRotation r) {
+    return MacRotationRow.newBuilder()
+        .setPhase(r.phase().number())
+        .setSinceMillis(r.sinceMillis())
+        .setOverlapMillis(r.overlapMillis())
+        .addAllSuccessionProofs(r.successionProofs())
         .build();
   }
 
@@ -50,6 +61,14 @@ final class KeyRows {
         new WrappedKey(r.getKeyVersion(), r.getWrapped().toByteArray()),
         r.getChunks(),
         r.getFileExists());
+  }
+
+  static Row macRotation(MacRotationRow r) {
+    return new MacRotation(
+        MacRotation.Phase.ofNumber(r.getPhase()),
+        r.getSinceMillis(),
+        r.getOverlapMillis(),
+        r.getSuccessionProofsList());
   }
 
   static Row retiredKey(RetiredKeyRow r) {

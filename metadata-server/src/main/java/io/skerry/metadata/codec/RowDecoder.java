@@ -66,6 +66,7 @@ import io.skerry.proto.stored.JobPauseRow;
 import io.skerry.proto.stored.LinkNameRow;
 import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
+import io.skerry.proto.stored.MacRotationRow;
 import io.skerry.proto.stored.MapVersionRow;
 import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.MirrorRow;
@@ -154,6 +155,7 @@ final class RowDecoder {
       case STAGED -> StagedRows.staged(StagedInodeRow.parseFrom(body));
       case TRASH -> FeedRows.trashed(TrashedInodeRow.parseFrom(body));
       case RETIRED_KEY -> KeyRows.retiredKey(RetiredKeyRow.parseFrom(body));
+      case MAC_ROTATION -> KeyRows.macRotation(MacRotationRow.parseFrom(body));
       case MASTER_KEY -> KeyRows.masterKey(ActiveMasterKeyRow.parseFrom(body));
       case BACKUP -> BackupRows.backup(BackupRow.parseFrom(body));
       case BACKUP_PINS -> BackupRows.pins(BackupPinsRow.parseFrom(body));
@@ -391,7 +393,8 @@ final class RowDecoder {
         r.getExpiresAtMillis(),
         r.getUsedBy().isEmpty()
             ? Optional.empty()
-            : Optional.of(new Token.Use(r.getUsedBy().toByteArray(), r.getUsedAtMillis())));
+            : Optional.of(new Token.Use(r.getUsedBy().toByteArray(), r.getUsedAtMillis())),
+        r.getMacVersion());
   }
 
   private static Row secret(SecretRow r) {

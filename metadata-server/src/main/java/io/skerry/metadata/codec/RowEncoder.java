@@ -36,6 +36,7 @@ import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
+import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Mirror;
@@ -124,6 +125,7 @@ final class RowEncoder {
       case Lock r -> LockRows.message(r);
       case LockFence r -> LockRows.message(r);
       case MapVersion r -> MapVersionRow.newBuilder().setVersion(r.version()).build();
+      case MacRotation r -> KeyRows.message(r);
       case ActiveMasterKey r -> KeyRows.message(r);
       case Namespace r -> NamespaceRows.encode(r);
       case Node r -> node(r);

@@ -22,6 +22,7 @@ final class TokenRows {
             .setHash(ByteString.copyFrom(r.hash()))
             .setRole(r.role().number())
             .setName(r.name())
+            .setMacVersion(r.macVersion())
             .setSite(r.location().site())
             .setRack(r.location().rack())
             .setExpiresAtMillis(r.expiresAtMillis());
@@ -38,6 +39,7 @@ final class TokenRows {
         .setCreatedAtMillis(r.createdAtMillis())
         .setExpiresAtMillis(r.expiresAtMillis())
         .setNote(r.note())
+        .setMacVersion(r.macVersion())
         .setReadOnly(r.scope().readOnly())
         .setNamespace(r.scope().namespace())
         .build();
@@ -54,7 +56,8 @@ final class TokenRows {
         r.getCreatedAtMillis(),
         r.getExpiresAtMillis(),
         r.getNote(),
-        new TokenScope(r.getReadOnly(), r.getNamespace()));
+        new TokenScope(r.getReadOnly(), r.getNamespace()),
+        r.getMacVersion());
   }
 
   static Row revoked(RevokedTokenRow r) {

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
@@ -21,11 +22,14 @@ import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -52,6 +56,7 @@ public final class RootGroupSnapshot {
   private final Map<Integer, PlacementGroup> placementGroups = new TreeMap<>();
   private final List<RevokedToken> revokedTokens;
   private final List<Secret> macSecrets;
+  private final MacRotation macRotation;
   private final List<Peer> peers;
   private final List<Token> unregisteredTokens;
   private final Map<Integer, MetadataGroup> metadataGroups = new TreeMap<>();
@@ -90,7 +95,10 @@ public final class RootGroupSnapshot {
     backups = List.copyOf(all(state, Backup.all()));
     revokedTokens = List.copyOf(all(state, RevokedToken.all()));
     revokedTokens.forEach(token -> revokedTokenIds.add(token.id()));
-    macSecrets = List.copyOf(all(state, Secret.of(Secret.Kind.MAC)));
+    macRotation = MacSecrets.rotation(state);
+    List<Secret> macs = all(state, Secret.of(Secret.Kind.MAC));
+    macSecrets =
+        List.copyOf(macRotation.phase() == MacRotation.Phase.DISTRIBUTING ? macs.reversed() : macs);
     retiredKeys = List.copyOf(all(state, RetiredKey.all()));
     masterKey = state.get(ActiveMasterKey.singletonKey());
     pauses = List.copyOf(all(state, JobPause.all()));
@@ -285,9 +293,18 @@ public final class RootGroupSnapshot {
     return backups;
   }
 
-  /// Oldest version first.
+  /// Returns the accepted MAC secrets. The last one signs.
   public List<Secret> macSecrets() {
     return macSecrets;
+  }
+
+  /// Returns the MAC secret that remains after a running rotation. Requires a bootstrapped cluster.
+  public Secret newestMacSecret() {
+    return Collections.max(macSecrets, Comparator.comparingInt(Secret::version));
+  }
+
+  public MacRotation macRotation() {
+    return macRotation;
   }
 
   /// Returns the namespace keys that are being retired or have been destroyed.

@@ -17,6 +17,7 @@ import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
+import io.skerry.metadata.maintenance.rekey.MacRotationMonitor;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
 import io.skerry.metadata.maintenance.repair.SiteRecoveryPoints;
@@ -137,6 +138,14 @@ public final class BackgroundTasks {
                 HALF_SECOND,
                 "file keys of group " + replica.group(),
                 new FileKeyRewrapper(replica, rootCache, keys)::run));
+  }
+
+  /// Starts the task that completes rotations of the MAC secret.
+  public void startMacRotation(HeartbeatTracker heartbeats) {
+    runner.every(
+        HALF_SECOND,
+        "MAC secret rotation",
+        new MacRotationMonitor(groups.root(), rootCache, heartbeats, clock)::step);
   }
 
   /// Starts anti-entropy for every data group.

@@ -10,8 +10,15 @@ import java.util.HexFormat;
 /// @param hash SHA-256 of the secret, in hex
 /// @param note description supplied by the token's creator
 /// @param scope the subset of the user's permissions that the token grants
+/// @param macVersion version of the MAC secret from which the token was derived
 public record AccessToken(
-    int uid, String hash, long createdAtMillis, long expiresAtMillis, String note, TokenScope scope)
+    int uid,
+    String hash,
+    long createdAtMillis,
+    long expiresAtMillis,
+    String note,
+    TokenScope scope,
+    int macVersion)
     implements Row {
   private static final int ID_LENGTH = 16;
 

@@ -34,6 +34,7 @@ public sealed interface Row
         LockFence,
         MapVersion,
         ActiveMasterKey,
+        MacRotation,
         MetadataGroup,
         Namespace,
         Node,

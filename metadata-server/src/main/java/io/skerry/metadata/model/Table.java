@@ -62,7 +62,8 @@ public enum Table {
   STAGED(60),
   SYNC_JOB(61),
   MIRROR(62),
-  FEED_TIMELINE(63);
+  FEED_TIMELINE(63),
+  MAC_ROTATION(66);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -6,6 +6,8 @@ import java.util.Optional;
 
 /// A join token. Only the SHA-256 hash of its secret is stored. The row is deleted some time after
 /// it expires, but a redeemed server token remains until that server has registered.
+///
+/// @param macVersion version of the MAC secret from which the token was derived
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Token(
     byte[] hash,
@@ -13,7 +15,8 @@ public record Token(
     String name,
     Node.Location location,
     long expiresAtMillis,
-    Optional<Use> use)
+    Optional<Use> use,
+    int macVersion)
     implements Row {
   /// Records the redemption of a token, timed by the leader's clock.
   ///
@@ -48,7 +51,12 @@ public record Token(
   }
 
   public Token usedBy(Use applicant) {
-    return new Token(hash, role, name, location, expiresAtMillis, Optional.of(applicant));
+    return new Token(
+        hash, role, name, location, expiresAtMillis, Optional.of(applicant), macVersion);
+  }
+
+  public Token expiringAt(long millis) {
+    return new Token(hash, role, name, location, millis, use, macVersion);
   }
 
   /// Returns whether the token is unexpired and is either unused or was redeemed by the same
@@ -71,6 +79,7 @@ public record Token(
         && name.equals(t.name)
         && location.equals(t.location)
         && expiresAtMillis == t.expiresAtMillis
+        && macVersion == t.macVersion
         && use.equals(t.use);
   }
 

@@ -7,9 +7,12 @@ import java.util.List;
 /// @param keyNames the names of the keys in its key store, newest last
 /// @param version the latest master key version that the server has durably recorded
 /// @param problem the most recent error in using a key, or empty if there was none
-public record AvailableMasterKeys(List<String> keyNames, int version, String problem) {
+/// @param macVersion the newest MAC secret that the server has loaded; storage nodes report only
+///   this
+public record AvailableMasterKeys(
+    List<String> keyNames, int version, String problem, int macVersion) {
   /// Placeholder for a server that has not reported yet.
-  public static final AvailableMasterKeys UNKNOWN = new AvailableMasterKeys(List.of(), 0, "");
+  public static final AvailableMasterKeys UNKNOWN = new AvailableMasterKeys(List.of(), 0, "", 0);
 
   public AvailableMasterKeys {
     keyNames = List.copyOf(keyNames);

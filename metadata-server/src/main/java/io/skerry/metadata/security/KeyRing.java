@@ -33,11 +33,14 @@ public final class KeyRing {
   /// Interval between health probes of a key service.
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(15);
 
+  private static final int SUCCESSION_PROOF_BYTES = 16;
+
   private final KeyStore masterKeys;
   private final SecureRandom random = new SecureRandom();
   private final Map<Integer, byte[]> macSecrets = new ConcurrentHashMap<>();
   private final Map<NodeKey, byte[]> nodeKeys = new ConcurrentHashMap<>();
 
+  private volatile int macVersion;
   private volatile List<String> names;
   private volatile int version;
   private volatile Optional<ActiveKey> activeKey = Optional.empty();
@@ -112,29 +115,34 @@ public final class KeyRing {
     return Macs.sign(macSecret(mac), purpose);
   }
 
-  /// Returns the newest MAC secret from a list in storage order (oldest first).
+  /// Returns the MAC secret that signs: the last of the accepted ones.
   ///
   /// @throws IllegalStateException if the cluster has not been bootstrapped
-  public static Secret newest(List<Secret> macs) {
+  public static Secret signing(List<Secret> macs) {
     if (macs.isEmpty()) {
       throw new IllegalStateException("the root group has no MAC secret");
     }
     return macs.get(macs.size() - 1);
   }
 
-  /// Derives a join token's secret from the request, so that a retry returns the token that the
-  /// first attempt registered.
-  public byte[] tokenSecret(List<Secret> macs, String request) {
+  /// Returns a value that is published only once the secret has a successor.
+  public byte[] successionProof(Secret mac) {
+    byte[] purpose = "skerry-succession-v1".getBytes(StandardCharsets.UTF_8);
+    return Arrays.copyOf(Macs.sign(macSecret(mac), purpose), SUCCESSION_PROOF_BYTES);
+  }
+
+  /// Derives the secret of a join or access token from the request that creates it.
+  public byte[] tokenSecret(Secret mac, String request) {
     byte[] name = ("skerry-join-token-v1|" + request).getBytes(StandardCharsets.UTF_8);
-    return Macs.sign(macSecret(macs.get(0)), name);
+    return Macs.sign(macSecret(mac), name);
   }
 
   /// Returns the active master key.
   ///
-  /// @param macs the root group's MAC secrets, oldest first
+  /// @param macs the root group's MAC secrets
   /// @throws IllegalStateException if the key is not in the key store
   public MasterKey activeMasterKey(List<Secret> macs) {
-    byte[] wrapped = newest(macs).wrapped();
+    byte[] wrapped = signing(macs).wrapped();
     Optional<ActiveKey> cached = activeKey.filter(last -> Arrays.equals(last.wrapped(), wrapped));
     if (cached.isPresent()) {
       return cached.get().key(); // works during a key service outage
@@ -148,7 +156,7 @@ public final class KeyRing {
     }
   }
 
-  /// The newest MAC secret and the master key that wraps it.
+  /// The signing MAC secret and the master key that wraps it.
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
   private record ActiveKey(byte[] wrapped, MasterKey key) {}
 
@@ -169,9 +177,9 @@ public final class KeyRing {
     }
   }
 
-  /// Generates a namespace key, wrapped by the active master key.
+  /// Generates a namespace key or MAC secret, wrapped by the active master key.
   ///
-  /// @param macs the root group's MAC secrets, oldest first
+  /// @param macs the root group's MAC secrets
   /// @param version the version of the active master key
   public WrappedKey newNamespaceKey(List<Secret> macs, int version) {
     return new WrappedKey(version, activeMasterKey(macs).wrap(KeyWrap.newKey(random)));
@@ -265,7 +273,7 @@ public final class KeyRing {
   }
 
   public AvailableMasterKeys availableMasterKeys() {
-    return new AvailableMasterKeys(names, version, problem);
+    return new AvailableMasterKeys(names, version, problem, macVersion);
   }
 
   /// Loads the namespace keys that the root group currently has and evicts all others.
@@ -284,6 +292,10 @@ public final class KeyRing {
     }
     namespaceKeys.keySet().retainAll(live);
     macs.forEach(this::macSecret);
+    int oldest = macs.stream().mapToInt(Secret::version).min().orElse(0);
+    macSecrets.keySet().removeIf(cached -> cached < oldest);
+    nodeKeys.keySet().removeIf(cached -> cached.version() < oldest);
+    macVersion = macs.stream().mapToInt(Secret::version).max().orElse(0);
     version = masterVersion;
   }
 

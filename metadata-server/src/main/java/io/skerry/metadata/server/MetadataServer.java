@@ -373,6 +373,7 @@ public final class MetadataServer implements AutoCloseable {
             config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
     tasks.startKeys(keys);
     tasks.startAntiEntropy(state.antiEntropy());
+    tasks.startMacRotation(heartbeats);
     tasks.startScrub(state.scrubber());
     return tasks;
   }

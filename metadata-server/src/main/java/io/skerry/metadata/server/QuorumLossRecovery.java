@@ -111,7 +111,7 @@ final class QuorumLossRecovery implements AutoCloseable {
                 () -> new StartRefusedException("none of these servers has root group data"));
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
-    if (!keys.canUnwrap(KeyRing.newest(macs).wrapped())) {
+    if (!keys.canUnwrap(KeyRing.signing(macs).wrapped())) {
       throw new StartRefusedException(
           "the master key does not belong to cluster " + cluster.cluster());
     }

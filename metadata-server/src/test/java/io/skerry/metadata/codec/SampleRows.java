@@ -37,6 +37,7 @@ import io.skerry.metadata.model.LastWrite;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
+import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Mirror;
@@ -412,16 +413,23 @@ public final class SampleRows {
               .withImpersonatedUids(List.of(new IdRange(1000, 1001), new IdRange(5_000, 5_000))),
           new UserGroup("staff", 1001),
           new Token(
-              new byte[32], Role.WORKER, "w1", new Node.Location("b", "r2"), 5, Optional.empty()),
+              new byte[32],
+              Role.WORKER,
+              "w1",
+              new Node.Location("b", "r2"),
+              5,
+              Optional.empty(),
+              0),
           new Token(
               new byte[32],
               Role.STORAGE,
               "s1",
               new Node.Location("b", "r2"),
               5,
-              Optional.of(new Token.Use(new byte[] {1, 2}, 4))),
+              Optional.of(new Token.Use(new byte[] {1, 2}, 4)),
+              2),
           new AccessToken(
-              1000, "00ff".repeat(16), 1, 1_700_000_000_000L, "nightly job", TokenScope.FULL),
+              1000, "00ff".repeat(16), 1, 1_700_000_000_000L, "nightly job", TokenScope.FULL, 2),
           new RevokedToken(1_700_000_000_000L, "00ff00ff00ff00ff"),
           new Secret(Secret.Kind.MAC, 1, new byte[] {9, 9}),
           new ExtendedAttribute(3, new InodeId(17), "user.ä", new byte[] {0, -1}),
@@ -432,6 +440,7 @@ public final class SampleRows {
               List.of(
                   new Acl.Entry(Acl.Tag.USER, 1001, 6), new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 4))),
           new MapVersion(42),
+          new MacRotation(MacRotation.Phase.OVERLAP, 5, 7, List.of("ab")),
           new Snapshot(3, 5, 2, new Name("s"), 7, "user/alice", 9, "daily", 44),
           new FileVersion(
               3,

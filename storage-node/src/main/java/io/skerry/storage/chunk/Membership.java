@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param leaderMillis the leader's clock when it responded
 /// @param capabilityMillis maximum TTL of a capability
 /// @param keys MAC keys by version
+/// @param signingVersion the version that signs receipts
 /// @param revocations revocations recent enough that earlier capabilities may still be valid
 /// @param scrubPaused whether scrubbing is limited to suspect chunks
 public record Membership(
@@ -29,6 +30,7 @@ public record Membership(
     long leaseMillis,
     long capabilityMillis,
     Map<Integer, NodeKeys> keys,
+    int signingVersion,
     List<Integer> groups,
     Revocations revocations,
     boolean scrubPaused) {
@@ -64,7 +66,9 @@ public record Membership(
     Capability capability = presented.capability();
     NodeKeys signer = keys.get(presented.keyVersion());
     if (signer == null) {
-      return reject("its key version " + presented.keyVersion() + " is unknown to this node");
+      String state =
+          presented.keyVersion() < signingVersion ? " was retired" : " is unknown to this node";
+      return reject("its key version " + presented.keyVersion() + state);
     }
     if (!signer.verify(capability, presented.mac())) {
       return reject("it was not issued for node " + node + " or was altered");
@@ -110,10 +114,9 @@ public record Membership(
   ///
   /// @param forwardedDigest see [ChunkReceipt]
   public SignedReceipt receipt(ChunkRecord chunk, int epoch, CiphertextDigest forwardedDigest) {
-    int newest = keys.keySet().stream().max(Integer::compare).orElseThrow();
-    NodeKeys signer = keys.get(newest);
+    NodeKeys signer = keys.get(signingVersion);
     if (signer == null) {
-      throw new IllegalStateException("missing key version " + newest);
+      throw new IllegalStateException("missing key version " + signingVersion);
     }
     return signer.sign(
         new ChunkReceipt(

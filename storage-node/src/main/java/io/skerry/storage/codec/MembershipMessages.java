@@ -38,7 +38,9 @@ public final class MembershipMessages {
           "invalid lease duration: " + reply.getLeaseMillis() + " ms");
     }
     Map<Integer, NodeKeys> keys = new HashMap<>();
+    int signingVersion = 0;
     for (MacKey key : reply.getMacKeysList()) {
+      signingVersion = key.getVersion();
       keys.put(
           key.getVersion(),
           new NodeKeys(
@@ -54,6 +56,7 @@ public final class MembershipMessages {
         reply.getLeaseMillis(),
         reply.getCapabilityTtlMillis(),
         keys,
+        signingVersion,
         reply.getGroupsList(),
         revocations(reply),
         reply.getScrubPaused());

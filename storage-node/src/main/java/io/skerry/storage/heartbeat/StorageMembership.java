@@ -9,6 +9,7 @@ import io.skerry.storage.chunk.MembershipView;
 import io.skerry.storage.codec.MembershipMessages;
 import io.skerry.storage.transfer.PeerChannels;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,6 +58,7 @@ public final class StorageMembership
     HeartbeatRequest.Builder request =
         HeartbeatRequest.newBuilder()
             .setIncarnation(incarnations.newest())
+            .setMacVersion(membership.map(it -> Collections.max(it.keys().keySet())).orElse(0))
             .setCapacityBytes(report.space().capacityBytes())
             .setFreeBytes(report.space().freeBytes())
             .addAllFailedDisks(report.failedDisks())

@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayReply;
+import io.skerry.proto.rpc.RenewReceiptRequest;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
@@ -33,6 +34,7 @@ public final class ChunkServiceEndpoint implements BindableService {
         .addMethod(BulkMethods.write(), ServerCalls.asyncClientStreamingCall(this::write))
         .addMethod(BulkMethods.relay(), ServerCalls.asyncBidiStreamingCall(this::relay))
         .addMethod(BulkMethods.put(), ServerCalls.asyncUnaryCall(this::put))
+        .addMethod(BulkMethods.renewReceipt(), ServerCalls.asyncUnaryCall(this::renewReceipt))
         .addMethod(BulkMethods.read(), ServerCalls.asyncServerStreamingCall(this::read))
         .build();
   }
@@ -61,6 +63,10 @@ public final class ChunkServiceEndpoint implements BindableService {
   private void put(BulkMessage<PutRequest> request, StreamObserver<Receipt> responses) {
     new PutCall(context, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) responses)
         .begin(request);
+  }
+
+  private void renewReceipt(RenewReceiptRequest request, StreamObserver<Receipt> responses) {
+    new RenewReceiptCall(context, request, responses).begin(PeerIdentity.CALLER.get());
   }
 
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {

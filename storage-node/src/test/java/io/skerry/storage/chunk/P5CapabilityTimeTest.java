@@ -55,6 +55,7 @@ class P5CapabilityTimeTest {
             10_000,
             TTL_MILLIS,
             Map.of(1, new NodeKeys(1, KEY, KEY)),
+            1,
             List.of(1),
             Revocations.NONE,
             false);

@@ -50,12 +50,23 @@ class P1VolumeRollbackTest {
       assertRefused(server, "see " + data.resolve("set-back"));
 
       Files.move(data, snapshot);
-      Files.move(newest, data);
+      Directories.copy(newest, data);
       cluster.restart("m1");
       cluster.restart("s2");
       try (Skerry admin = cluster.connect("admin")) {
         assertArrayEquals(CONTENT, Contents.read(admin.files(), "/demo/later"));
+        admin.cluster().keys().rotateMac(Duration.ZERO);
+        admin.cluster().keys().retireMac(/* force= */ true);
+        await().atMost(TIMEOUT).until(() -> !admin.cluster().keys().mac().rotating());
       }
+      Path tokenFile = cluster.server("s1").directory().resolve("data/mark-1");
+      await().atMost(TIMEOUT).until(() -> Files.size(tokenFile) > Long.BYTES + 32);
+
+      cluster.kill("m1");
+      Files.move(data, directory.resolve("rotated"));
+      Files.move(newest, data);
+      cluster.kill("s2");
+      assertRefused(server, "has proof that it had been rotated");
     }
   }
 

@@ -65,6 +65,7 @@ public final class ClusterConnection implements Skerry {
     allocationReleaser = new UnusedAllocationReleaser(calls);
     ContentCalls content = new ContentCalls(calls, allocationReleaser);
     openFiles = new OpenFileLeaseRenewer(content);
+    router.setHandleSource(openFiles::newestHandle);
     data =
         new DataContext(
             content,

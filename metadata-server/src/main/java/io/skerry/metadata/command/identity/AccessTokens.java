@@ -28,7 +28,7 @@ public final class AccessTokens {
   }
 
   /// Revokes a token, and deletes old revocations whose certificates have all expired.
-  static void revoke(Overlay state, AccessToken token, long nowMillis) {
+  public static void revoke(Overlay state, AccessToken token, long nowMillis) {
     state.delete(token.key());
     for (RevokedToken old : state.scan(RevokedToken.all(), MAX_SWEPT)) {
       if (old.atMillis() + REVOCATION_RETENTION.toMillis() > nowMillis) {

@@ -6,6 +6,7 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -13,7 +14,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
 /// Stores a new access token and deletes the user's expired ones. Only administrators may create
-/// tokens for other users.
+/// tokens for other users. Outcome: the token's MAC secret version.
 public record CreateAccessToken(Caller caller, String user, AccessToken token) implements Command {
   /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
   /// for a week.
@@ -55,7 +56,8 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
               + " access tokens, which is the limit; revoke some (see skerry token list) or use a"
               + " shorter TTL");
     }
+    MacSecrets.requireNotRetired(state, token.macVersion());
     state.put(token);
-    return Outcome.done();
+    return Outcome.done((long) token.macVersion());
   }
 }

@@ -12,6 +12,7 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.rules.cluster.AccountName;
+import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -21,7 +22,7 @@ import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 
-/// Stores a new join token under the SHA-256 hash of its secret.
+/// Stores a new join token under the SHA-256 hash of its secret. Outcome: `macVersion`.
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record CreateToken(
     Caller caller,
@@ -29,7 +30,8 @@ public record CreateToken(
     Role role,
     String name,
     Node.Location location,
-    long expiresAtMillis)
+    long expiresAtMillis,
+    int macVersion)
     implements Command {
   private static final int HASH_BYTES = 32;
 
@@ -52,8 +54,9 @@ public record CreateToken(
     if (!role.isServer() && role != Role.MIRROR && state.get(User.key(name)).isEmpty()) {
       throw notFound("No such user: " + name);
     }
-    state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty()));
-    return Outcome.done();
+    MacSecrets.requireNotRetired(state, macVersion);
+    state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty(), macVersion));
+    return Outcome.done((long) macVersion);
   }
 
   /// If two servers shared a name, only one could register, and its row would hide the other's

@@ -90,6 +90,9 @@ public final class NamespaceKeys {
   /// Returns one health line per key rotation in progress and per erased namespace.
   public static List<String> activities(RootGroupSnapshot snapshot, LocalGroups groups) {
     List<String> lines = new ArrayList<>();
+    if (snapshot.macRotation().isRunning()) {
+      lines.add("the MAC secret is being rotated: the previous one is still accepted");
+    }
     for (Namespace namespace : rotating(snapshot)) {
       lines.add(
           "/%s is rotating its key: %d%% of file keys rewrapped"

@@ -35,12 +35,14 @@ import java.util.function.Function;
 public final class KeyHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
+  private final MacSecretCalls mac;
   private final NamespaceAdministration namespaces;
   private final MasterKeyRotation master;
 
   public KeyHandlers(HandlerDependencies shared, ClusterHandlers.ClusterStatus status) {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
+    this.mac = new MacSecretCalls(shared);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
     this.master = new MasterKeyRotation(shared, status.heartbeats()::voters);
   }
@@ -50,8 +52,8 @@ public final class KeyHandlers implements BindableService {
     return new ServiceBuilder(KeyServiceGrpc.getServiceDescriptor())
         .unary(KeyServiceGrpc.getListKeysMethod(), _ -> listKeys())
         .unary(KeyServiceGrpc.getRotateMasterKeyMethod(), master::rotate)
-        .unary(KeyServiceGrpc.getRotateMacSecretMethod(), _ -> listKeys().getMac())
-        .unary(KeyServiceGrpc.getRetireMacSecretMethod(), _ -> listKeys().getMac())
+        .unary(KeyServiceGrpc.getRotateMacSecretMethod(), mac::rotate)
+        .unary(KeyServiceGrpc.getRetireMacSecretMethod(), mac::retire)
         .unary(KeyServiceGrpc.getRotateNamespaceKeyMethod(), this::rotateNamespaceKey)
         .unary(KeyServiceGrpc.getEraseNamespaceKeysMethod(), this::eraseNamespaceKeys)
         .build();
@@ -61,7 +63,7 @@ public final class KeyHandlers implements BindableService {
     var _ = resolver.requireAdmin();
     var _ = calls.read(resolver.root(), view -> view.index());
     RootGroupSnapshot rows = resolver.snapshot();
-    ListKeysReply.Builder reply = ListKeysReply.newBuilder();
+    ListKeysReply.Builder reply = ListKeysReply.newBuilder().setMac(mac.info(resolver.root()));
     rows.namespaces().forEach(row -> reply.addNamespaces(toProto(row, rows)));
     return reply.setMaster(master.info(rows)).build();
   }

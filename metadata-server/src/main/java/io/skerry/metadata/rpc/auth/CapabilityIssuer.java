@@ -69,7 +69,7 @@ public final class CapabilityIssuer {
       ChunkId chunk, ChunkOperation operation, String principal, List<Integer> members) {}
 
   public ChunkGrant grant(ChunkAccess access, PlacementGroup group, RootGroupSnapshot rows) {
-    Secret secret = KeyRing.newest(rows.macSecrets());
+    Secret secret = KeyRing.signing(rows.macSecrets());
     long expiresAtMillis = expiresAtMillis(access);
     ChunkGrant.Builder grant =
         ChunkGrant.newBuilder()

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /// Proof that a principal has opened one version of a file, which lets it continue reading without
-/// another path lookup. Opaque to clients.
+/// another path lookup. Clients rely only on the order of the first two fields.
 ///
 /// @param keyVersion version of the MAC secret that signs the handle
 /// @param expiresAtMillis expiry according to the metadata leader's clock

@@ -14,6 +14,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Macs;
 import java.nio.ByteBuffer;
+import java.security.MessageDigest;
 import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
@@ -59,7 +60,7 @@ public final class ReadHandles {
 
   private ByteString issue(
       Inode file, String principal, List<Secret> macs, long ttlMillis, boolean writable) {
-    Secret secret = KeyRing.newest(macs);
+    Secret secret = KeyRing.signing(macs);
     ReadHandle handle =
         new ReadHandle(
             secret.version(),
@@ -70,6 +71,43 @@ public final class ReadHandles {
             principal,
             clock.millis() + ttlMillis,
             writable);
+    return sign(handle, secret);
+  }
+
+  /// Signs an authentic handle again with the signing secret. Returns empty if it needs no renewal.
+  public ByteString renew(ByteString handle, List<Secret> macs) {
+    if (macs.size() == 1) {
+      return ByteString.EMPTY;
+    }
+    Secret secret = KeyRing.signing(macs);
+    ReadHandle old = authenticate(handle.toByteArray(), macs);
+    // A handle forged with the previous secret could have any expiry.
+    long expiresAtMillis = Math.min(old.expiresAtMillis(), clock.millis() + TTL_MILLIS);
+    return old.keyVersion() >= secret.version()
+        ? ByteString.EMPTY
+        : sign(
+            new ReadHandle(
+                secret.version(),
+                old.incarnation(),
+                old.namespace(),
+                old.inode(),
+                old.version(),
+                old.principal(),
+                expiresAtMillis,
+                old.writable()),
+            secret);
+  }
+
+  /// Returns whether a handle claims to be signed with a secret that a rotation has retired.
+  public boolean isRetired(ByteString handle, List<Secret> macs) {
+    return ReadHandle.parse(
+            handle.substring(0, Math.max(0, handle.size() - MAC_BYTES)).toByteArray())
+        .filter(claim -> claim.incarnation() == incarnation)
+        .filter(claim -> macs.stream().allMatch(mac -> mac.version() > claim.keyVersion()))
+        .isPresent();
+  }
+
+  private ByteString sign(ReadHandle handle, Secret secret) {
     byte[] bytes = handle.canonicalBytes();
     byte[] mac = Macs.sign(keys.readHandleKey(secret), bytes);
     return ByteString.copyFrom(bytes).concat(ByteString.copyFrom(mac));
@@ -78,12 +116,25 @@ public final class ReadHandles {
   /// Returns a MAC proving that the chunks belong to this version of the file. It is not bound to a
   /// principal.
   public ByteString chunkProof(Inode file, List<ChunkId> chunks, List<Secret> macs) {
-    Secret secret = KeyRing.newest(macs);
-    byte[] mac =
-        Macs.sign(
-            keys.readHandleKey(secret),
-            proofInput(file.namespace(), file.id(), file.version(), chunks));
-    return ByteString.copyFrom(mac);
+    return proof(
+        proofInput(file.namespace(), file.id(), file.version(), chunks), KeyRing.signing(macs));
+  }
+
+  /// Like the other overload, for chunks whose earlier proof has been verified.
+  public ByteString chunkProof(VerifiedHandle opened, List<ChunkId> chunks, List<Secret> macs) {
+    return proof(
+        proofInput(opened.namespace(), opened.inode(), opened.version(), chunks),
+        KeyRing.signing(macs));
+  }
+
+  private ByteString proof(byte[] input, Secret secret) {
+    return proofPrefix(secret)
+        .concat(ByteString.copyFrom(Macs.sign(keys.readHandleKey(secret), input)));
+  }
+
+  /// Returns the bytes with which all chunk proofs under this secret begin.
+  public static ByteString proofPrefix(Secret secret) {
+    return ByteString.copyFrom(ByteBuffer.allocate(Integer.BYTES).putInt(secret.version()).array());
   }
 
   /// The contents of an authentic handle, which may have expired.
@@ -113,7 +164,8 @@ public final class ReadHandles {
     byte[] bytes = proofInput(opened.namespace(), opened.inode(), opened.version(), chunks);
     boolean valid =
         macs.stream()
-            .anyMatch(mac -> Macs.verify(keys.readHandleKey(mac), bytes, proof.toByteArray()));
+            .anyMatch(
+                mac -> MessageDigest.isEqual(proof(bytes, mac).toByteArray(), proof.toByteArray()));
     if (!valid) {
       throw refused("does not cover these chunks");
     }
@@ -167,7 +219,7 @@ public final class ReadHandles {
       EventLoopStat.requireOffEventLoop();
     }
     if (secret.isEmpty() || !Macs.verify(keys.readHandleKey(secret.get()), bytes, mac)) {
-      throw refused("was not issued by this cluster");
+      throw refused("was not issued by this cluster, or its secret was retired");
     }
     return claim.get();
   }

@@ -73,7 +73,7 @@ record DiffCalls(HandlerDependencies shared, FileCalls files) {
   }
 
   private ByteString encrypt(DiffCursor cursor, int namespace) {
-    Secret secret = KeyRing.newest(shared.resolver().snapshot().macSecrets());
+    Secret secret = KeyRing.signing(shared.resolver().snapshot().macSecrets());
     return ByteString.copyFrom(cipher(secret, namespace).wrapPadded(cursor.encode()));
   }
 

@@ -5,6 +5,7 @@ import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
@@ -124,8 +125,12 @@ final class FileCalls {
       throw RpcException.invalid(
           "a request with a handle must identify the file by inode, not by path");
     }
-    ReadHandles.VerifiedHandle opened =
-        handles.verify(file.getHandle(), caller.principal(), resolver.snapshot().macSecrets());
+    List<Secret> macs = resolver.snapshot().macSecrets();
+    if (handles.isRetired(file.getHandle(), macs)) {
+      throw new RpcException(
+          ErrorCode.HANDLE_RETIRED, "the MAC secret was rotated; open the file again");
+    }
+    ReadHandles.VerifiedHandle opened = handles.verify(file.getHandle(), caller.principal(), macs);
     if (opened.namespace() != target.namespace() || !opened.inode().equals(target.base())) {
       throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for another file");
     }

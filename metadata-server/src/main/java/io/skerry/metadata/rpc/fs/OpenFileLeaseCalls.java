@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.query.OpenForRead;
@@ -16,6 +17,7 @@ import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
@@ -55,7 +57,10 @@ final class OpenFileLeaseCalls {
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Caller caller = resolver.caller();
     List<Optional<ReadHandles.VerifiedHandle>> opened = new ArrayList<>(request.getHandlesCount());
-    request.getHandlesList().forEach(handle -> opened.add(tryVerify(handle, location, caller)));
+    List<Secret> macs = resolver.snapshot().macSecrets();
+    request
+        .getHandlesList()
+        .forEach(handle -> opened.add(tryVerify(handle, location, caller, macs)));
     long session = request.getSession();
     OpenFileTable openFiles = location.replica().openFiles();
     int id = location.namespace().id();
@@ -69,12 +74,22 @@ final class OpenFileLeaseCalls {
           LeaseFilesReply.Builder reply =
               LeaseFilesReply.newBuilder().setLeaseMillis((int) openFiles.ttlMillis());
           LeaseHolder holder = new LeaseHolder(caller, session);
-          opened.forEach(
-              verified ->
-                  reply.addFiles(
-                      verified
-                          .map(file -> renew(view, file, openFiles, holder))
-                          .orElse(FileLeaseInfo.getDefaultInstance())));
+          for (int i = 0; i < opened.size(); i++) {
+            ByteString handle = request.getHandles(i);
+            reply.addFiles(
+                opened
+                    .get(i)
+                    .map(
+                        file ->
+                            renew(view, file, openFiles, holder).toBuilder()
+                                .setRenewedHandle(handles.renew(handle, macs)))
+                    .orElseGet(
+                        () ->
+                            FileLeaseInfo.newBuilder()
+                                .setHandleRetired(handles.isRetired(handle, macs)))
+                    .setProofPrefix(ReadHandles.proofPrefix(KeyRing.signing(macs))));
+          }
+
           return reply.build();
         });
   }
@@ -84,18 +99,17 @@ final class OpenFileLeaseCalls {
   /// Returns empty for an invalid handle, such as one signed with an unknown secret, so that it
   /// does not fail the whole request.
   private Optional<ReadHandles.VerifiedHandle> tryVerify(
-      ByteString handle, RequestResolver.Location location, Caller caller) {
+      ByteString handle, RequestResolver.Location location, Caller caller, List<Secret> macs) {
     try {
-      return Optional.of(verify(handle, location, caller));
+      return Optional.of(verify(handle, location, caller, macs));
     } catch (RpcException e) {
       return Optional.empty();
     }
   }
 
   private ReadHandles.VerifiedHandle verify(
-      ByteString handle, RequestResolver.Location location, Caller caller) {
-    ReadHandles.VerifiedHandle opened =
-        handles.verify(handle, caller.principal(), resolver.snapshot().macSecrets());
+      ByteString handle, RequestResolver.Location location, Caller caller, List<Secret> macs) {
+    ReadHandles.VerifiedHandle opened = handles.verify(handle, caller.principal(), macs);
     if (opened.namespace() != location.namespace().id()) {
       throw new RpcException(
           ErrorCode.CAPABILITY_REFUSED, "the read handle is for another namespace");
@@ -140,10 +154,10 @@ final class OpenFileLeaseCalls {
     }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Caller caller = resolver.caller();
-    ReadHandles.VerifiedHandle opened = verify(request.getReadHandle(), location, caller);
+    List<Secret> macs = resolver.snapshot().macSecrets();
+    ReadHandles.VerifiedHandle opened = verify(request.getReadHandle(), location, caller, macs);
     List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();
-    handles.verifyChunkProof(
-        opened, chunks, request.getChunksProof(), resolver.snapshot().macSecrets());
+    handles.verifyChunkProof(opened, chunks, request.getChunksProof(), macs);
     OpenFileTable openFiles = location.replica().openFiles();
     return calls.read(
         location.replica(),
@@ -154,6 +168,7 @@ final class OpenFileLeaseCalls {
           Replies.ChunkGrants readGrants =
               replies.leasedChunkGrants(view, chunks, caller, resolver.snapshot());
           return LeaseChunksReply.newBuilder()
+              .setChunksProof(handles.chunkProof(opened, chunks, macs))
               .addAllGrants(readGrants.grants())
               .addAllNodes(readGrants.nodes())
               .setLeaseMillis((int) openFiles.ttlMillis())

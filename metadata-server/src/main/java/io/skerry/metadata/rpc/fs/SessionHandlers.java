@@ -58,10 +58,12 @@ public final class SessionHandlers implements BindableService {
   private final Set<String> pendingUpdates = ConcurrentHashMap.newKeySet();
 
   private final OpenFileLeaseCalls openFileLeases;
+  private final WriteGrantCalls writeGrants;
   private final Peers peers;
 
   public SessionHandlers(HandlerDependencies shared, Peers peers) {
     this.openFileLeases = new OpenFileLeaseCalls(shared);
+    this.writeGrants = new WriteGrantCalls(shared);
     this.peers = peers;
     this.resolver = shared.resolver();
     this.calls = shared.calls();
@@ -75,6 +77,7 @@ public final class SessionHandlers implements BindableService {
             .unary(SessionServiceGrpc.getRenewSessionMethod(), this::renew)
             .unary(SessionServiceGrpc.getLeaseFilesMethod(), openFileLeases::renewFiles)
             .unary(SessionServiceGrpc.getLeaseChunksMethod(), openFileLeases::renewChunks)
+            .unary(SessionServiceGrpc.getRenewWriteGrantsMethod(), writeGrants::renew)
             .async(SessionServiceGrpc.getCloseForWriteMethod(), this::close)
             .async(SessionServiceGrpc.getReleaseAllocationsMethod(), this::release)
             .unary(SessionServiceGrpc.getEndSessionMethod(), this::endSession)

@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc.identity;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.identity.CreateAccessToken;
 import io.skerry.metadata.command.identity.RevokeAccessToken;
 import io.skerry.metadata.model.AccessToken;
@@ -79,10 +78,9 @@ public final class AccessTokenHandlers implements BindableService {
           "an access token cannot create other tokens; authenticate with a user certificate");
     }
     User user = user(request.getUser());
-    RequestKey key = RequestMapper.request(request.getId());
-    byte[] secret =
-        keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
-    String hash = HexFormat.of().formatHex(JoinHandlers.sha256(secret));
+    TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), request.getId());
+    String hash = HexFormat.of().formatHex(secret.hash());
+
     Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TTL);
     if (ttl.compareTo(MAX_TTL) > 0) {
       throw RpcException.invalid(
@@ -95,16 +93,27 @@ public final class AccessTokenHandlers implements BindableService {
     }
     long now = mutations.nowMillis();
     AccessToken token =
-        new AccessToken(user.uid(), hash, now, now + ttl.toMillis(), request.getNote(), scope);
-    mutations.submit(
-        root, caller, request.getId(), new CreateAccessToken(caller, user.name(), token));
+        new AccessToken(
+            user.uid(),
+            hash,
+            now,
+            now + ttl.toMillis(),
+            request.getNote(),
+            scope,
+            secret.mac().version());
+    var command = new CreateAccessToken(caller, user.name(), token);
+    TokenSecret registered =
+        secret.registered(
+            mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
+    var key = AccessToken.key(user.uid(), HexFormat.of().formatHex(registered.hash()));
+
     // Read the token back: on a retry, the row from the first attempt is authoritative.
     AccessToken stored =
         calls
-            .readApplied(root, view -> view.get(token.key()))
+            .readApplied(root, view -> view.get(key))
             .orElseThrow(() -> RpcException.stale("the token was revoked concurrently"));
     audit("CreateAccessToken", user, stored.id());
-    JoinToken joinToken = servers.joinToken(secret);
+    JoinToken joinToken = servers.joinToken(registered.bytes());
     return CreateAccessTokenReply.newBuilder()
         .setToken(new io.skerry.transport.security.AccessToken(user.name(), joinToken).text())
         .setInfo(info(stored, user))

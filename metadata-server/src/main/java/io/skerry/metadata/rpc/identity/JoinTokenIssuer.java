@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.identity.CreateToken;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
@@ -20,7 +19,6 @@ import io.skerry.proto.types.Role;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MirrorToken;
 import java.time.Duration;
-import java.util.Optional;
 
 /// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
@@ -43,9 +41,8 @@ public final class JoinTokenIssuer {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     Role role = role(request);
-    RequestKey key = RequestMapper.request(request.getId());
-    byte[] secret =
-        keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
+    TokenSecret secret = TokenSecret.of(keys, resolver.snapshot(), request.getId());
+
     Duration ttl = RequestMapper.seconds(request.getTtlSeconds(), DEFAULT_TTL);
     if (ttl.compareTo(MAX_TTL) > 0) {
       throw RpcException.invalid(
@@ -54,26 +51,23 @@ public final class JoinTokenIssuer {
     long expiresAtMillis = mutations.nowMillis() + ttl.toMillis();
     Node.Location location =
         new Node.Location(label(request.getSite(), "a"), label(request.getRack(), "r1"));
-    byte[] hash = JoinHandlers.sha256(secret);
-    Optional<MirrorAccount> mirror =
+    String name =
         role == Role.MIRROR
-            ? Optional.of(MirrorAccount.of(hash, request.getName()))
-            : Optional.empty();
-    mutations.submit(
-        root,
-        caller,
-        request.getId(),
+            ? MirrorAccount.of(secret.hash(), request.getName()).name()
+            : request.getName();
+    CreateToken command =
         new CreateToken(
-            caller,
-            hash,
-            role,
-            mirror.map(MirrorAccount::name).orElse(request.getName()),
-            location,
-            expiresAtMillis));
-    JoinToken token = servers.joinToken(secret);
+            caller, secret.hash(), role, name, location, expiresAtMillis, secret.mac().version());
+    TokenSecret registered =
+        secret.registered(
+            mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
+    JoinToken token = servers.joinToken(registered.bytes());
     return CreateTokenReply.newBuilder()
         .setToken(
-            mirror.map(account -> new MirrorToken(account, token).text()).orElseGet(token::text))
+            role == Role.MIRROR
+                ? new MirrorToken(MirrorAccount.of(registered.hash(), request.getName()), token)
+                    .text()
+                : token.text())
         .setExpiresAtMillis(expiresAtMillis)
         .build();
   }

@@ -106,6 +106,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
         .setFreeBytes(report.disk().freeBytes())
         .addAllMasterKeys(report.keys().keyNames())
         .setMasterKeyVersion(report.keys().version())
+        .setMacVersion(report.keys().macVersion())
         .setMasterKeyError(report.keys().problem())
         .setCorruption(report.corruption())
         .addAllReachablePeers(report.reachability().reachable())

@@ -118,7 +118,8 @@ public final class MembershipHandlers implements BindableService {
             new AvailableMasterKeys(
                 request.getMasterKeysList(),
                 request.getMasterKeyVersion(),
-                request.getMasterKeyError()),
+                request.getMasterKeyError(),
+                request.getMacVersion()),
             oneLine(request.getCorruption()),
             oneLine(String.join("; ", request.getFailedDisksList())),
             formatLevel(request));

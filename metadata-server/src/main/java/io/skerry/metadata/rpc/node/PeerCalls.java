@@ -95,7 +95,7 @@ final class PeerCalls {
   /// Returns a wrapped secret for the joining server to test its master key on. The Raft log would
   /// give it the same bytes anyway.
   private ByteString keyCheck() {
-    return ByteString.copyFrom(KeyRing.newest(resolver.snapshot().macSecrets()).wrapped());
+    return ByteString.copyFrom(KeyRing.signing(resolver.snapshot().macSecrets()).wrapped());
   }
 
   private void register(HeartbeatRequest request) {

@@ -157,7 +157,7 @@ class RootCommandsTest {
 
   private static AccessToken accessToken(int uid, int hash, long createdAt, long expiresAt) {
     return new AccessToken(
-        uid, String.format("%064x", hash), createdAt, expiresAt, "", TokenScope.FULL);
+        uid, String.format("%064x", hash), createdAt, expiresAt, "", TokenScope.FULL, 1);
   }
 
   @Test
@@ -197,7 +197,7 @@ class RootCommandsTest {
     Caller bob = new Caller("user/bob", 1001, 1001, List.of(), false);
     AccessToken first = accessToken(1000, 0, 0, Long.MAX_VALUE);
     AccessToken second =
-        new AccessToken(1000, "ab".repeat(32), 0, Long.MAX_VALUE, "", TokenScope.FULL);
+        new AccessToken(1000, "ab".repeat(32), 0, Long.MAX_VALUE, "", TokenScope.FULL, 1);
     runOk(new CreateAccessToken(alice, "alice", first));
     runOk(new CreateAccessToken(alice, "alice", second));
 
@@ -303,7 +303,7 @@ class RootCommandsTest {
   private static CreateToken token(int hash, Role role, String name) {
     byte[] bytes = new byte[32];
     bytes[0] = (byte) hash;
-    return new CreateToken(ADMIN, bytes, role, name, LOCATION, 1_000_000);
+    return new CreateToken(ADMIN, bytes, role, name, LOCATION, 1_000_000, 1);
   }
 
   @Test
@@ -391,21 +391,21 @@ class RootCommandsTest {
   @Test
   void joinTokenIsSingleUseAndExpires() {
     byte[] hash = new byte[32];
-    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000));
+    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000, 1));
     byte[] key = {1};
     assertRejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, key, 1_000));
     runOk(new RedeemToken(hash, key, 900));
     assertRejected(ErrorCode.TOKEN_REFUSED, new RedeemToken(hash, new byte[] {2}, 901));
 
     assertRejected(
-        ErrorCode.NOT_FOUND, new CreateToken(ADMIN, hash, Role.USER, "nobody", LOCATION, 1_000));
+        ErrorCode.NOT_FOUND, new CreateToken(ADMIN, hash, Role.USER, "nobody", LOCATION, 1_000, 1));
   }
 
   @Test
   void redemptionWithSameKeyIsIdempotentUntilExpiry() {
     byte[] hash = new byte[32];
     byte[] key = {1};
-    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000));
+    runOk(new CreateToken(ADMIN, hash, Role.STORAGE, "s9", LOCATION, 1_000, 1));
     runOk(new RedeemToken(hash, key, 900));
     runOk(new RedeemToken(hash, key, 950));
 
@@ -417,8 +417,8 @@ class RootCommandsTest {
   void redemptionDeletesExpiredTokens() {
     byte[] old = new byte[32];
     old[0] = 9;
-    runOk(new CreateToken(ADMIN, old, Role.STORAGE, "s8", LOCATION, 500));
-    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s9", LOCATION, 1_000));
+    runOk(new CreateToken(ADMIN, old, Role.STORAGE, "s8", LOCATION, 500, 1));
+    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s9", LOCATION, 1_000, 1));
     runOk(new RedeemToken(new byte[32], new byte[] {1}, 900));
 
     assertEquals(List.of("s9"), root.all(Token.class).stream().map(Token::name).toList());
@@ -432,7 +432,7 @@ class RootCommandsTest {
       runOk(new RedeemToken(token.hash(), new byte[] {1}, 0));
     }
     runOk(register("w8", Role.WORKER, "h:1"));
-    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s1", LOCATION, Long.MAX_VALUE));
+    runOk(new CreateToken(ADMIN, new byte[32], Role.STORAGE, "s1", LOCATION, Long.MAX_VALUE, 1));
     runOk(new RedeemToken(new byte[32], new byte[] {1}, Long.MAX_VALUE - 1));
 
     assertEquals(List.of("s1", "w9"), root.all(Token.class).stream().map(Token::name).toList());
@@ -454,7 +454,7 @@ class RootCommandsTest {
   @Test
   void workerCanBeRevokedAndRemoved() {
     int worker = runOk(register("w1", Role.WORKER, "h:1")).getFirst().intValue();
-    CreateToken token = new CreateToken(ADMIN, new byte[32], Role.WORKER, "w1", LOCATION, 1);
+    CreateToken token = new CreateToken(ADMIN, new byte[32], Role.WORKER, "w1", LOCATION, 1, 1);
     runOk(token);
     runOk(new RevokeNode(worker, 5_000));
     assertEquals(5_000, root.get(Node.key(worker)).orElseThrow().revokedAtMillis());

@@ -138,10 +138,11 @@ class PeerCommandsTest {
     assertTrue(reason.contains("another port"), reason);
     byte[] hash = new byte[32];
     assertRejected(
-        ErrorCode.ALREADY_EXISTS, new CreateToken(ADMIN, hash, Role.METADATA, "m1", LOCATION, 1));
-    runOk(new CreateToken(ADMIN, hash, Role.METADATA, "m4", LOCATION, 1));
+        ErrorCode.ALREADY_EXISTS,
+        new CreateToken(ADMIN, hash, Role.METADATA, "m1", LOCATION, 1, 1));
+    runOk(new CreateToken(ADMIN, hash, Role.METADATA, "m4", LOCATION, 1, 1));
     // reissues a certificate
-    runOk(new CreateToken(ADMIN, hash, Role.METADATA, "m2", LOCATION, 1));
+    runOk(new CreateToken(ADMIN, hash, Role.METADATA, "m2", LOCATION, 1, 1));
   }
 
   @Test

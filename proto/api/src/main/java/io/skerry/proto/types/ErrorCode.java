@@ -86,6 +86,9 @@ public enum ErrorCode {
   FENCED(58, "EROFS", Status.Code.FAILED_PRECONDITION, false, "Mirror link taken over"),
   /// The caller is a mirror identity that was revoked because its link was deleted.
   MIRROR_DELETED(59, "EACCES", Status.Code.PERMISSION_DENIED, false, "Mirror link deleted"),
+  /// The handle of an open file was signed with a retired MAC secret. The client library retries
+  /// with a renewed handle.
+  HANDLE_RETIRED(62, "ESTALE", Status.Code.FAILED_PRECONDITION, false, "Handle retired"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

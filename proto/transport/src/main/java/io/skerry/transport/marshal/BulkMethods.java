@@ -7,6 +7,7 @@ import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RelayReply;
+import io.skerry.proto.rpc.RenewReceiptRequest;
 import io.skerry.proto.rpc.WriteFrame;
 
 /// Descriptors for the chunk service methods that carry blocks, with marshallers that avoid copying
@@ -46,7 +47,18 @@ public final class BulkMethods {
                   ReadFrame.getDefaultInstance(), ReadFrame.BLOCKS_FIELD_NUMBER, ARRAYS))
           .build();
 
+  private static final MethodDescriptor<RenewReceiptRequest, Receipt> RENEW_RECEIPT =
+      ChunkServiceGrpc.getRenewReceiptMethod().toBuilder()
+          .setRequestMarshaller(
+              new SizeLimitedMessages<>(
+                  ChunkServiceGrpc.getRenewReceiptMethod().getRequestMarshaller()))
+          .build();
+
   private BulkMethods() {}
+
+  public static MethodDescriptor<RenewReceiptRequest, Receipt> renewReceipt() {
+    return RENEW_RECEIPT;
+  }
 
   public static MethodDescriptor<BulkMessage<WriteFrame>, Receipt> write() {
     return WRITE;

@@ -11,10 +11,10 @@ final class MirrorMethods {
   private static final Set<String> ALLOWED =
       Stream.of(
               methods("Call", "Multiplex"),
-              methods("Chunk", "Write Relay Put Read"),
+              methods("Chunk", "Write Relay Put Read RenewReceipt"),
               methods("Cluster", "WhoAmI ListServers ListNamespaces ListUsers ListGroups"),
               methods("Cluster", "RenewCertificate RevokeMirrorIdentity EndMirrorPairing"),
-              methods("Session", "OpenSession RenewSession EndSession Delegate"),
+              methods("Session", "OpenSession RenewSession EndSession Delegate RenewWriteGrants"),
               methods("Session", "LeaseFiles LeaseChunks CloseForWrite ReleaseAllocations"),
               methods("Namespace", "Stat List OpenFile StatFileSystem SummarizeTree FindQuota"),
               methods("Namespace", "CreateFile OpenForWrite AllocateChunks CommitFile Truncate"),

@@ -26,8 +26,11 @@ import io.skerry.proto.rpc.LeaseChunksRequest;
 import io.skerry.proto.rpc.LeaseFilesReply;
 import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
+import io.skerry.proto.rpc.RenewWriteGrantsReply;
+import io.skerry.proto.rpc.RenewWriteGrantsRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.SetAttributesRequest;
 import io.skerry.proto.rpc.StagedFileRef;
@@ -275,6 +278,17 @@ public final class ContentCalls {
     return calls.callInSession(
         path.namespace(),
         SessionServiceGrpc.getLeaseChunksMethod(),
+        session -> request.setSession(session).build());
+  }
+
+  /// Obtains new grants for chunks that the session has not committed yet.
+  public RenewWriteGrantsReply renewWriteGrants(RemotePath path, List<NewChunk> chunks)
+      throws SkerryException {
+    var request = RenewWriteGrantsRequest.newBuilder().setNamespace(path.namespace());
+    chunks.forEach(chunk -> request.addChunks(chunk.getChunk()));
+    return calls.queryInSession(
+        path,
+        SessionServiceGrpc.getRenewWriteGrantsMethod(),
         session -> request.setSession(session).build());
   }
 

@@ -5,6 +5,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.FileLeaseInfo;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.LeaseFilesReply;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /// Periodically renews the leases on open files, so that the server retains unlinked files and the
 /// chunks of superseded versions. Files are referenced weakly, so the lease of a leaked reader
@@ -38,6 +40,9 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
 
   private final ContentCalls calls;
   private final Map<File, Set<OpenFile>> open = new HashMap<>();
+
+  /// For each open file, the last closed handle of the access mode that no instance has.
+  private final Map<File, OpenFile> retained = new HashMap<>();
 
   /// Files whose lease is registered with the server.
   private final Set<OpenFile> registered = newWeakSet();
@@ -137,8 +142,29 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     boolean last = instances != null && instances.remove(file) && instances.isEmpty();
     if (last) {
       open.remove(File.of(file));
+      retained.remove(File.of(file));
+    } else if (instances != null
+        && instances.stream().noneMatch(other -> isSameMode(other.handle(), file.handle()))) {
+      retained.put(File.of(file), new RetainedHandle(file));
     }
     return last;
+  }
+
+  /// A handle begins with its access mode, followed by the big-endian version of its secret.
+  private static boolean isSameMode(ByteString first, ByteString second) {
+    return first.startsWith(second.substring(0, 1));
+  }
+
+  /// Returns this client's newest handle for the file and access mode of a reference with a handle;
+  /// empty if there is none.
+  public synchronized ByteString newestHandle(FileRef reference) {
+    File file = new File(reference.getNamespace(), reference.getBase());
+    return Stream.concat(
+            open.getOrDefault(file, Set.of()).stream(), Stream.ofNullable(retained.get(file)))
+        .map(OpenFile::handle)
+        .filter(handle -> isSameMode(handle, reference.getHandle()))
+        .max(ByteString.unsignedLexicographicalComparator())
+        .orElse(ByteString.EMPTY);
   }
 
   /// Like [#remove], and releases the lease if it is registered with the server.
@@ -221,6 +247,10 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
           }
         }
       }
+      retained.keySet().retainAll(open.keySet());
+      retained.forEach(
+          (file, handle) ->
+              byNamespace.computeIfAbsent(file.namespace(), any -> new ArrayList<>()).add(handle));
       chunkLeaseExecutors.keySet().retainAll(byNamespace.keySet()); // idle threads time out
     }
     byNamespace.keySet().removeAll(busy);

@@ -146,7 +146,8 @@ public record ExtentPage(
         .forEach(located -> fresh.put(located.chunk(), located));
     NavigableMap<Long, LocatedExtent> renewed = new TreeMap<>();
     extents.forEach((offset, extent) -> renewed.put(offset, extent.withGrants(fresh)));
-    return new ExtentPage(from, to, renewed, SuspendAwareClock.nanos(), chunks, proof, layout);
+    return new ExtentPage(
+        from, to, renewed, SuspendAwareClock.nanos(), chunks, reply.getChunksProof(), layout);
   }
 
   /// Returns a copy whose grants are marked as expired.

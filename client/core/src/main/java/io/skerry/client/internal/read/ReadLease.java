@@ -41,6 +41,7 @@ final class ReadLease implements OpenFileLeaseRenewer.OpenFile {
   private long handleIssuedNanos;
   private long handleUsableNanos;
   private boolean superseded;
+  private ByteString proofPrefix = ByteString.EMPTY;
 
   /// The layout version that the server last reported.
   private long layout;
@@ -82,13 +83,20 @@ final class ReadLease implements OpenFileLeaseRenewer.OpenFile {
   }
 
   /// Returns whether only leases retain a page's chunks, because the version was superseded or its
-  /// data has moved.
+  /// data has moved, or whether the page's proof predates a rotation of the MAC secret.
   synchronized boolean needsRenewal(ExtentPage page) {
-    return superseded || page.layout() != layout;
+    return superseded || page.layout() != layout || !page.proof().startsWith(proofPrefix);
   }
 
   /// Applies a renewal response and returns whether the version is superseded.
   private synchronized boolean applyState(FileLeaseInfo state) {
+    proofPrefix = state.getProofPrefix();
+    if (state.getHandleRetired()) {
+      return superseded; // renewing the pages reopens the file
+    }
+    if (!state.getRenewedHandle().isEmpty()) {
+      handle = state.getRenewedHandle();
+    }
     superseded |= !state.getCurrent();
     layout = superseded ? layout : state.getLayoutVersion();
     if (!superseded && !state.getReadHandle().isEmpty()) {

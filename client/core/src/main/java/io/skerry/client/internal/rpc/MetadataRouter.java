@@ -1,5 +1,6 @@
 package io.skerry.client.internal.rpc;
 
+import com.google.protobuf.ByteString;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Deadline;
@@ -15,6 +16,7 @@ import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListServersRequest;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.proto.rpc.SessionServiceGrpc;
@@ -30,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Function;
 
 /// Finds the leader for a scope (a namespace or a metadata group) and retries a request unchanged
 /// until it gets a response or its deadline expires. Each attempt has its own timeout, so one
@@ -50,6 +53,8 @@ public final class MetadataRouter {
   private final Duration callTimeout;
   private final Optional<CertificateRenewal> renewal;
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
+
+  private volatile Function<FileRef, ByteString> handleSource = FileRef::getHandle;
 
   /// Time of the last leader response, by scope.
   private final Map<String, Long> lastResponseNanos = new ConcurrentHashMap<>();
@@ -110,7 +115,28 @@ public final class MetadataRouter {
     return call(new RoutedCall<>(scope, method, request, /* mutation= */ false, deadline));
   }
 
+  /// Sets the source of replacements for handles that were signed with a retired MAC secret.
+  /// Applications keep such handles in inode paths.
+  public void setHandleSource(Function<FileRef, ByteString> source) {
+    handleSource = source;
+  }
+
   public <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {
+    RoutedCall<Q, R> next = call;
+    for (int attempt = 0; ; attempt++) {
+      try {
+        return route(next);
+      } catch (CallFailedException e) {
+        if (e.code() != ErrorCode.HANDLE_RETIRED || attempt == 2) {
+          throw e;
+        }
+        // The last attempt has no handles, which is sufficient for the file's owner.
+        next = call.withHandles(attempt == 0 ? handleSource : file -> ByteString.EMPTY);
+      }
+    }
+  }
+
+  private <Q, R> R route(RoutedCall<Q, R> call) throws CallFailedException {
     LeaderSearch search = new LeaderSearch(candidates(call.scope()));
     Backoff backoff = new Backoff();
     boolean mayHaveRun = false;

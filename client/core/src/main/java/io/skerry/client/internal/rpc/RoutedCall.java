@@ -1,9 +1,14 @@
 package io.skerry.client.internal.rpc;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.grpc.Deadline;
 import io.grpc.MethodDescriptor;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.transport.security.Impersonation;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /// A request to be routed to the leader of a scope.
 ///
@@ -20,5 +25,30 @@ public record RoutedCall<Q, R>(
   public RoutedCall(
       String scope, MethodDescriptor<Q, R> method, Q request, boolean mutation, Deadline deadline) {
     this(scope, method, request, mutation, deadline, Optional.empty());
+  }
+
+  /// Returns this call with other handles in the file references that have one.
+  @SuppressWarnings("unchecked") // a message's builder builds the same type
+  RoutedCall<Q, R> withHandles(Function<FileRef, ByteString> handles) {
+    return new RoutedCall<>(
+        scope, method, (Q) replaceHandles(request, handles), mutation, deadline, impersonation);
+  }
+
+  private static Object replaceHandles(Object value, Function<FileRef, ByteString> handles) {
+    if (value instanceof FileRef file) {
+      return file.getHandle().isEmpty()
+          ? file
+          : file.toBuilder().setHandle(handles.apply(file)).build();
+    }
+    if (value instanceof Message message) {
+      Message.Builder copy = message.toBuilder();
+      message
+          .getAllFields()
+          .forEach((field, it) -> copy.setField(field, replaceHandles(it, handles)));
+      return copy.build();
+    }
+    return value instanceof List<?> list
+        ? list.stream().map(it -> replaceHandles(it, handles)).toList()
+        : value;
   }
 }

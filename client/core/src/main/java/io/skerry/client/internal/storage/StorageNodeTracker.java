@@ -47,7 +47,7 @@ public final class StorageNodeTracker {
     return site;
   }
 
-  <Q, R> ClientCall<Q, R> call(
+  public <Q, R> ClientCall<Q, R> call(
       ChunkReplica member, MethodDescriptor<Q, R> method, CallOptions options) {
     try {
       return channels.storage(member.address(), member.name()).newCall(method, options);

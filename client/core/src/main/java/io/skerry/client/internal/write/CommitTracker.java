@@ -216,7 +216,14 @@ final class CommitTracker {
   private ContentCalls.Committed send(
       List<NewChunk> chunks, CommitAttributes attributes, boolean closes) throws SkerryException {
     ContentCalls.Committed result =
-        status.isEmpty() ? create(chunks, attributes) : commitExisting(chunks, attributes, closes);
+        ReceiptRenewal.commit(
+            context,
+            path,
+            chunks,
+            signed ->
+                status.isEmpty()
+                    ? create(signed, attributes)
+                    : commitExisting(signed, attributes, closes));
     allocator.recordCommitted(chunks);
     return result;
   }

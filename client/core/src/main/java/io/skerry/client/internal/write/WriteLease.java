@@ -15,6 +15,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
   private final OpenFileLeaseRenewer renewer;
   private final RemotePath path;
   private final WriteHandle handle;
+  private volatile ByteString leaseHandle;
   private boolean released;
 
   /// The session that counted this writer; 0 if none.
@@ -24,6 +25,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
     this.renewer = renewer;
     this.path = path;
     this.handle = handle;
+    this.leaseHandle = handle.leaseHandle();
     this.writerSession = handle.writerSession();
   }
 
@@ -51,12 +53,15 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
 
   @Override
   public ByteString handle() {
-    return handle.leaseHandle();
+    return leaseHandle;
   }
 
   @Override
   public void onRenewed(FileLeaseInfo state) {
     // The writer detects concurrent changes when it commits.
+    if (!state.getRenewedHandle().isEmpty()) {
+      leaseHandle = state.getRenewedHandle();
+    }
   }
 
   /// Reopens the file with the caller's current permissions. The server does not count opens by the

@@ -1,0 +1,62 @@
+package io.skerry.metadata.rpc.fs;
+
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.metadata.rpc.RpcException;
+import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.HandlerDependencies;
+import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.RenewWriteGrantsReply;
+import io.skerry.proto.rpc.RenewWriteGrantsRequest;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Issues the grants with which a writer replaces receipts signed with a retired MAC secret.
+record WriteGrantCalls(HandlerDependencies shared) {
+  private static final int MAX_CHUNKS = 256;
+
+  RenewWriteGrantsReply renew(RenewWriteGrantsRequest request) {
+    if (request.getChunksCount() > MAX_CHUNKS) {
+      throw RpcException.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
+    }
+    RequestResolver.Location location = shared.resolver().locate(request.getNamespace());
+    Caller caller = shared.resolver().caller();
+    location.requireRole(caller, NamespaceRole.WRITER);
+    RootGroupSnapshot rows = shared.resolver().snapshot();
+    List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();
+    return shared
+        .calls()
+        .read(
+            location.replica(),
+            view -> {
+              OpenFileLeaseCalls.requireOwnSession(view, request.getSession(), caller);
+              var reply =
+                  RenewWriteGrantsReply.newBuilder()
+                      .setOldestKeyVersion(
+                          rows.macSecrets().stream().mapToInt(Secret::version).min().orElseThrow());
+              List<PlacementGroup> groups = new ArrayList<>();
+              for (ChunkId chunk : chunks) {
+                Optional<PlacementGroup> group =
+                    view.get(Allocation.key(request.getSession(), chunk))
+                        .filter(row -> row.namespace() == location.namespace().id())
+                        .flatMap(row -> view.get(PlacementGroup.key(row.pg())));
+                if (group.isPresent()) {
+                  var access =
+                      new CapabilityIssuer.ChunkAccess(
+                          chunk, ChunkOperation.WRITE, caller.principal(), group.get().holders());
+                  reply.addGrants(shared.capabilities().grant(access, group.get(), rows));
+                  groups.add(group.get());
+                }
+              }
+              return reply.addAllNodes(CapabilityIssuer.nodes(groups, rows)).build();
+            });
+  }
+}
