@@ -107,6 +107,16 @@
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/storage-node/target/lib</directory>
       <outputDirectory>lib/storage</outputDirectory>
+      <excludes>
+        <exclude>${accp.jar}</exclude>
+      </excludes>
+    </fileSet>
+    <fileSet>
+      <directory>${project.build.directory}/unsigned</directory>
+      <outputDirectory>lib/storage</outputDirectory>
+      <includes>
+        <include>${accp.jar}</include>
+      </includes>
     </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/storage-node/target</directory>

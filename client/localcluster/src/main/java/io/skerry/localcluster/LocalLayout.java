@@ -45,8 +45,8 @@ public record LocalLayout(Path dir) {
   /// Marker file: the conversion of a standalone server to a cluster has not completed.
   static final String GROWING = "growing";
 
-  /// The version of the directory layout. Pre-release builds wrote none.
-  private static final String FORMAT = "v1";
+  /// The version of the directory layout and the servers' data. The earliest builds wrote none.
+  private static final String FORMAT = "v2";
 
   /// Generates the keys, certificates and configuration of the first metadata servers.
   public interface Initializer {

@@ -9,7 +9,7 @@ import io.skerry.proto.stored.StateIdentity;
 public record GroupIdentity(String cluster, int group, long incarnation) {
   /// Precedes the protobuf message: a zero byte, which no protobuf parser accepts as a tag, and the
   /// format version.
-  private static final ByteString HEADER = ByteString.copyFrom(new byte[] {0, 2});
+  private static final ByteString HEADER = ByteString.copyFrom(new byte[] {0, 3});
 
   public byte[] encode() {
     StateIdentity stored =
@@ -22,10 +22,10 @@ public record GroupIdentity(String cluster, int group, long incarnation) {
   }
 
   /// Returns whether the bytes are an identity in another format version, as opposed to a current
-  /// or a corrupt one. Pre-release builds wrote the message without a header.
+  /// or a corrupt one. The earliest builds wrote the message without a header.
   public static boolean isIncompatible(byte[] bytes) {
     if (bytes.length > HEADER.size() && bytes[0] == 0) {
-      return bytes[1] > HEADER.byteAt(1);
+      return bytes[1] > 0 && bytes[1] != HEADER.byteAt(1);
     }
     try {
       return !StateIdentity.parseFrom(bytes).getCluster().isEmpty();

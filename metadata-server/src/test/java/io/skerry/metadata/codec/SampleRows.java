@@ -71,6 +71,8 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
@@ -466,7 +468,9 @@ public final class SampleRows {
               new Successor.Holder(
                   INODE.id(), true, new AccessControl(INODE.ownership(), List.of()), true),
               true),
-          CHUNK_ROW.withReferences(9, 4),
+          CHUNK_ROW
+              .withSaltAndDigest(new ChunkSalt(1, 2), new CiphertextDigest(3, 4, 5, 6))
+              .withReferences(9, 4),
           new QuotaScan(3, new InodeId(44), Optional.of(new Name("a"))),
           new StagedInode(
               new StagedInode.Destination(3, new InodeId(44), 1000, new Name("a")),

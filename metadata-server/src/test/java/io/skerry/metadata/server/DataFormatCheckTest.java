@@ -19,13 +19,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 final class DataFormatCheckTest {
   @TempDir private Path data;
 
-  /// The first three files have the pre-release format; the last two have a future format.
+  /// The first four files have a pre-release format; the last two have a future format.
   @ParameterizedTest
   @CsvSource({
     "group-0/state/identity, 0a0263311807",
     "group-1/snapshot/snapshot_9/identity, 0a02633110011807",
     "group-1/log/segment-3.log, 534b4552525900010000000000000007",
-    "group-0/state/identity, 00030a0263311807",
+    "group-0/state/identity, 00020a0263311807",
+    "group-0/state/identity, 00040a0263311807",
     "group-1/log/segment-3.log, 534b4552525900030000000000000007"
   })
   void anotherFormatIsRefusedAndLeftUnchanged(String name, String hex) throws Exception {

@@ -123,8 +123,10 @@ final class ThreeServersTest {
     MutualTls grace = servers.join(token("user", "grace"));
     long inode = create(frank, file("library", "book")).getInode();
     FileRef inodeRef = FileRef.newBuilder().setNamespace("library").setBase(inode).build();
-    OpenFileRequest byPath = OpenFileRequest.newBuilder().setFile(file("library", "book")).build();
-    OpenFileRequest byInode = OpenFileRequest.newBuilder().setFile(inodeRef).build();
+    OpenFileRequest byPath =
+        OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file("library", "book")).build();
+    OpenFileRequest byInode =
+        OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(inodeRef).build();
 
     ByteString handle = open(grace, byPath).getReadHandle();
 
@@ -165,6 +167,36 @@ final class ThreeServersTest {
 
     assertEquals(committed.getCommittedVersion(), again.getCommittedVersion());
     assertEquals(committed.getCommittedVersion() + 1, again.getAttributes().getVersion());
+  }
+
+  @Test
+  void p4RequestsWithoutSaltOrDigestAreRefused() throws Exception {
+    createUser("sally");
+    createNamespace("salted", "sally");
+    FileRef file = file("salted", "f");
+    long inode = create(admin, file).getInode();
+    assertRefused(
+        ErrorCode.NOT_SUPPORTED,
+        () -> open(admin, OpenFileRequest.newBuilder().setFile(file).build()));
+
+    long writer = servers.onLeader(admin, channel -> openSession(channel, "salted"));
+    var request =
+        CommitFileRequest.newBuilder()
+            .setId(request(writer, 1))
+            .setNamespace("salted")
+            .setInode(inode);
+    var chunk = request.addChunksBuilder().setLength(1);
+    assertRefused(ErrorCode.NOT_SUPPORTED, () -> commit(admin, request.build()));
+    for (List<String> fields :
+        List.of(
+            List.of("s".repeat(15), "d".repeat(32)),
+            List.of("\0".repeat(16), "d".repeat(32)),
+            List.of("s".repeat(16), ""))) {
+      chunk.setSalt(ByteString.copyFromUtf8(fields.get(0)));
+      chunk.setCiphertextDigest(ByteString.copyFromUtf8(fields.get(1)));
+      Exception refusal = assertThrows(Exception.class, () -> commit(admin, request.build()));
+      assertTrue(refusal.toString().contains("a chunk needs a nonzero"), refusal::toString);
+    }
   }
 
   private static Attributes create(MutualTls caller, FileRef file) throws IOException {

@@ -247,7 +247,7 @@ final class DiskSetTest {
   @Test
   void incompatibleDiskFailsStartupBeforeAnyDiskIsModified() throws Exception {
     Path disk = Files.createDirectory(dir.resolve("b"));
-    for (int version : new int[] {1, 3}) {
+    for (int version : new int[] {2, 4}) {
       String identity =
           "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
       Path file = Files.writeString(disk.resolve("identity"), identity);

@@ -187,7 +187,7 @@ class P5MaliciousClientTest {
     OpenFileReply opened =
         NamespaceServiceGrpc.newBlockingStub(channel(tls, leader()))
             .withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-            .openFile(OpenFileRequest.newBuilder().setFile(file).build());
+            .openFile(OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).build());
     return LeaseChunksRequest.newBuilder()
         .setNamespace("retained")
         .setSession(session)

@@ -2,6 +2,7 @@ package io.skerry.testkit.support;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import io.skerry.client.config.ClientConfig;
@@ -36,7 +37,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
           config,
           NamespaceServiceGrpc.newBlockingStub(server)
               .withDeadlineAfter(1, TimeUnit.MINUTES)
-              .openFile(OpenFileRequest.newBuilder().setFile(file).build()));
+              .openFile(OpenFileRequest.newBuilder().setSaltedKeys(true).setFile(file).build()));
     } finally {
       server.shutdownNow();
     }
@@ -56,6 +57,11 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
   ///
   /// @throws io.grpc.StatusRuntimeException if the node rejects the request
   public boolean read() throws IOException {
+    return !ciphertext().isEmpty();
+  }
+
+  /// Like [#read], but returns the encrypted block.
+  public ByteString ciphertext() throws IOException {
     ChunkGrant grant = opened.getGrants(0);
     ReadRequest.Builder request = ReadRequest.newBuilder().setBlocks(1);
     request
@@ -78,7 +84,9 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
       return ChunkServiceGrpc.newBlockingStub(channel)
           .withDeadlineAfter(1, TimeUnit.MINUTES)
           .read(request.build())
-          .hasNext();
+          .next()
+          .getBlocks()
+          .getPayload();
     } finally {
       channel.shutdownNow();
     }

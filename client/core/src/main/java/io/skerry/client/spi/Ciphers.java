@@ -1,10 +1,8 @@
 package io.skerry.client.spi;
 
 import io.skerry.client.internal.crypto.AesGcm;
+import io.skerry.proto.types.NativeCrypto;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.security.Provider;
-import java.util.Optional;
 import javax.crypto.Cipher;
 
 /// Gives front ends the fastest available cipher and digest. Thread-safe.
@@ -25,13 +23,6 @@ public final class Ciphers {
   /// @param bytes the amount hashed since the last call; a faster implementation is loaded once
   ///   that is worthwhile
   public static MessageDigest sha256(int bytes) {
-    Optional<Provider> provider = AesGcm.SHARED.provider(bytes);
-    try {
-      return provider.isPresent()
-          ? MessageDigest.getInstance("SHA-256", provider.get())
-          : MessageDigest.getInstance("SHA-256");
-    } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this JVM does not support SHA-256", e);
-    }
+    return NativeCrypto.SHARED.digest("SHA-256", bytes);
   }
 }

@@ -313,6 +313,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
               .setOffset(chunk.getOffset())
               .setChunk(chunk.getChunk())
               .setChunkLength(chunk.getLength())
+              .setSalt(chunk.getSalt())
               .setKey(key.getId());
       for (ExtentMappingInfo mapping : chunk.getMappingsList()) {
         add(extent, mapping.getChunkOffset());

@@ -40,6 +40,8 @@ public final class FakeSessions extends SessionServiceImplBase {
   private volatile int lastExpiredId;
   private volatile ServerList servers = ServerList.getDefaultInstance();
 
+  private volatile boolean preRelease;
+
   public FakeSessions(int leaseMillis) {
     this.leaseMillis = leaseMillis;
   }
@@ -47,6 +49,10 @@ public final class FakeSessions extends SessionServiceImplBase {
   /// Sets the server list returned when a session is opened.
   public void advertise(ServerList all) {
     servers = all;
+  }
+
+  public void simulatePreReleaseServer() {
+    preRelease = true;
   }
 
   public int opened() {
@@ -145,6 +151,7 @@ public final class FakeSessions extends SessionServiceImplBase {
   public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> response) {
     response.onNext(
         OpenSessionReply.newBuilder()
+            .setSaltedKeys(!preRelease)
             .setSession(opened.incrementAndGet())
             .setGroup(1)
             .setLeaseMillis(leaseMillis)

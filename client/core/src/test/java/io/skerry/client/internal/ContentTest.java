@@ -149,6 +149,14 @@ final class ContentTest {
   }
 
   @Test
+  void nothingIsCommittedToAServerThatIgnoresSalts() {
+    cluster.sessions().simulatePreReleaseServer();
+    SkerryException refusal = assertThrows(SkerryException.class, () -> roundTrip(100));
+    assertTrue(refusal.toString().contains("incompatible versions"), refusal::toString);
+    assertEquals(List.of(), files.commits());
+  }
+
+  @Test
   void p1StreamedChunkIsRetriedWithNewId() throws Exception {
     byte[] content = bytes(900_000);
     files.useLargeChunks();

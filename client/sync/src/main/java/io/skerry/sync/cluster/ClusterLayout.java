@@ -18,7 +18,7 @@ public final class ClusterLayout {
   private static Layout.Segment segment(DataRun run) {
     Digest object =
         run.chunk()
-            .map(id -> new Digest(id.high(), id.low(), 0, run.chunkLength()))
+            .map(id -> new Digest(id.high(), id.low(), run.salt().high(), run.salt().low()))
             .orElse(Layout.ZEROS);
     return new Layout.Segment(object, run.chunkOffset(), run.length());
   }

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /// The gRPC header in which a metadata server reports its highest supported format level to peers.
 public final class FormatHeader {
   private static final Metadata.Key<String> KEY =
-      Metadata.Key.of("skerry-max-format-level", Metadata.ASCII_STRING_MARSHALLER);
+      Metadata.Key.of("skerry-supported-format-level", Metadata.ASCII_STRING_MARSHALLER);
   private static final Pattern LEVEL = Pattern.compile("[0-9]{1,9}");
 
   private FormatHeader() {}

@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
+import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CloneRange;
@@ -47,8 +48,11 @@ import io.skerry.proto.rpc.WriteHandleReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import java.security.SecureRandom;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.OptionalInt;
@@ -337,13 +341,33 @@ public final class ContentCalls {
               : new NewChunk(offset, id, chunk.getLength(), inline(chunk, location));
       chunks.add(
           decoded
-              .withSaltAndDigest(
-                  ChunkSalt.fromBytes(chunk.getSalt().toByteArray()),
-                  CiphertextDigest.fromBytes(chunk.getCiphertextDigest().toByteArray()))
+              .withSaltAndDigest(salt(chunk), digest(chunk))
               .withMappings(
                   chunk.getMappingsList().stream().map(ContentCalls::extentMapping).toList()));
     }
     return chunks;
+  }
+
+  private static ChunkSalt salt(io.skerry.proto.rpc.NewChunk chunk) {
+    if (chunk.getSalt().isEmpty()) {
+      throw new RpcException(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
+    }
+    return ChunkSalt.fromBytes(nonZero(chunk.getSalt(), ChunkSalt.BYTES, "salt"));
+  }
+
+  private static CiphertextDigest digest(io.skerry.proto.rpc.NewChunk chunk) {
+    return chunk.getCiphertext().isEmpty()
+        ? CiphertextDigest.fromBytes(
+            nonZero(chunk.getCiphertextDigest(), CiphertextDigest.BYTES, "digest"))
+        : CiphertextDigest.NONE;
+  }
+
+  private static byte[] nonZero(ByteString field, int length, String name) {
+    byte[] bytes = field.toByteArray();
+    if (bytes.length != length || Arrays.equals(bytes, new byte[length])) {
+      throw RpcException.invalid("a chunk needs a nonzero " + name + " of " + length + " bytes");
+    }
+    return bytes;
   }
 
   private static NewChunk.ExtentMapping extentMapping(ExtentMappingInfo message) {

@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -43,6 +44,9 @@ final class ReadCalls {
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
+    if (!request.getSaltedKeys()) {
+      throw new RpcException(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
+    }
     Optional<Duration> staleness = staleness(request);
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
     return inline.read(

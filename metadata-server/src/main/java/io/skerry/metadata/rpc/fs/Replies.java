@@ -223,6 +223,7 @@ public final class Replies {
         .setLength(extent.length())
         .setKey(chunk.fileKey())
         .setChunkLength(chunk.length())
+        .setSalt(ByteString.copyFrom(chunk.salt().toBytes()))
         .build();
   }
 

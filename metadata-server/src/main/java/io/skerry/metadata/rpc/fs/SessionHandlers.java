@@ -104,6 +104,7 @@ public final class SessionHandlers implements BindableService {
         .leases(replica)
         .extendByRequestTimeout(applied.id(), Duration.ofMillis(request.getRequestTimeoutMillis()));
     return OpenSessionReply.newBuilder()
+        .setSaltedKeys(true)
         .setSession(applied.id())
         .setGroup(replica.group())
         .setLeaseMillis(mutations.leases(replica).leaseMillis())

@@ -51,12 +51,14 @@ public final class BlockLayout {
     return (int) crc.getValue();
   }
 
-  /// Returns the input for deriving a chunk key: the format byte and the chunk ID.
-  public static byte[] chunkContext(ChunkId chunk) {
-    return ByteBuffer.allocate(1 + ChunkId.BYTES)
+  /// Returns the input for deriving a chunk key: the format byte, the chunk ID and the salt.
+  public static byte[] chunkContext(ChunkId chunk, ChunkSalt salt) {
+    return ByteBuffer.allocate(1 + ChunkId.BYTES + ChunkSalt.BYTES)
         .put(FORMAT)
         .putLong(chunk.high())
         .putLong(chunk.low())
+        .putLong(salt.high())
+        .putLong(salt.low())
         .array();
   }
 

@@ -2,7 +2,7 @@ package io.skerry.proto.types;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /// A collision-resistant digest of the encrypted blocks of a chunk or shard, including their order
@@ -13,6 +13,8 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
 
   /// The value for inline chunks. It matches no data, and its encoding is empty.
   public static final CiphertextDigest NONE = new CiphertextDigest(0, 0, 0, 0);
+
+  private static final String ALGORITHM = "SHA-512";
 
   /// Decodes the result of [#toBytes].
   ///
@@ -40,6 +42,13 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
             .array();
   }
 
+  /// Returns the hash of one encrypted block: the first [#BYTES] bytes of its SHA-512.
+  public static byte[] hashBlock(byte[] bytes, int offset, int length) {
+    MessageDigest block = NativeCrypto.SHARED.digest(ALGORITHM, length);
+    block.update(bytes, offset, length);
+    return Arrays.copyOf(block.digest(), BYTES);
+  }
+
   /// @param blockBytes plaintext size of a full block; part of the digest, because it determines
   ///   which blocks a node serves as compressed
   public static Hasher hasher(int blockBytes) {
@@ -53,26 +62,25 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
 
   /// Computes the digest of one chunk or shard. Not thread-safe.
   public static final class Hasher {
-    private final MessageDigest digest;
+    private final MessageDigest digest = NativeCrypto.SHARED.digest(ALGORITHM, 0);
 
     private Hasher(int blockBytes) {
-      try {
-        digest = MessageDigest.getInstance("SHA-512/256");
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("this JVM does not support SHA-512/256", e);
-      }
       digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(blockBytes).array());
     }
 
     /// Adds the next encrypted block, which must be passed whole and includes its tag.
     public void addBlock(byte[] bytes, int offset, int length) {
-      digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).array());
-      digest.update(bytes, offset, length);
+      addBlockHash(hashBlock(bytes, offset, length));
+    }
+
+    /// Adds the next block by the result of [CiphertextDigest#hashBlock].
+    public void addBlockHash(byte[] hash) {
+      digest.update(hash);
     }
 
     /// Returns the digest of the added blocks. The hasher must not be used afterwards.
     public CiphertextDigest finish() {
-      return fromBytes(digest.digest());
+      return fromBytes(Arrays.copyOf(digest.digest(), BYTES));
     }
   }
 }

@@ -23,9 +23,9 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Caches encrypted blocks on disk, in one file per chunk (ADR 0022). Chunks are immutable, so
-/// entries are never stale; a corrupt block fails decryption and is fetched again. Each block has a
-/// fixed slot with a length prefix that is written last. Length 0 marks an empty slot.
+/// Caches encrypted blocks on disk, in one file per chunk (ADR 0022). A block that is corrupt, or
+/// belongs to an earlier chunk with the same ID, fails decryption and is fetched again. Each block
+/// has a fixed slot with a length prefix that is written last. Length 0 marks an empty slot.
 public final class DiskBlockCache implements AutoCloseable {
   private static final String SUFFIX = ".blocks";
   private static final int LENGTH_BYTES = 4;

@@ -309,11 +309,15 @@ public final class ContentCalls {
     return calls.query(
         path,
         CacheableQuery.OPEN,
-        OpenFileRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build());
+        OpenFileRequest.newBuilder()
+            .setSaltedKeys(true)
+            .setFile(path.reference(LinkPolicy.FOLLOW))
+            .build());
   }
 
   private static OpenFileRequest.Builder request(FileRef file, ExtentPageRequest pageRequest) {
     return OpenFileRequest.newBuilder()
+        .setSaltedKeys(true)
         .setFile(file)
         .setFromOffset(pageRequest.from())
         .setMaxExtents(pageRequest.extents());

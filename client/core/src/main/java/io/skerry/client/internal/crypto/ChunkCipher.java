@@ -2,6 +2,7 @@ package io.skerry.client.internal.crypto;
 
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.Macs;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -18,16 +19,22 @@ public final class ChunkCipher {
 
   private final AesGcm aesGcm;
   private final ChunkId chunk;
+  private final ChunkSalt salt;
   private final SecretKeySpec key;
 
-  public ChunkCipher(byte[] fileKey, ChunkId chunk) {
-    this(fileKey, chunk, AesGcm.SHARED);
+  public ChunkCipher(byte[] fileKey, ChunkId chunk, ChunkSalt salt) {
+    this(fileKey, chunk, salt, AesGcm.SHARED);
   }
 
-  ChunkCipher(byte[] fileKey, ChunkId chunk, AesGcm aesGcm) {
+  ChunkCipher(byte[] fileKey, ChunkId chunk, ChunkSalt salt, AesGcm aesGcm) {
     this.aesGcm = aesGcm;
     this.chunk = chunk;
-    this.key = new SecretKeySpec(Macs.sign(fileKey, BlockLayout.chunkContext(chunk)), "AES");
+    this.salt = salt;
+    this.key = new SecretKeySpec(Macs.sign(fileKey, BlockLayout.chunkContext(chunk, salt)), "AES");
+  }
+
+  public ChunkSalt salt() {
+    return salt;
   }
 
   /// Writes the ciphertext and tag of one block.

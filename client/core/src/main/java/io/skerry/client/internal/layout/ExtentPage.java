@@ -5,6 +5,7 @@ import io.skerry.client.ContentLocation;
 import io.skerry.client.ContentLocation.StorageNode;
 import io.skerry.client.DataRun;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.crypto.ChunkCipher;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.path.RemotePath;
@@ -16,8 +17,10 @@ import io.skerry.proto.rpc.InlineChunk;
 import io.skerry.proto.rpc.LeaseChunksReply;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.FormatLevel;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -58,10 +61,22 @@ public record ExtentPage(
       int chunkLength,
       LocatedChunk located,
       ContentKey key,
+      ChunkSalt salt,
       int blockBytes) {
+    public ChunkCipher cipher() {
+      return key.cipher(located.chunk(), salt);
+    }
+
     private LocatedExtent withGrants(Map<ChunkId, LocatedChunk> fresh) {
       return new LocatedExtent(
-          offset, length, chunkOffset, chunkLength, located.withGrants(fresh), key, blockBytes);
+          offset,
+          length,
+          chunkOffset,
+          chunkLength,
+          located.withGrants(fresh),
+          key,
+          salt,
+          blockBytes);
     }
   }
 
@@ -92,6 +107,7 @@ public record ExtentPage(
               extent.getChunkLength(),
               located,
               key,
+              salt(path, extent),
               reply.getBlockBytes()));
       end = Math.max(end, extent.getOffset() + extent.getLength());
     }
@@ -106,6 +122,13 @@ public record ExtentPage(
         inOrder,
         reply.getChunksProof(),
         reply.getLayoutVersion());
+  }
+
+  private static ChunkSalt salt(RemotePath path, Extent extent) throws SkerryException {
+    if (extent.getSalt().size() != ChunkSalt.BYTES) {
+      throw path.failure(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
+    }
+    return ChunkSalt.fromBytes(extent.getSalt().toByteArray());
   }
 
   private static Map<ChunkId, LocatedChunk> locateChunks(OpenFileReply reply) {
@@ -225,10 +248,17 @@ public record ExtentPage(
                 new DataRun(
                     Math.min(end, extent.offset() + extent.length()) - position,
                     Optional.of(extent.located().chunk()),
+                    extent.salt(),
                     extent.chunkOffset() + (int) (position - extent.offset()),
                     extent.chunkLength()))
         .orElseGet(
-            () -> new DataRun(Math.min(end, holeEnd(position)) - position, Optional.empty(), 0, 0));
+            () ->
+                new DataRun(
+                    Math.min(end, holeEnd(position)) - position,
+                    Optional.empty(),
+                    ChunkSalt.NONE,
+                    0,
+                    0));
   }
 
   private static long locationEnd(LocatedExtent extent, long position) {

@@ -192,6 +192,7 @@ public final class ContentReader {
             new DataRun(
                 last.length() + next.length(),
                 last.chunk(),
+                last.salt(),
                 last.chunkOffset(),
                 last.chunkLength()));
       } else {

@@ -248,7 +248,7 @@ public final class RangeFetch {
   /// Decrypts inline data.
   private Optional<PlaintextRange> decrypt(InlineBlocks inline) throws UnreadableBlockException {
     LocatedExtent extent = range.dataExtent();
-    ChunkCipher cipher = extent.key().cipher(extent.located().chunk());
+    ChunkCipher cipher = extent.cipher();
     int first = range.firstBlock();
     Optional<byte[]> plain =
         inline.decrypt(
@@ -262,7 +262,7 @@ public final class RangeFetch {
   /// Validates and decrypts all blocks; empty if any is invalid.
   private Optional<PlaintextRange> decrypt(List<BlockRun> frames) throws UnreadableBlockException {
     LocatedExtent extent = range.dataExtent();
-    ChunkCipher cipher = extent.key().cipher(extent.located().chunk());
+    ChunkCipher cipher = extent.cipher();
     boolean aligned = range.skip() == 0 && range.length() == plainBytes(extent);
     PlaintextRange plain =
         target

@@ -2,7 +2,9 @@ package io.skerry.client.internal.storage;
 
 import io.skerry.client.internal.crypto.BlockCompressor;
 import io.skerry.client.internal.crypto.ChunkCipher;
+import io.skerry.client.internal.crypto.ParallelHasher;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
 import io.skerry.transport.marshal.ArrayPool;
 import io.skerry.transport.marshal.BlockRun;
@@ -20,8 +22,7 @@ public final class EncryptedChunk {
   private final List<BlockRun> frames = new ArrayList<>();
   private ChunkCipher cipher;
   private CRC32C chunkCrc = new CRC32C();
-  private CiphertextDigest.Hasher hasher;
-  private CiphertextDigest digest = CiphertextDigest.NONE;
+  private final ParallelHasher hasher = new ParallelHasher();
   private int blocks;
   private int length;
   private long encryptedBytes;
@@ -32,7 +33,6 @@ public final class EncryptedChunk {
     this.blockBytes = blockBytes;
     this.buffers = buffers;
     this.compressor = compressor;
-    this.hasher = CiphertextDigest.hasher(blockBytes);
   }
 
   /// Encrypts the next frame. Only the chunk's last block may be partial.
@@ -66,10 +66,10 @@ public final class EncryptedChunk {
     int[] checksums = new int[lengths.length];
     int position = 0;
     for (int i = 0; i < lengths.length; i++) {
-      hasher.addBlock(encrypted, position, lengths[i]);
       checksums[i] = BlockLayout.checksum(encrypted, position, lengths[i]);
       position += lengths[i];
     }
+    hasher.add(encrypted, lengths);
     BlockRun frame = new BlockRun(firstBlock, checksums, encrypted, 0, position);
     return compressed ? frame.withLengths(lengths) : frame;
   }
@@ -86,8 +86,7 @@ public final class EncryptedChunk {
     List<BlockRun> old = List.copyOf(frames);
     frames.clear();
     chunkCrc = new CRC32C();
-    hasher = CiphertextDigest.hasher(blockBytes);
-    digest = CiphertextDigest.NONE;
+    hasher.clear();
     encryptedBytes = 0;
     byte[] content = new byte[Math.min(blockBytes, length)];
     old.forEach(frame -> addFrame(reencryptFrame(frame, newCipher, content)));
@@ -134,16 +133,17 @@ public final class EncryptedChunk {
     return (int) chunkCrc.getValue();
   }
 
-  /// Returns the digest of all blocks. No frame may be added afterwards.
+  public ChunkSalt salt() {
+    return cipher.salt();
+  }
+
+  /// Returns the digest of all blocks. Must be called before [#release].
   public CiphertextDigest digest() {
-    if (digest.equals(CiphertextDigest.NONE)) {
-      digest = hasher.finish();
-    }
-    return digest;
+    return hasher.digest(blockBytes);
   }
 
   public ChunkUpload.Summary summary() {
-    return new ChunkUpload.Summary(length, checksum(), encryptedBytes, digest());
+    return new ChunkUpload.Summary(length, checksum(), encryptedBytes);
   }
 
   /// Drops the frames.
@@ -151,6 +151,7 @@ public final class EncryptedChunk {
   /// @param recycle whether to return the arrays to the pool, which is safe only if no connection
   ///   references them
   public void release(boolean recycle) {
+    hasher.clear();
     if (recycle) {
       frames.forEach(frame -> buffers.release(frame.bytes()));
     }

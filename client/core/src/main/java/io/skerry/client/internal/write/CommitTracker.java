@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
@@ -252,10 +253,11 @@ final class CommitTracker {
 
   private byte[] decryptInline(NewChunk chunk) {
     ChunkId id = new ChunkId(chunk.getChunk().getHigh(), chunk.getChunk().getLow());
+    ChunkSalt salt = ChunkSalt.fromBytes(chunk.getSalt().toByteArray());
     int blocks = BlockLayout.blocks(chunk.getLength(), handle.blockBytes());
     try {
       return new InlineBlocks(chunk.getCiphertext())
-          .decrypt(handle.key().cipher(id), chunk.getLength(), handle.blockBytes(), 0, blocks)
+          .decrypt(handle.key().cipher(id, salt), chunk.getLength(), handle.blockBytes(), 0, blocks)
           .orElseThrow(() -> new IllegalStateException("a buffered block was corrupted in memory"));
     } catch (UnreadableBlockException e) {
       throw new IllegalStateException(

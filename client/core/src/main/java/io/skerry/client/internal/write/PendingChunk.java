@@ -203,7 +203,7 @@ public final class PendingChunk {
       encrypted =
           Optional.of(
               new EncryptedChunk(
-                  handle.key().cipher(target.chunk()),
+                  handle.key().newCipher(target.chunk()),
                   handle.blockBytes(),
                   context.frames(),
                   multiBlock ? BlockCompressor.NONE : handle.compressor()));
@@ -307,6 +307,7 @@ public final class PendingChunk {
       last = retryUpload(Set.of());
       trackUpload(last);
     }
+    var unused = encrypted.orElseThrow().digest(); // hash while the nodes sync
     Optional<List<Receipt>> receipts = last.awaitReceipts();
     Set<Integer> failed = new TreeSet<>();
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
@@ -332,7 +333,7 @@ public final class PendingChunk {
       throws SkerryException, InterruptedException {
     LocatedChunk target = allocator.take(failed);
     EncryptedChunk chunk = encrypted.orElseThrow();
-    chunk.reencrypt(handle.key().cipher(target.chunk()));
+    chunk.reencrypt(handle.key().newCipher(target.chunk()));
     if (chunk.frames().size() == 1) {
       return ChunkUpload.put(target, context.nodes(), handle.requirements(target), chunk);
     }
@@ -370,6 +371,7 @@ public final class PendingChunk {
         .setOffset(offset)
         .setChunk(ChunkId.newBuilder().setHigh(target.chunk().high()).setLow(target.chunk().low()))
         .setLength(length())
+        .setSalt(ByteString.copyFrom(encrypted.orElseThrow().salt().toBytes()))
         .addAllMappings(extentMappings);
   }
 

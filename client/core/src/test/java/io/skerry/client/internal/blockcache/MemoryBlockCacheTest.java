@@ -22,6 +22,7 @@ import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Arrays;
@@ -123,7 +124,8 @@ final class MemoryBlockCacheTest {
         new LocatedChunk(
             0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty(), 0);
     ContentKey key = new ContentKey(ByteString.EMPTY);
-    LocatedExtent extent = new LocatedExtent(0, 1 << 20, 0, 1 << 20, chunk, key, BLOCK);
+    LocatedExtent extent =
+        new LocatedExtent(0, 1 << 20, 0, 1 << 20, chunk, key, ChunkSalt.NONE, BLOCK);
     return new FileRange((long) number * BLOCK, BLOCK, Optional.of(extent));
   }
 

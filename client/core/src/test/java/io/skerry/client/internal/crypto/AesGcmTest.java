@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.NativeCrypto;
 import java.lang.reflect.Method;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -30,18 +32,19 @@ class AesGcmTest {
   private static final String NATIVE = "AmazonCorrettoCryptoProvider";
   private static final int OFFSET = 7;
 
-  private final ChunkCipher jdk = cipher(new AesGcm(Optional::empty, Runnable::run), JDK);
+  private final ChunkCipher jdk =
+      cipher(new AesGcm(new NativeCrypto(Optional::empty, Runnable::run)), JDK);
   private final ChunkCipher corretto =
-      cipher(new AesGcm(AesGcm::loadNativeProvider, Runnable::run), NATIVE);
+      cipher(new AesGcm(new NativeCrypto(NativeCrypto::loadProvider, Runnable::run)), NATIVE);
 
   @Test
   void loadsOnceAfterTheThresholdWithoutWaitingOrRegistering() {
     List<Runnable> loads = new ArrayList<>();
-    AesGcm aesGcm = new AesGcm(AesGcm::loadNativeProvider, loads::add);
-    assertEquals(JDK, provider(aesGcm, AesGcm.LOAD_THRESHOLD_BYTES - 1));
+    AesGcm aesGcm = new AesGcm(new NativeCrypto(NativeCrypto::loadProvider, loads::add));
+    assertEquals(JDK, provider(aesGcm, NativeCrypto.LOAD_THRESHOLD_BYTES - 1));
     assertEquals(0, loads.size());
     assertEquals(JDK, provider(aesGcm, 1));
-    assertEquals(JDK, provider(aesGcm, AesGcm.LOAD_THRESHOLD_BYTES));
+    assertEquals(JDK, provider(aesGcm, NativeCrypto.LOAD_THRESHOLD_BYTES));
     assertEquals(1, loads.size());
     loads.get(0).run();
     assertEquals(NATIVE, provider(aesGcm, 1));
@@ -50,11 +53,10 @@ class AesGcmTest {
 
   @Test
   void toleratesAnAbsentJar() throws Exception {
-    URL[] classPath = {AesGcm.class.getProtectionDomain().getCodeSource().getLocation()};
+    URL[] classPath = {NativeCrypto.class.getProtectionDomain().getCodeSource().getLocation()};
     try (var loader = new URLClassLoader(classPath, ClassLoader.getPlatformClassLoader())) {
       Method load =
-          loader.loadClass(AesGcm.class.getName()).getDeclaredMethod("loadNativeProvider");
-      load.setAccessible(true);
+          loader.loadClass(NativeCrypto.class.getName()).getDeclaredMethod("loadProvider");
       assertEquals(Optional.empty(), load.invoke(null));
     }
   }
@@ -92,7 +94,8 @@ class AesGcmTest {
   @Test
   void providersEncryptABlockThatTheyJustDecrypted() {
     byte[] plain = random(549);
-    byte[] encrypted = encrypt(cipher(new AesGcm(Optional::empty, Runnable::run), JDK), plain);
+    byte[] encrypted =
+        encrypt(cipher(new AesGcm(new NativeCrypto(Optional::empty, Runnable::run)), JDK), plain);
     for (ChunkCipher cipher : List.of(jdk, corretto)) {
       assertTrue(cipher.decrypt(0, ByteBuffer.wrap(encrypted), new byte[plain.length], 0));
       assertArrayEquals(encrypted, encrypt(cipher, plain));
@@ -100,8 +103,8 @@ class AesGcmTest {
   }
 
   private static ChunkCipher cipher(AesGcm aesGcm, String expectedProvider) {
-    assertEquals(expectedProvider, provider(aesGcm, AesGcm.LOAD_THRESHOLD_BYTES));
-    return new ChunkCipher(random(32), new ChunkId(1, 1), aesGcm);
+    assertEquals(expectedProvider, provider(aesGcm, NativeCrypto.LOAD_THRESHOLD_BYTES));
+    return new ChunkCipher(random(32), new ChunkId(1, 1), new ChunkSalt(1, 1), aesGcm);
   }
 
   private static String provider(AesGcm aesGcm, int bytes) {

@@ -9,6 +9,7 @@ import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -35,8 +36,8 @@ final class ExtentPageTest {
     LocatedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
     NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
-    extents.put(STORED, new LocatedExtent(STORED, 10, 0, 10, stored, key, 4096));
-    extents.put(INLINE, new LocatedExtent(INLINE, 10, 0, 10, inline, key, 4096));
+    extents.put(STORED, new LocatedExtent(STORED, 10, 0, 10, stored, key, ChunkSalt.NONE, 4096));
+    extents.put(INLINE, new LocatedExtent(INLINE, 10, 0, 10, inline, key, ChunkSalt.NONE, 4096));
     long granted = SuspendAwareClock.nanos() - TimeUnit.SECONDS.toNanos(seconds);
     return new ExtentPage(0, 30, extents, granted, List.of(), ByteString.EMPTY, 0);
   }

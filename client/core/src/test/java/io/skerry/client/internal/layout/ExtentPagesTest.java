@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableMap;
@@ -23,7 +24,7 @@ class ExtentPagesTest {
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
     NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
     for (long offset = from; offset < from + count; offset++) {
-      extents.put(offset, new LocatedExtent(offset, 1, 0, 1, chunk, key, 1));
+      extents.put(offset, new LocatedExtent(offset, 1, 0, 1, chunk, key, ChunkSalt.NONE, 1));
     }
     ExtentPage page =
         new ExtentPage(from, from + count, extents, 0, List.of(), ByteString.EMPTY, 0);

@@ -1,15 +1,26 @@
 package io.skerry.client.internal.storage;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.google.protobuf.ByteString;
+import io.skerry.client.internal.crypto.BlockCompressor;
 import io.skerry.client.internal.crypto.ChunkCipher;
+import io.skerry.client.internal.crypto.ContentKey;
+import io.skerry.client.internal.crypto.ParallelHasher;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
+import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.NativeCrypto;
+import io.skerry.transport.marshal.ArrayPool;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
@@ -19,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /// P4: blocks are encrypted, and modified, moved or swapped ciphertext fails authentication.
 final class ChunkEncryptionTest {
   private static final ChunkId CHUNK = new ChunkId(0x0000_1234_5678_0001L, 42);
+  private static final ChunkSalt SALT = new ChunkSalt(0x2021222324252627L, 0x28292a2b2c2d2e2fL);
 
   /// Random per test, because the JDK's GCM cipher rejects reuse of a key and nonce.
   private final byte[] key = new byte[32];
@@ -29,13 +41,13 @@ final class ChunkEncryptionTest {
 
   private byte[] encrypt(ChunkId chunk, int block, byte[] plain) {
     byte[] encrypted = new byte[plain.length + BlockLayout.TAG_BYTES];
-    new ChunkCipher(key, chunk).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
+    new ChunkCipher(key, chunk, SALT).encrypt(block, ByteBuffer.wrap(plain), encrypted, 0);
     return encrypted;
   }
 
   private boolean decrypts(ChunkId chunk, int block, byte[] encrypted) {
     byte[] plain = new byte[encrypted.length - BlockLayout.TAG_BYTES];
-    return new ChunkCipher(key, chunk).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
+    return new ChunkCipher(key, chunk, SALT).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
   }
 
   @Test
@@ -45,7 +57,42 @@ final class ChunkEncryptionTest {
     }
     byte[] encrypted = encrypt(CHUNK, 3, "skerry".getBytes(StandardCharsets.US_ASCII));
     assertEquals(
-        "4421b538c2806655a2b2bcd3e46a34f9b1f2e434da33", HexFormat.of().formatHex(encrypted));
+        "e60054bb1092b57fad1adc5dfb5a2fc2c3f37abdc43e", HexFormat.of().formatHex(encrypted));
+  }
+
+  @Test
+  void digestFormatIsPinned() {
+    ParallelHasher hasher = new ParallelHasher();
+    hasher.add(new byte[] {1, 2, 3, 4}, new int[] {3, 1});
+    assertEquals(
+        "ac4932a16a8868ec4b96b287c2ac8251cb9369424f9d805ec5b919c3b30f08ee",
+        hasher.digest(4096).toString());
+  }
+
+  @Test
+  void p4RetryHasANewSaltAndTheDigestOfItsOwnBlocks() {
+    var unused = NativeCrypto.SHARED.provider(NativeCrypto.LOAD_THRESHOLD_BYTES);
+    await().atMost(Duration.ofMinutes(1)).until(NativeCrypto.SHARED::isLoadFinished);
+    ContentKey fileKey = new ContentKey(ByteString.copyFrom(key));
+    EncryptedChunk chunk =
+        new EncryptedChunk(fileKey.newCipher(CHUNK), 4096, new ArrayPool(0), BlockCompressor.NONE);
+    for (int i = 0; i < 1_000; i++) {
+      chunk.add(new byte[4096], 0, 4096);
+    }
+    ChunkSalt salt = chunk.salt();
+    CiphertextDigest digest = chunk.digest();
+    assertEquals(sequentialDigest(chunk), digest);
+
+    chunk.reencrypt(fileKey.newCipher(CHUNK));
+    assertNotEquals(salt, chunk.salt());
+    assertNotEquals(digest, chunk.digest());
+    assertEquals(sequentialDigest(chunk), chunk.digest());
+  }
+
+  private static CiphertextDigest sequentialDigest(EncryptedChunk chunk) {
+    CiphertextDigest.Hasher hasher = CiphertextDigest.hasher(4096);
+    chunk.frames().forEach(frame -> hasher.addBlock(frame.bytes(), frame.offset(), frame.length()));
+    return hasher.finish();
   }
 
   @Test
@@ -57,7 +104,8 @@ final class ChunkEncryptionTest {
       byte[] encrypted = encrypt(CHUNK, length, plain);
       byte[] decrypted = new byte[length];
       assertTrue(
-          new ChunkCipher(key, CHUNK).decrypt(length, ByteBuffer.wrap(encrypted), decrypted, 0));
+          new ChunkCipher(key, CHUNK, SALT)
+              .decrypt(length, ByteBuffer.wrap(encrypted), decrypted, 0));
       assertArrayEquals(plain, decrypted);
     }
   }

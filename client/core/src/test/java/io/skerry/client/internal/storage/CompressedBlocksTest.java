@@ -13,6 +13,7 @@ import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.crypto.Zstandard;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.marshal.ArrayPool;
@@ -29,11 +30,12 @@ import org.junit.jupiter.api.Test;
 final class CompressedBlocksTest {
   private static final int BLOCK = 4096;
   private static final ChunkId CHUNK = new ChunkId(0x0000_1234_5678_0001L, 42);
+  private static final ChunkSalt SALT = new ChunkSalt(0x2021222324252627L, 0x28292a2b2c2d2e2fL);
   private static final ChunkId OTHER = new ChunkId(0x0000_1234_5678_0001L, 43);
 
   /// 4,096 bytes of `x`, compressed and encrypted by version 0.1.
   private static final String GOLDEN_BLOCK =
-      "1fffffb7d0f9b0f35b8bb3c549786f6352372f6c944a3c6ffd3694476512cb45a4a322";
+      "bdde1e3402eb2c44494e1fa0a0918014785bceae66a058283d435ebf05cb673a3bd5c9";
 
   /// Random per test, because the JDK's GCM cipher rejects reuse of a key and nonce.
   private final byte[] key = new byte[32];
@@ -65,7 +67,7 @@ final class CompressedBlocksTest {
 
   private byte[] decrypt(EncryptedChunk chunk, ChunkId id) throws UnreadableBlockException {
     PlaintextBlocks plain =
-        new PlaintextBlocks(new ChunkCipher(key, id), new byte[chunk.length()], 0);
+        new PlaintextBlocks(new ChunkCipher(key, id, SALT), new byte[chunk.length()], 0);
     for (BlockRun frame : chunk.frames()) {
       int offset = frame.offset();
       for (int i = 0; i < frame.blocks(); i++) {
@@ -93,7 +95,7 @@ final class CompressedBlocksTest {
             half)) {
       byte[] padded = new byte[content.length + 7];
       System.arraycopy(content, 0, padded, 3, content.length);
-      ChunkCipher cipher = new ChunkCipher(key, CHUNK);
+      ChunkCipher cipher = new ChunkCipher(key, CHUNK, SALT);
       EncryptedChunk chunk = new EncryptedChunk(cipher, BLOCK, new ArrayPool(0), compressor());
       int first = Math.min(content.length, 2 * BLOCK);
       chunk.add(padded, 3, first);
@@ -102,7 +104,7 @@ final class CompressedBlocksTest {
       }
       long encryptedBytes = chunk.summary().encryptedBytes();
       assertArrayEquals(content, decrypt(chunk, CHUNK));
-      chunk.reencrypt(new ChunkCipher(key, OTHER));
+      chunk.reencrypt(new ChunkCipher(key, OTHER, SALT));
       assertArrayEquals(content, decrypt(chunk, OTHER));
       assertEquals(encryptedBytes, chunk.summary().encryptedBytes());
     }
@@ -138,8 +140,8 @@ final class CompressedBlocksTest {
   /// Encrypts a dummy block first, because the JDK rejects consecutive use of the same key and
   /// nonce.
   private ChunkCipher cipher() {
-    new ChunkCipher(key, OTHER).encrypt(9, ByteBuffer.allocate(1), new byte[17], 0);
-    return new ChunkCipher(key, CHUNK);
+    new ChunkCipher(key, OTHER, SALT).encrypt(9, ByteBuffer.allocate(1), new byte[17], 0);
+    return new ChunkCipher(key, CHUNK, SALT);
   }
 
   private byte[] compressed(byte[] plain) {
@@ -149,7 +151,7 @@ final class CompressedBlocksTest {
 
   private boolean decrypts(byte[] encrypted, int plainBytes) throws UnreadableBlockException {
     PlaintextBlocks plain =
-        new PlaintextBlocks(new ChunkCipher(key, CHUNK), new byte[2 * BLOCK], 0);
+        new PlaintextBlocks(new ChunkCipher(key, CHUNK, SALT), new byte[2 * BLOCK], 0);
     return plain.add(3, ByteBuffer.wrap(encrypted), plainBytes);
   }
 
@@ -189,7 +191,8 @@ final class CompressedBlocksTest {
     }
     byte[] content = new byte[BLOCK];
     Arrays.fill(content, (byte) 'x');
-    PlaintextBlocks plain = new PlaintextBlocks(new ChunkCipher(key, CHUNK), new byte[BLOCK], 0);
+    PlaintextBlocks plain =
+        new PlaintextBlocks(new ChunkCipher(key, CHUNK, SALT), new byte[BLOCK], 0);
     ByteBuffer golden = ByteBuffer.wrap(HexFormat.of().parseHex(GOLDEN_BLOCK));
     assertTrue(
         plain.add(3, golden, BLOCK),
