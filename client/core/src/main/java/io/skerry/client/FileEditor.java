@@ -72,6 +72,9 @@ public interface FileEditor extends Closeable {
   /// Returns the attributes as of the most recent open, commit or refresh.
   FileStatus status();
 
+  /// Returns whether a sticky error has discarded the uncommitted writes; see [FileWriter].
+  boolean hasFailed();
+
   /// Commits pending writes and releases all locks. Idempotent.
   @Override
   void close() throws SkerryException;

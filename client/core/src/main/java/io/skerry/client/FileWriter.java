@@ -10,6 +10,11 @@ import java.io.OutputStream;
 /// NOT_ENOUGH_REPLICAS if too few storage nodes accept the data, LOCK_LOST if a lock on the file
 /// was lost, or OUTCOME_UNKNOWN if the result of a commit cannot be determined. Errors are sticky:
 /// every subsequent call fails with the same error.
+///
+/// A timeout in an outage is not sticky, unless the data was written under a lock. A `write` that
+/// fails has then accepted none of its bytes, and a later `sync` or `close` commits everything that
+/// was accepted, exactly once. A failed `close` is final, so repeat `sync` until it succeeds.
+/// Directly after a failed `write`, `close` refuses to replace a file or to create one on commit.
 public abstract class FileWriter extends OutputStream {
   @Override
   public abstract void write(int b) throws SkerryException;

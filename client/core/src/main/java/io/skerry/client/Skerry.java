@@ -39,6 +39,10 @@ public interface Skerry extends AutoCloseable {
   /// Returns when the client's access token expires or, if it uses none, its current certificate.
   Instant credentialsExpireAt();
 
+  /// Returns whether a call has outlasted the call timeout and is still retrying; see
+  /// [ClientConfig#withHardRetries].
+  boolean isWaitingForCluster();
+
   /// Returns the file data transferred so far, per storage node.
   TransferStatistics statistics();
 

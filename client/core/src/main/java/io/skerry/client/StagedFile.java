@@ -11,8 +11,9 @@ import java.util.OptionalInt;
 /// Obtained from [FileSystem#stage]. Thread-safe.
 ///
 /// Data is checkpointed automatically about every 32 MiB. After a failure to add data, the file can
-/// only be closed or discarded. Calls fail with VERSION_CONFLICT if another writer has resumed the
-/// file, and with STALE if the server has deleted it.
+/// only be closed or discarded, except that plain writes survive an outage as in [FileWriter].
+/// Calls fail with VERSION_CONFLICT if another writer has resumed the file, and with STALE if the
+/// server has deleted it.
 public interface StagedFile extends Closeable {
   /// Returns the byte offset of the next write. It starts at 0 or, for a resumed file, at the
   /// length of the last checkpoint.

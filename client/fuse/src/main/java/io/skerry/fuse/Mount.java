@@ -6,6 +6,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.fuse.content.OpenedFiles;
 import io.skerry.fuse.content.WriteBack;
+import io.skerry.fuse.linux.FatalSignals;
 import io.skerry.fuse.linux.FuseDevice;
 import io.skerry.fuse.linux.MountFlag;
 import io.skerry.fuse.linux.MountPoint;
@@ -121,7 +122,11 @@ public final class Mount implements AutoCloseable {
           .setInvalidationListener(
               new KernelCacheInvalidator(
                   dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache()));
-      server.start(options.threads());
+      if (options.hard()) {
+        server.startKillable(options.threads(), FatalSignals::isKilled);
+      } else {
+        server.start(options.threads());
+      }
       mountPoint.increaseReadAhead();
       mountPoint.startWatchdog(log);
       Mount mount = new Mount(skerry, mountPoint, dispatcher.openFiles(), server, log);
@@ -140,7 +145,8 @@ public final class Mount implements AutoCloseable {
   /// Blocks until the file system is unmounted.
   public void awaitUnmount() throws InterruptedException {
     CredentialExpiryWarner warner = new CredentialExpiryWarner();
-    while (!server.awaitTermination(POLL_INTERVAL)) {
+    while (!server.awaitTermination(POLL_INTERVAL)
+        && !(server.isDisconnected() && skerry.isWaitingForCluster())) {
       warner.warningIfDue(Instant.now(), skerry.credentialsExpireAt()).ifPresent(log);
     }
   }
@@ -153,9 +159,9 @@ public final class Mount implements AutoCloseable {
     }
     closed = true;
     writeBack.stop();
-    openFiles.commitAll();
+    boolean committed = runUnlessClusterIsDown(openFiles::commitAll);
     try {
-      if (!server.awaitTermination(Duration.ZERO)) {
+      if (!server.isDisconnected()) {
         mountPoint.unmount(/* lazily= */ true);
       }
       if (!server.awaitTermination(UNMOUNT_GRACE_PERIOD)) {
@@ -166,8 +172,26 @@ public final class Mount implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    openFiles.closeAll();
+    if (!committed || !runUnlessClusterIsDown(openFiles::closeAll)) {
+      log.accept("the cluster is not responding; any uncommitted writes were lost");
+    }
     server.close();
     log.accept("unmounted: " + server.statistics());
+  }
+
+  /// Runs a task and returns true, or leaves it behind if a hard mount would wait indefinitely.
+  private boolean runUnlessClusterIsDown(Runnable task) {
+    Thread thread = Thread.ofPlatform().name("fuse-final-commit").daemon().start(task);
+    try {
+      while (!thread.join(UNMOUNT_GRACE_PERIOD)) {
+        if (skerry.isWaitingForCluster()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
   }
 }

@@ -22,6 +22,8 @@ import java.util.function.Consumer;
 ///   high
 /// @param commitInterval time within which writes are committed without `fsync` or `close`; zero
 ///   disables write-back
+/// @param hard whether the connection retries indefinitely, so that killed callers must be released
+///   early
 public record MountOptions(
     String path,
     String source,
@@ -31,7 +33,8 @@ public record MountOptions(
     long metadataCacheBytes,
     long contentCacheBytes,
     boolean lookahead,
-    Duration commitInterval) {
+    Duration commitInterval,
+    boolean hard) {
   /// Default thread count. Each thread uses two 1 MiB buffers and blocks during leader elections.
   public static final int DEFAULT_THREADS = 16;
 
@@ -71,7 +74,8 @@ public record MountOptions(
         DEFAULT_METADATA_CACHE_BYTES,
         0,
         true,
-        DEFAULT_COMMIT_INTERVAL);
+        DEFAULT_COMMIT_INTERVAL,
+        false);
   }
 
   public MountOptions with(MountFlag flag) {
@@ -104,6 +108,10 @@ public record MountOptions(
     return copy(draft -> draft.commitInterval = value);
   }
 
+  public MountOptions withHard(boolean value) {
+    return copy(draft -> draft.hard = value);
+  }
+
   private MountOptions copy(Consumer<Draft> change) {
     Draft draft = new Draft();
     change.accept(draft);
@@ -116,7 +124,8 @@ public record MountOptions(
         draft.metadataCacheBytes,
         draft.contentCacheBytes,
         draft.lookahead,
-        draft.commitInterval);
+        draft.commitInterval,
+        draft.hard);
   }
 
   /// A mutable copy of these options.
@@ -128,5 +137,6 @@ public record MountOptions(
     long contentCacheBytes = contentCacheBytes();
     boolean lookahead = lookahead();
     Duration commitInterval = commitInterval();
+    boolean hard = hard();
   }
 }

@@ -35,6 +35,9 @@ final class Settings {
   /// Request timeout, such as "30s".
   static final String TIMEOUT = "timeout";
 
+  /// Whether requests wait indefinitely for an unreachable cluster.
+  static final String HARD = "hard";
+
   /// Memory limit for file data in flight, such as "64m".
   static final String MEMORY = "memory";
 
@@ -150,6 +153,10 @@ final class Settings {
         config.login().orElseThrow().setTokenSource(() -> DelegationTokens.find(user, service));
       }
       config = text(SITE).map(config::withSite).orElse(config);
+      if (configuration.getBoolean(key(HARD), false)) {
+        System.Logger log = System.getLogger("io.skerry.hadoop");
+        config = config.withHardRetries(line -> log.log(System.Logger.Level.WARNING, line));
+      }
       Duration timeout = config.callTimeout();
       long millis =
           configuration.getTimeDuration(

@@ -282,7 +282,8 @@ final class RowDecoder {
         r.getOpenedAtMillis(),
         r.getDelegations(),
         r.getLocks(),
-        r.getBlockedPgsList());
+        r.getBlockedPgsList(),
+        r.getFencedThrough());
   }
 
   private static Row outcome(OutcomeRow r) {

@@ -379,6 +379,7 @@ final class RowEncoder {
         .setDelegations(r.delegations())
         .setLocks(r.locks())
         .addAllBlockedPgs(r.blockedGroups())
+        .setFencedThrough(r.fencedThrough())
         .build();
   }
 

@@ -1,13 +1,13 @@
 package io.skerry.metadata.group;
 
-import static java.util.stream.Collectors.toConcurrentMap;
-
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,6 +19,9 @@ import java.util.function.LongSupplier;
 /// An idle session without locks blocks no other client, so it gets a much longer idle lease (ADR
 /// 0011). A session that is new to this leader gets a full lease, or an idle lease if it is
 /// eligible.
+///
+/// An expired lease costs a session its locks. The session itself ends only after a grace period,
+/// in which its client can resume it (ADR 0039).
 public final class SessionLeases {
   /// Duration of an idle lease and (below) its renewal interval, as multiples of the normal lease.
   private static final int IDLE_LEASE_FACTOR = 35;
@@ -33,11 +36,15 @@ public final class SessionLeases {
   /// Limit per principal and group: five times the design target for all principals together.
   static final int MAX_SESSIONS = 50_000;
 
+  /// Separate limit per principal for sessions with an expired lease. The oldest end early.
+  static final int MAX_EXPIRED_SESSIONS = 10_000;
+
   private final Duration lease;
+  private final Duration grace;
   private final LongSupplier nanoClock;
   private final Map<Long, Renewal> renewals = new ConcurrentHashMap<>();
 
-  /// Sessions per principal at the last scan, plus those requested since.
+  /// Unexpired sessions per principal at the last scan, plus those requested since.
   private volatile Map<String, Integer> sessionCounts = new ConcurrentHashMap<>();
 
   /// Raft term in which the leases were recorded. Responses from an earlier term may arrive late.
@@ -50,34 +57,39 @@ public final class SessionLeases {
     IDLE,
     /// Cannot be renewed; ends when the current lease expires.
     REVOKED,
+    /// Cannot be renewed until the release of its locks is applied.
+    FENCING,
     /// Is being ended and cannot be renewed.
     ENDING
   }
 
-  /// @param timeoutNanos the client's request timeout
-  private record Renewal(long nanos, State state, long timeoutNanos) {
-    Renewal(long nanos, State state) {
-      this(nanos, state, 0);
-    }
+  /// What the leader must do about a session.
+  public enum Expiry {
+    NONE,
+    /// Release what others wait for, then call [#onReleased].
+    RELEASE,
+    END
+  }
 
+  private record Renewal(long nanos, State state) {
     boolean isClosed() {
-      return state == State.REVOKED || state == State.ENDING;
+      return state != State.ACTIVE && state != State.IDLE;
     }
   }
 
-  SessionLeases(Duration lease, LongSupplier nanoClock) {
+  SessionLeases(Duration lease, Duration grace, LongSupplier nanoClock) {
     this.lease = lease;
+    this.grace = grace;
     this.nanoClock = nanoClock;
     this.nextScanNanos = nanoClock.getAsLong();
   }
 
   /// Creates a tracker for each local metadata group.
-  public static PerGroup<SessionLeases> of(LocalGroups groups, int leaseMillis) {
+  public static PerGroup<SessionLeases> of(LocalGroups groups, Duration lease, Duration grace) {
     return new PerGroup<>(
         groups,
         replica -> {
-          SessionLeases leases =
-              new SessionLeases(Duration.ofMillis(leaseMillis), PauseAwareClock::nanos);
+          SessionLeases leases = new SessionLeases(lease, grace, PauseAwareClock::nanos);
           replica.onFollowing(leases.renewals::clear);
           return leases;
         });
@@ -105,7 +117,8 @@ public final class SessionLeases {
 
   /// Renews the lease.
   ///
-  /// @return false if the session can no longer be renewed
+  /// @return false if the session can no longer be renewed, or while it is [#isResumable] but
+  ///   losing its locks
   public boolean renew(long session) {
     return update(session, State.ACTIVE);
   }
@@ -117,19 +130,13 @@ public final class SessionLeases {
 
   private boolean update(long session, State state) {
     Renewal now = new Renewal(nanoClock.getAsLong(), state);
-    Renewal stored =
-        renewals.merge(
-            session,
-            now,
-            (old, _) -> old.isClosed() ? old : new Renewal(now.nanos(), state, old.timeoutNanos()));
-    return stored.state() == state && stored.nanos() == now.nanos();
+    return renewals.merge(session, now, (old, _) -> old.isClosed() ? old : now).equals(now);
   }
 
-  /// Extends a just-renewed lease by the client's request timeout, up to the length of an idle
-  /// lease. The extension applies only while the session holds no locks (ADR 0011).
-  public void extendByRequestTimeout(long session, Duration timeout) {
-    long nanos = Math.clamp(timeout.toNanos(), 0, (IDLE_LEASE_FACTOR - 1) * lease.toNanos());
-    renewals.computeIfPresent(session, (_, old) -> new Renewal(old.nanos(), old.state(), nanos));
+  /// Returns whether a later renewal may succeed.
+  public boolean isResumable(long session) {
+    Renewal last = renewals.get(session);
+    return last == null || !last.isClosed() || last.state() == State.FENCING;
   }
 
   /// Blocks further renewals. The session does not end immediately, because the client relies on
@@ -140,31 +147,56 @@ public final class SessionLeases {
     return update(session, State.REVOKED);
   }
 
-  /// Marks the session as ending if its lease is still expired, which blocks renewals. Returns
-  /// whether the session must be ended.
-  public boolean tryExpire(Session session) {
+  /// Returns what is still due for the session, and blocks renewals if anything is.
+  public Expiry tryExpire(Session session) {
     long now = nanoClock.getAsLong();
     Renewal last =
         renewals.computeIfPresent(
             session.id(),
-            (id, old) -> isExpired(session, old, now) ? new Renewal(now, State.ENDING) : old);
-    return last != null && last.state() == State.ENDING;
+            (_, old) ->
+                switch (expiry(session, old, now)) {
+                  case NONE -> old;
+                  case RELEASE -> new Renewal(old.nanos(), State.FENCING);
+                  case END -> new Renewal(old.nanos(), State.ENDING);
+                });
+    return last == null ? Expiry.NONE : expiry(session, last, now);
   }
 
-  private boolean isExpired(Session session, Renewal last, long now) {
-    boolean extended = last.state() == State.ACTIVE && canIdle(session);
-    return isLeaseExpired(last, extended ? now - last.timeoutNanos() : now);
+  /// Allows renewals again after [Expiry#RELEASE].
+  public void onReleased(long session) {
+    renewals.computeIfPresent(
+        session,
+        (_, old) -> old.state() == State.FENCING ? new Renewal(old.nanos(), State.ACTIVE) : old);
+  }
+
+  private Expiry expiry(Session session, Renewal last, long now) {
+    if (!isLeaseExpired(last, now)) {
+      return Expiry.NONE;
+    }
+    if (last.state() == State.FENCING) {
+      return Expiry.RELEASE;
+    }
+    if (last.isClosed()
+        || session.principal().isEmpty()
+        || isLeaseExpired(last, now - grace.toNanos())) {
+      return Expiry.END;
+    }
+    // Drains wait for an idle lease, so that a short outage does not invalidate uploads.
+    boolean delaysDrain =
+        !session.blockedGroups().isEmpty()
+            && now - last.nanos() > IDLE_LEASE_FACTOR * lease.toNanos();
+    return session.locks() > 0 || delaysDrain ? Expiry.RELEASE : Expiry.NONE;
   }
 
   private boolean isLeaseExpired(Renewal last, long now) {
     return switch (last.state()) {
       case ACTIVE, REVOKED -> now - last.nanos() > lease.toNanos();
       case IDLE -> now - last.nanos() > IDLE_LEASE_FACTOR * lease.toNanos();
-      case ENDING -> true;
+      case FENCING, ENDING -> true;
     };
   }
 
-  /// Returns the sessions with expired leases and drops entries of ended sessions. Must not be
+  /// Returns the sessions that need [#tryExpire] and drops entries of ended sessions. Must not be
   /// called concurrently.
   public List<Session> expired(long currentTerm, StateReader rows) {
     long now = nanoClock.getAsLong();
@@ -183,7 +215,7 @@ public final class SessionLeases {
             Optional<Session> row = rows.get(Session.key(id));
             if (row.isEmpty()) {
               renewals.remove(id);
-            } else if (isExpired(row.get(), last, now)) {
+            } else if (expiry(row.get(), last, now) != Expiry.NONE) {
               expired.add(row.get());
             }
           }
@@ -200,16 +232,34 @@ public final class SessionLeases {
             + Math.min(
                 SCAN_DELAY_NANOS_PER_ROW * sessions.size(),
                 MAX_SCAN_DELAY_LEASES * lease.toNanos());
-    sessions.forEach(session -> track(session, now));
-    sessionCounts =
-        sessions.stream()
-            .collect(
-                toConcurrentMap(it -> Caller.principalOf(it.principal()), it -> 1, Integer::sum));
+    Map<String, Integer> counts = new ConcurrentHashMap<>();
+    Map<String, List<Map.Entry<Long, Renewal>>> expired = new HashMap<>();
+    for (Session session : sessions) {
+      Renewal last = track(session, now);
+      String principal = Caller.principalOf(session.principal());
+      if (isLeaseExpired(last, now)) {
+        expired
+            .computeIfAbsent(principal, _ -> new ArrayList<>())
+            .add(Map.entry(session.id(), last));
+      } else {
+        counts.merge(principal, 1, Integer::sum);
+      }
+    }
+    sessionCounts = counts;
+    expired.values().forEach(all -> endOldest(all, now));
   }
 
-  private void track(Session session, long now) {
+  private void endOldest(List<Map.Entry<Long, Renewal>> expired, long now) {
+    expired.stream()
+        .sorted(Comparator.comparingLong(it -> now - it.getValue().nanos()))
+        .skip(MAX_EXPIRED_SESSIONS)
+        .forEach(
+            it -> renewals.replace(it.getKey(), it.getValue(), new Renewal(now, State.ENDING)));
+  }
+
+  private Renewal track(Session session, long now) {
     Renewal first = new Renewal(now, canIdle(session) ? State.IDLE : State.ACTIVE);
-    renewals.merge(
+    return renewals.merge(
         session.id(),
         first,
         (old, fresh) -> old.state() == State.IDLE && fresh.state() == State.ACTIVE ? fresh : old);

@@ -6,6 +6,7 @@ import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.command.session.EndSession;
+import io.skerry.metadata.command.session.ExpireSession;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -98,22 +99,28 @@ public final class GroupLeaderTasks {
     this.backups = new BackupExpiry(replica, rootCache, clock);
   }
 
-  /// Ends the sessions whose lease has expired.
+  /// Releases the locks of sessions whose lease has expired, and ends them after the grace period.
   void expireSessions() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.isLeader()) {
       return;
     }
     List<Session> expired = replica.readApplied(view -> leases.expired(replica.term(), view));
     for (Session session : expired) {
-      if (!leases.tryExpire(session)) {
+      SessionLeases.Expiry due = leases.tryExpire(session);
+      if (due == SessionLeases.Expiry.NONE) {
         continue; // renewed in the meantime
       }
       LOG.atInfo()
           .addKeyValue("group", replica.group())
           .addKeyValue("session", session.id())
           .addKeyValue("principal", session.principal())
-          .log("session expired");
-      endSession(session.id());
+          .log(due == SessionLeases.Expiry.END ? "session expired" : "session lease expired");
+      if (due == SessionLeases.Expiry.END) {
+        endSession(session.id());
+      } else if (ServiceCommands.submit(replica, new ExpireSession(session.id())).ids().get(0)
+          == 0) {
+        leases.onReleased(session.id());
+      }
     }
   }
 

@@ -12,6 +12,7 @@ import java.util.List;
 /// @param locks number of lock rows that the session owns
 /// @param blockedGroups placement groups in which the session has uncommitted chunks that need
 ///   leaving members to reach the write quorum
+/// @param fencedThrough the highest fencing token whose locks were released by lease expiry
 public record Session(
     long id,
     String principal,
@@ -19,7 +20,8 @@ public record Session(
     long openedAtMillis,
     boolean delegations,
     int locks,
-    List<Integer> blockedGroups)
+    List<Integer> blockedGroups,
+    long fencedThrough)
     implements Row {
   public Session {
     blockedGroups = List.copyOf(blockedGroups);
@@ -28,7 +30,7 @@ public record Session(
   /// Creates a session without locks.
   public Session(
       long id, String principal, long acknowledgedBelow, long openedAtMillis, boolean delegations) {
-    this(id, principal, acknowledgedBelow, openedAtMillis, delegations, 0, List.of());
+    this(id, principal, acknowledgedBelow, openedAtMillis, delegations, 0, List.of(), 0);
   }
 
   /// Creates a session without locks or delegations.
@@ -51,21 +53,48 @@ public record Session(
 
   public Session withPrincipal(String other) {
     return new Session(
-        id, other, acknowledgedBelow, openedAtMillis, delegations, locks, blockedGroups);
+        id,
+        other,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        locks,
+        blockedGroups,
+        fencedThrough);
   }
 
   public Session withAcknowledgedBelow(long number) {
-    return new Session(id, principal, number, openedAtMillis, delegations, locks, blockedGroups);
+    return new Session(
+        id, principal, number, openedAtMillis, delegations, locks, blockedGroups, fencedThrough);
   }
 
   public Session withLocks(int count) {
     return new Session(
-        id, principal, acknowledgedBelow, openedAtMillis, delegations, count, blockedGroups);
+        id,
+        principal,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        count,
+        blockedGroups,
+        fencedThrough);
   }
 
   public Session withBlockedGroups(List<Integer> groups) {
     return new Session(
-        id, principal, acknowledgedBelow, openedAtMillis, delegations, locks, groups);
+        id,
+        principal,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        locks,
+        groups,
+        fencedThrough);
+  }
+
+  public Session withFencedThrough(long token) {
+    return new Session(
+        id, principal, acknowledgedBelow, openedAtMillis, delegations, locks, blockedGroups, token);
   }
 
   @Override

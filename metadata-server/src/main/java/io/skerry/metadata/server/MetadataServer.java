@@ -167,7 +167,7 @@ public final class MetadataServer implements AutoCloseable {
 
     peerInterceptor.setPeers(state.peers());
     ImportedNamespaces imports = new ImportedNamespaces();
-    var leases = SessionLeases.of(groups, (int) config.sessionLease().toMillis());
+    var leases = SessionLeases.of(groups, config.sessionLease(), config.sessionGrace());
     BackgroundTasks tasks = startBackgroundTasks(state, leases, material, keys);
     tasks.startCertificateChecks(rows -> sweepCertificates(rows, state.peers()));
     PerGroup<VoterReconciler> reconcilers = tasks.startVoters(config.advertise().toString());

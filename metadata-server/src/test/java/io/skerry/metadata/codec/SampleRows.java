@@ -311,7 +311,7 @@ public final class SampleRows {
               OptionalLong.of(6)),
           new ActiveMasterKey(2, "3f2a9c01d4e5", 1_700_000_000_000L),
           new Session(77, "user/alice", 12, 1_700_000_000_000L),
-          new Session(78, "user/bob", 1, 1_700_000_000_001L, true, 3, List.of()),
+          new Session(78, "user/bob", 1, 1_700_000_000_001L, true, 3, List.of(), 9),
           new Session(79, "user/bob", 1, 0).withBlockedGroups(List.of(2, 5)),
           new OutcomeRecord(77, 13, 0, "", List.of(17L, -1L), List.of(CHUNK, new ChunkId(1, 2))),
           new OutcomeRecord(77, 15, 0, "", List.of(-2L), List.of(), List.of("File exists")),

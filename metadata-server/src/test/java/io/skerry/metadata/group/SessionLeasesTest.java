@@ -1,8 +1,10 @@
 package io.skerry.metadata.group;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.group.SessionLeases.Expiry;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
@@ -10,14 +12,15 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/// Tests session expiry with a 20 s lease.
+/// Tests session expiry with a 20 s lease and a grace period of 1,000 s.
 final class SessionLeasesTest {
   private static final Session PLAIN = new Session(1, "user/alice", 0, 0);
   private static final Session LOCKING = PLAIN.withLocks(1);
 
   private long now;
   private final MemoryStore rows = new MemoryStore();
-  private final SessionLeases leases = new SessionLeases(Duration.ofSeconds(20), () -> now);
+  private final SessionLeases leases =
+      new SessionLeases(Duration.ofSeconds(20), Duration.ofSeconds(1_000), () -> now);
 
   private void commit(Session session) {
     rows.commit(rows.appliedIndex() + 1, List.of(new Change.Put(session)));
@@ -30,12 +33,12 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void activeSessionExpiresPermanentlyAfterOneLease() {
+  void activeSessionExpiresPermanentlyAfterTheGracePeriod() {
     commit(PLAIN);
     assertTrue(leases.renew(PLAIN.id()));
-    assertFalse(expiredAfter(20));
+    assertFalse(expiredAfter(1_020));
     assertTrue(expiredAfter(1));
-    assertTrue(leases.tryExpire(PLAIN));
+    assertEquals(Expiry.END, leases.tryExpire(PLAIN));
     assertFalse(leases.renewIdle(PLAIN.id()));
   }
 
@@ -49,16 +52,16 @@ final class SessionLeasesTest {
     assertFalse(leases.revoke(LOCKING.id()));
     assertFalse(expiredAfter(5));
     assertTrue(expiredAfter(1));
-    assertTrue(leases.tryExpire(LOCKING));
+    assertEquals(Expiry.END, leases.tryExpire(LOCKING));
   }
 
   @Test
   void newLeaderAssumesSessionsMayBeIdle() {
     commit(PLAIN);
-    assertFalse(expiredAfter(leases.idleRenewalMillis() / 1_000 + 20));
+    assertFalse(expiredAfter(leases.idleRenewalMillis() / 1_000 + 1_020));
     assertTrue(expiredAfter(81));
     assertTrue(leases.renewIdle(PLAIN.id()));
-    assertFalse(leases.tryExpire(PLAIN), "renewed before it was removed");
+    assertEquals(Expiry.NONE, leases.tryExpire(PLAIN), "renewed before it was removed");
   }
 
   @Test
@@ -83,25 +86,41 @@ final class SessionLeasesTest {
   }
 
   @Test
-  void requestTimeoutExtendsSessionWithoutLocks() {
+  void sessionResumesOnlyAfterItsLocksAreReleased() {
+    commit(LOCKING);
+    assertTrue(expiredAfter(21));
+    assertEquals(Expiry.RELEASE, leases.tryExpire(LOCKING));
+    assertFalse(leases.renew(LOCKING.id()));
+    assertTrue(leases.isResumable(LOCKING.id()));
+    leases.onReleased(LOCKING.id());
     commit(PLAIN);
-    leases.extendByRequestTimeout(PLAIN.id(), Duration.ofSeconds(30));
+    assertFalse(expiredAfter(900));
     assertTrue(leases.renew(PLAIN.id()));
-    assertFalse(expiredAfter(50));
-    assertFalse(leases.tryExpire(PLAIN));
-    assertTrue(expiredAfter(1));
-
-    leases.extendByRequestTimeout(PLAIN.id(), Duration.ofDays(1));
-    assertTrue(leases.renew(PLAIN.id()));
-    assertFalse(expiredAfter(700));
-    assertTrue(expiredAfter(1));
   }
 
   @Test
-  void requestTimeoutDoesNotExtendSessionWithLocks() {
-    commit(LOCKING);
-    leases.extendByRequestTimeout(LOCKING.id(), Duration.ofSeconds(30));
-    assertTrue(expiredAfter(21));
-    assertTrue(leases.tryExpire(LOCKING));
+  void drainWaitsForOneIdleLease() {
+    Session blocking = PLAIN.withBlockedGroups(List.of(1));
+    commit(blocking);
+    assertTrue(leases.renew(PLAIN.id()));
+    assertFalse(expiredAfter(700));
+    assertTrue(expiredAfter(1));
+    assertEquals(Expiry.RELEASE, leases.tryExpire(blocking));
+  }
+
+  @Test
+  void expiredSessionsHaveTheirOwnLimit() {
+    commit(PLAIN);
+    for (int i = 0; i < SessionLeases.MAX_EXPIRED_SESSIONS; i++) {
+      rows.commit(
+          rows.appliedIndex() + 1,
+          List.of(new Change.Put(new Session(2L + i, "user/alice", 0, 0))));
+    }
+    assertFalse(expiredAfter(1));
+    assertTrue(expiredAfter(701));
+    assertEquals(List.of(PLAIN), leases.expired(1, rows));
+    for (int i = 0; i < SessionLeases.MAX_SESSIONS; i++) {
+      assertTrue(leases.admit("user/alice"));
+    }
   }
 }

@@ -153,7 +153,8 @@ final class SingleReplicaTest {
       pause(root, Duration.ofHours(1));
       commit(data, mapWithBackfillingMember());
       BackgroundTasks tasks = new BackgroundTasks(groups, rows, runner, clock);
-      tasks.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
+      tasks.startGroups(
+          SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO), new FeedRetention(1, 1));
       tasks.startAntiEntropy(antiEntropyGroups);
       AtomicInteger ticks = new AtomicInteger();
       runner.every(Duration.ofMillis(500), "tick counter", ticks::incrementAndGet);

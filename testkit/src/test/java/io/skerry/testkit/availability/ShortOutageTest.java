@@ -40,7 +40,9 @@ final class ShortOutageTest {
   @BeforeAll
   static void start() {
     ClusterSpec spec =
-        new ClusterSpec(1, 3, 1, "256m").withSetting("sessionLease", LEASE.toMillis() + "ms");
+        new ClusterSpec(1, 3, 1, "256m")
+            .withSetting("sessionLease", LEASE.toMillis() + "ms")
+            .withSetting("sessionGrace", "1s");
     cluster = LocalCluster.start(spec, directory);
   }
 
@@ -79,26 +81,21 @@ final class ShortOutageTest {
   }
 
   @Test
-  void sessionOutlivesLeaseUntilRequestTimeout() {
+  void p10SessionEndsAfterTheGracePeriod() {
     try (ChannelPool channels = new ChannelPool(cluster.config("bob", "a").tls())) {
       var sessions =
           SessionServiceGrpc.newBlockingStub(
               channels.metadata(cluster.metadataServers().getFirst()).channel());
       OpenSessionRequest.Builder request = OpenSessionRequest.newBuilder().setNamespace("demo");
-      OpenSessionReply longTimeout =
-          sessions.openSession(request.setRequestTimeoutMillis(60_000).build());
-      OpenSessionReply shortTimeout =
-          sessions.openSession(request.clearRequestTimeoutMillis().build());
+      OpenSessionReply session = sessions.openSession(request.build());
 
       await()
           .atMost(LEASE.multipliedBy(15))
-          .pollInterval(LEASE.multipliedBy(2)) // polling within the lease would renew it
+          .pollInterval(LEASE.multipliedBy(3)) // polling earlier would renew it
           .untilAsserted(
               () ->
                   assertThrows(
-                      StatusRuntimeException.class,
-                      () -> sessions.renewSession(renewal(shortTimeout))));
-      assertEquals(LEASE.toMillis(), sessions.renewSession(renewal(longTimeout)).getLeaseMillis());
+                      StatusRuntimeException.class, () -> sessions.renewSession(renewal(session))));
     }
   }
 

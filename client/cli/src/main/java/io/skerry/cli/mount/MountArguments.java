@@ -35,6 +35,7 @@ final class MountArguments {
             case "noexec" -> options.with(MountFlag.NO_EXEC);
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
+            case "hard", "soft" -> options.withHard(name.equals("hard"));
             case "nolookahead" -> options.withoutLookahead();
             case "staleness" -> withStaleness(options, parseDuration(argument, value));
             case "commit" -> options.withCommitInterval(parseDuration(argument, value));

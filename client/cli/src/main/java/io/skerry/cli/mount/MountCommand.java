@@ -57,6 +57,8 @@ public final class MountCommand extends Subcommand {
             + " links.",
         "commit=TIME: make writes durable and visible to other clients within this time; 0 waits"
             + " for fsync or close (default: 30s).",
+        "hard: wait indefinitely while the cluster is unreachable. Waiting programs can be killed.",
+        "soft: fail requests with EIO after --timeout, but keep written data (default).",
         "threads=N: maximum number of concurrent requests (default: 16)."
       })
   private List<String> options = List.of();
@@ -108,7 +110,15 @@ public final class MountCommand extends Subcommand {
         connections.configWithCaches(
             List.of(remote), mountOptions.metadataCacheBytes(), mountOptions.contentCacheBytes());
     RequiredFiles.checkNotHidden(local, RequiredFiles.of(context(), config));
-    try (Skerry skerry = connections.connect(config);
+    if (mountOptions.hard()) {
+      try (Skerry soft = connections.connect(config.withoutCaches())) {
+        var _ =
+            soft.files().stat(resolvedOptions(soft, remote).path()); // mounting itself times out
+      }
+    }
+    try (Skerry skerry =
+            connections.connect(
+                mountOptions.hard() ? config.withHardRetries(this::logLine) : config);
         IdentityRenewer _ = IdentityRenewer.start(config, this::logLine);
         Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine)) {
       logLine("mounted " + remote.path() + " on " + local);

@@ -22,6 +22,12 @@ class MountArgumentsTest {
     assertEquals(millis, options.commitInterval().toMillis());
   }
 
+  @ParameterizedTest
+  @CsvSource({"rw,rw,false", "soft,hard,true", "hard,soft,false"})
+  void lastRetryModeApplies(String first, String second, boolean hard) {
+    assertEquals(hard, MountArguments.parse("/demo", List.of(first, second)).hard());
+  }
+
   /// `Double.parseDouble` accepts "1d" as 1, and "NaN" would be rounded to 0.
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "-1", "1d", "NaN", "3601", "61m", "5 s"})

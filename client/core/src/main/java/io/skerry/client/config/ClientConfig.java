@@ -40,6 +40,7 @@ import java.util.function.Consumer;
 /// @param identityFiles files to watch; a new certificate for the same principal is used within
 ///   seconds
 /// @param followerReads whether a metadata server at the client's site serves linearizable reads
+/// @param hardRetries the outage log, if calls retry indefinitely. See [#withHardRetries].
 public record ClientConfig(
     String cluster,
     List<String> servers,
@@ -56,7 +57,8 @@ public record ClientConfig(
     LeaderHints leaderHints,
     Optional<TokenLogin> login,
     Optional<IdentityFiles> identityFiles,
-    boolean followerReads) {
+    boolean followerReads,
+    Optional<Consumer<String>> hardRetries) {
   private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int DEFAULT_PARALLELISM = 4;
   private static final long DEFAULT_MEMORY_BYTES = 64L << 20;
@@ -128,7 +130,8 @@ public record ClientConfig(
         LeaderHints.inMemory(),
         Optional.empty(),
         Optional.empty(),
-        false);
+        false,
+        Optional.empty());
   }
 
   private static long memoryBytesFor(long heapBytes) {
@@ -188,6 +191,16 @@ public record ClientConfig(
   /// Returns a configuration with this call timeout, which must be positive.
   public ClientConfig withCallTimeout(Duration value) {
     return with(it -> it.callTimeout = value);
+  }
+
+  /// Returns a configuration whose calls wait indefinitely for unreachable metadata servers and
+  /// storage nodes, like a hard NFS mount. Other errors are still reported. Interrupting the thread
+  /// or closing the client ends a wait.
+  ///
+  /// @param log receives one line when calls outlast the call timeout and one when they continue;
+  ///   must not block
+  public ClientConfig withHardRetries(Consumer<String> log) {
+    return with(it -> it.hardRetries = Optional.of(log));
   }
 
   /// Returns a configuration with this many concurrent range reads per file, from 1 to 64.
@@ -269,7 +282,8 @@ public record ClientConfig(
         it.leaderHints,
         it.login,
         it.identityFiles,
-        it.followerReads);
+        it.followerReads,
+        it.hardRetries);
   }
 
   /// A mutable copy for the `with` methods.
@@ -290,5 +304,6 @@ public record ClientConfig(
     private Optional<TokenLogin> login = login();
     private Optional<IdentityFiles> identityFiles = identityFiles();
     private boolean followerReads = followerReads();
+    private Optional<Consumer<String>> hardRetries = hardRetries();
   }
 }

@@ -54,7 +54,12 @@ public final class ClusterConnection implements Skerry {
     renewal = certificates(config).map(source -> new CertificateRenewal(channels, source));
     MetadataRouter router =
         new MetadataRouter(
-            channels, config.servers(), config.leaderHints(), config.callTimeout(), renewal);
+            channels,
+            config.servers(),
+            config.leaderHints(),
+            config.callTimeout(),
+            renewal,
+            config.hardRetries());
     boolean cacheEnabled = config.metadataCacheBytes() > 0;
     sessions = new Sessions(router, cacheEnabled);
     delegations =
@@ -79,7 +84,8 @@ public final class ClusterConnection implements Skerry {
             diskCache,
             MemoryBlockCache.of(config.blockCacheBytes()),
             config.parallelism(),
-            config.callTimeout());
+            config.callTimeout(),
+            router.outages());
     files = new RemoteFileSystem(calls, cluster, data);
   }
 
@@ -105,6 +111,11 @@ public final class ClusterConnection implements Skerry {
     return login
         .map(TokenLogin::expiresAt)
         .orElseGet(() -> channels.tls().chain().get(0).getNotAfter().toInstant());
+  }
+
+  @Override
+  public boolean isWaitingForCluster() {
+    return data.outages().hasOverdueCalls();
   }
 
   @Override

@@ -71,8 +71,9 @@ final class BufferTransfers {
     long position = to;
     while (source.hasRemaining()) {
       int count = Math.min(buffer.length, source.remaining());
-      source.get(buffer, 0, count);
+      source.get(source.position(), buffer, 0, count);
       content.write(position, buffer, 0, count);
+      source.position(source.position() + count);
       position += count;
     }
     return total;

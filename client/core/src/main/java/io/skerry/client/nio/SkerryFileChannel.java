@@ -182,9 +182,12 @@ final class SkerryFileChannel extends FileChannel {
   public int write(ByteBuffer source) throws IOException {
     requireWritable();
     synchronized (positionLock) {
-      int count = runInterruptibly(() -> writeAt(source, position));
-      position += count;
-      return count;
+      int start = source.position();
+      try {
+        return runInterruptibly(() -> writeAt(source, position));
+      } finally {
+        position += source.position() - start; // after a failure, the caller may write the rest
+      }
     }
   }
 

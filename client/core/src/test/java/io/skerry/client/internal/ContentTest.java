@@ -138,6 +138,17 @@ final class ContentTest {
   }
 
   @Test
+  void hardClientReportsDataThatEveryNodeHasLost() throws Exception {
+    write(bytes(10_000));
+    storages.forEach(storage -> storage.setBehavior(Behavior.CORRUPTING));
+    var config = cluster.config().withCallTimeout(Duration.ofMillis(200));
+    try (Skerry hard = Skerry.connect(config.withHardRetries(line -> {}));
+        FileReader reader = hard.files().open(PATH)) {
+      assertThrows(SkerryException.class, () -> reader.stream().readAllBytes());
+    }
+  }
+
+  @Test
   void p1WriteWithTooFewReplicasFailsAndLeavesNoFile() {
     storages.get(0).setBehavior(Behavior.FAILING);
     storages.get(1).setBehavior(Behavior.FAILING);
@@ -405,15 +416,15 @@ final class ContentTest {
   }
 
   @Test
-  void writerErrorsAreSticky() throws Exception {
+  void writerKeepsItsDataAfterAFailedUpload() throws Exception {
     FileWriter writer = skerry.files().create(PATH, CreateOptions.defaults());
     storages.forEach(storage -> storage.setBehavior(Behavior.FAILING));
     writer.write(bytes(1000));
     assertThrows(SkerryException.class, writer::sync);
     storages.forEach(storage -> storage.setBehavior(Behavior.HEALTHY));
-    assertThrows(SkerryException.class, () -> writer.write(1));
-    assertThrows(SkerryException.class, writer::close);
     writer.close();
-    assertEquals(List.of(), files.commits());
+    try (FileReader reader = skerry.files().open(PATH)) {
+      assertArrayEquals(bytes(1000), reader.stream().readAllBytes());
+    }
   }
 }

@@ -27,7 +27,8 @@ import java.util.function.LongConsumer;
 ///
 /// Writes are buffered, flushed to the client library when the buffer fills, and made durable by
 /// {@link #commit}. Reads overlay the buffered writes on the most recently opened version. A write
-/// error is sticky until the file is reopened for writing.
+/// error is sticky until the file is reopened for writing, except for an outage, which discards
+/// nothing.
 public final class OpenedFile {
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int MAX_READ_ATTEMPTS = 64;
@@ -223,7 +224,7 @@ public final class OpenedFile {
     int length;
     synchronized (this) {
       if (uncommitted.blocksRead(to, committedSize)) {
-        writeBack(); // unlike commit(), keeps the writes after an outage or quota error
+        writeBack(); // unlike commit(), keeps the writes after a quota error
       }
       if (uncommitted.blocksRead(to, committedSize)) {
         throw new FuseException(Errno.EIO);
@@ -259,6 +260,9 @@ public final class OpenedFile {
       commit();
       writers.switchUserIfSetId(userFiles);
     }
+    if (uncommitted.isFlushIncomplete()) {
+      runOrDiscardWrites(this::flush); // bounds the buffer during an outage
+    }
     byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
     boolean shouldFlush = uncommitted.put(write.offset(), content, write.append());
     if (write.append()) {
@@ -271,7 +275,19 @@ public final class OpenedFile {
       // Commit now so that the cleared setuid and setgid bits are visible immediately.
       commit();
     } else if (shouldFlush) {
-      runOrDiscardWrites(this::flush);
+      runOrDefer(this::flush);
+    }
+  }
+
+  /// Runs a step that no application has asked for, so an outage only postpones it.
+  private void runOrDefer(Writers.Step step) throws SkerryException {
+    try {
+      runOrDiscardWrites(step);
+    } catch (SkerryException e) {
+      if (failures.hasStickyError()) {
+        throw e;
+      }
+      openFiles.log.accept("write-back failed, data remains buffered: " + e.getMessage());
     }
   }
 
@@ -279,17 +295,44 @@ public final class OpenedFile {
     try {
       step.run();
     } catch (SkerryException | RuntimeException | Error e) {
-      failures.recordFailure(e);
-      uncommitted.clear();
-      pages.markStale(); // the page cache contains data that was never committed
-      writers.closeAll();
-      advanceToLatestVersion();
+      if (!(e instanceof SkerryException failure && writers.survived(failure))) {
+        discardWrites(e);
+      }
       throw e;
     }
   }
 
+  private void discardWrites(Throwable cause) {
+    failures.recordFailure(cause);
+    uncommitted.clear();
+    pages.markStale(); // the page cache contains data that was never committed
+    writers.abortAll();
+    advanceToLatestVersion();
+  }
+
   private void flush() throws SkerryException {
-    writers.write(uncommitted.isAppending(), uncommitted.drainForFlush());
+    uncommitted.flushTo(writers);
+  }
+
+  /// Like {@link #commit()}, but discards the writes even in an outage, because they must not be
+  /// committed later.
+  public synchronized void commitOrDiscard() throws SkerryException {
+    try {
+      commit();
+    } catch (SkerryException e) {
+      if (!uncommitted.isEmpty()) {
+        discardWrites(e);
+      }
+      throw e;
+    }
+  }
+
+  /// Commits, and returns false if an outage has left the writes uncommitted.
+  synchronized boolean tryCommit() throws SkerryException {
+    if (!uncommitted.isEmpty()) {
+      runOrDefer(() -> flushAndSync(CommitAttributes.NONE));
+    }
+    return uncommitted.isEmpty();
   }
 
   /// Makes all writes durable and visible to other clients. Returns the last known status, or empty
@@ -350,7 +393,7 @@ public final class OpenedFile {
   /// provided none had been flushed earlier.
   synchronized void writeBack() throws SkerryException {
     if (!uncommitted.isEmpty()) {
-      runOrDiscardWrites(this::syncOrRequeue);
+      runOrDefer(this::syncOrRequeue);
     }
   }
 
@@ -359,7 +402,9 @@ public final class OpenedFile {
     try {
       flushAndSync(CommitAttributes.NONE);
     } catch (SkerryException e) {
-      if (snapshot.isEmpty() || !WriteBack.TRANSIENT_ERRORS.contains(e.errorCode())) {
+      if (writers.survived(e)
+          || snapshot.isEmpty()
+          || !WriteBack.TRANSIENT_ERRORS.contains(e.errorCode())) {
         throw e;
       }
       writers.retire(uncommitted.isAppending());
@@ -403,7 +448,7 @@ public final class OpenedFile {
   synchronized void close() throws SkerryException {
     try {
       if (!failures.hasStickyError()) {
-        commit();
+        commitOrDiscard();
       }
     } finally {
       uncommitted.clear();

@@ -10,7 +10,9 @@ import io.skerry.fuse.tree.NodeTable;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
@@ -23,6 +25,10 @@ public final class OpenedFiles {
   final AtomicLong dirtyBytes = new AtomicLong();
   final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();
+
+  /// Files that were closed during an outage. Each keeps one reference until its writes are
+  /// committed.
+  private final Set<OpenedFile> retained = ConcurrentHashMap.newKeySet();
 
   public OpenedFiles(NodeTable nodes, PrefetchedFiles prefetched, Consumer<String> log) {
     this.nodes = nodes;
@@ -96,16 +102,41 @@ public final class OpenedFiles {
   /// Releases a reference. Releasing the last one commits pending writes.
   public void release(OpenedFile file) {
     Node node = file.node();
+    AtomicBoolean kept = new AtomicBoolean();
     open.computeIfPresent(
         node.id(),
         (id, existing) -> {
-          if (existing.handleCount.decrementAndGet() > 0) {
+          kept.set(existing.handleCount.get() == 1 && !tryCommit(existing));
+          if (kept.get() || existing.handleCount.decrementAndGet() > 0) {
             return existing;
           }
           closeAndLog(existing);
           return null;
         });
-    nodes.unpin(node);
+    if (kept.get()) {
+      retained.add(file);
+    } else {
+      nodes.unpin(node);
+    }
+  }
+
+  private boolean tryCommit(OpenedFile file) {
+    try {
+      return file.tryCommit();
+    } catch (SkerryException | RuntimeException e) {
+      log.accept("uncommitted writes were lost: " + e.getMessage());
+      return true;
+    }
+  }
+
+  /// Tries again to commit the files that were closed during an outage.
+  void releaseRetained() {
+    for (OpenedFile file : List.copyOf(retained)) {
+      if (tryCommit(file)) {
+        retained.remove(file);
+        release(file);
+      }
+    }
   }
 
   private void closeAndLog(OpenedFile file) {
@@ -122,7 +153,7 @@ public final class OpenedFiles {
   public void commitAll() {
     for (OpenedFile file : all()) {
       try {
-        file.commit();
+        file.commitOrDiscard();
       } catch (SkerryException e) {
         log.accept("uncommitted writes were lost: " + e.getMessage());
       }

@@ -1,7 +1,11 @@
 package io.skerry.fuse.content;
 
+import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.content.DirtyBuffer.DirtyRange;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -13,6 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class UncommittedWrites {
   private final DirtyBuffer buffer;
   private boolean appending;
+  private boolean flushIncomplete;
 
   /// End offset of the flushed data, or 0 if nothing was flushed.
   private long flushedEnd;
@@ -88,14 +93,26 @@ final class UncommittedWrites {
     snapshot.forEach(range -> buffer.put(range.position(), range.content()));
   }
 
-  List<DirtyRange> drainForFlush() {
+  /// Passes the buffered writes to an editor. Those that it does not accept stay buffered.
+  void flushTo(Writers writers) throws SkerryException {
     flushedEnd = end();
-    return buffer.drain();
+    Deque<DirtyRange> ranges = new ArrayDeque<>(buffer.drain());
+    try {
+      writers.write(appending, ranges);
+    } finally {
+      flushIncomplete = !ranges.isEmpty();
+      ranges.forEach(it -> buffer.put(it.position(), Arrays.copyOf(it.content(), it.length())));
+    }
+  }
+
+  boolean isFlushIncomplete() {
+    return flushIncomplete;
   }
 
   /// Discards the writes after they were committed or lost.
   void clear() {
     buffer.clear();
     flushedEnd = 0;
+    flushIncomplete = false;
   }
 }

@@ -38,6 +38,7 @@ public final class WriteBack {
 
   /// @param maxDelay time from a write to its commit; zero disables write-back
   public void start(Duration maxDelay) {
+    var _ = timer.scheduleWithFixedDelay(files::releaseRetained, 1, 1, TimeUnit.SECONDS);
     if (!maxDelay.isZero()) {
       long half = maxDelay.toNanos() / 2;
       var _ = timer.scheduleWithFixedDelay(this::commitDueFiles, half, half, TimeUnit.NANOSECONDS);
@@ -63,7 +64,8 @@ public final class WriteBack {
             .collect(toSet());
   }
 
-  /// Probes the metadata service first, because a commit with an unknown outcome cannot be retried.
+  /// Probes the metadata service first, because a commit blocks the file until it times out, and
+  /// cannot be retried if the file is locked.
   private static boolean isServiceReachable(OpenedFile file) {
     FileAccess access = file.access(/* toWrite= */ true).orElseThrow();
     try {

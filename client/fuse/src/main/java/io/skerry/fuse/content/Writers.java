@@ -5,13 +5,18 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import java.util.List;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Deque;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /// The editors of an open file: one for positional writes and one for appends, which may interleave
 /// with other clients' appends. Guarded by the owning {@link OpenedFile}.
 final class Writers {
+  private static final Set<ErrorCode> OUTAGES =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_ENOUGH_REPLICAS);
+
   private final FileLease lease;
   private Optional<FileEditor> editor = Optional.empty();
   private Optional<FileEditor> appender = Optional.empty();
@@ -64,10 +69,25 @@ final class Writers {
     return editor.get();
   }
 
-  void write(boolean appending, List<DirtyBuffer.DirtyRange> ranges) throws SkerryException {
-    for (DirtyBuffer.DirtyRange range : ranges) {
+  /// Writes and removes ranges. After a failure, those that were not accepted remain.
+  void write(boolean appending, Deque<DirtyBuffer.DirtyRange> ranges) throws SkerryException {
+    while (!ranges.isEmpty()) {
+      DirtyBuffer.DirtyRange range = ranges.element();
       get(appending).write(range.position(), range.content(), 0, range.length());
+      ranges.remove();
     }
+  }
+
+  /// Returns whether an error was an outage in which the editors have kept their data.
+  boolean survived(SkerryException failure) {
+    return OUTAGES.contains(failure.errorCode())
+        && Stream.of(editor, appender).flatMap(Optional::stream).noneMatch(FileEditor::hasFailed);
+  }
+
+  /// Closes the editors without committing.
+  void abortAll() {
+    Stream.of(editor, appender).flatMap(Optional::stream).forEach(FileEditor::abort);
+    closeAll();
   }
 
   /// Truncates or zero-extends the file.

@@ -80,7 +80,7 @@ public final class ProcessGroups {
 
   /// Extracts a field, treating only LF as a line terminator. The process controls its name, which
   /// appears earlier in the file, and the kernel escapes LF in it but not CR.
-  private static String field(String status, String name) {
+  static String field(String status, String name) {
     String label = '\n' + name + ':';
     int index = status.indexOf(label);
     return index < 0

@@ -121,7 +121,7 @@ final class LockOperations {
       return;
     }
     try {
-      file.commit();
+      file.commitOrDiscard();
     } finally {
       locks.release(access.path(), spec);
     }

@@ -10,8 +10,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 
 /// Serves one mount with a fixed number of threads, each with its own channel, request buffer and
 /// reply buffer. A thread reads the next request only after handling the previous one, so pending
@@ -22,6 +28,14 @@ public final class FuseServer {
 
   private static final int PAGE_BYTES = 4096;
 
+  private static final Duration KILL_CHECK_INTERVAL = Duration.ofMillis(500);
+
+  /// Limits the memory of requests that were read while all handler threads were blocked.
+  private static final int MAX_OVERFLOW_BYTES = 64 << 20;
+
+  /// The size of `fuse_open_out`, which ends the reply to an open and starts with the handle.
+  private static final int OPEN_REPLY_BYTES = 16;
+
   private final FuseChannel primaryChannel;
   private final Duration staleness;
   private final RequestHandler handler;
@@ -31,6 +45,12 @@ public final class FuseServer {
   private final DeferredReplies deferred = new DeferredReplies();
   private final List<FuseChannel> channels = new ArrayList<>();
   private Optional<CountDownLatch> running = Optional.empty();
+  private final AtomicInteger idleThreads = new AtomicInteger();
+  private volatile long lastReadNanos = System.nanoTime();
+  private volatile boolean disconnected;
+
+  /// Present if handlers may block indefinitely.
+  private Optional<PendingRequests> pending = Optional.empty();
 
   /// @param staleness how long the kernel may cache dentries and attributes without revalidation
   /// @param log receives warnings and errors
@@ -74,6 +94,83 @@ public final class FuseServer {
                 }
               });
     }
+  }
+
+  /// Like {@link #start}, for a handler that may block indefinitely. Its callers can still be
+  /// killed.
+  ///
+  /// @param isKilled tests whether a signal is terminating the thread with this ID
+  public void startKillable(int threads, IntPredicate isKilled) throws IOException {
+    PendingRequests requests = new PendingRequests();
+    pending = Optional.of(requests);
+    start(threads);
+    FuseChannel overflow = primaryChannel.openClone();
+    channels.add(overflow);
+    Thread.ofPlatform().name("fuse-overflow").daemon().start(() -> readOverflow(overflow));
+    Thread.ofPlatform().name("fuse-kills").daemon().start(() -> releaseKilled(requests, isKilled));
+  }
+
+  private void releaseKilled(PendingRequests requests, IntPredicate isKilled) {
+    Reply reply = new Reply(Arena.ofAuto().allocate(PAGE_BYTES), staleness);
+    while (!disconnected) {
+      for (PendingRequests.Request request : requests.abandonKilled(isKilled)) {
+        long unique = request.header().unique();
+        deferred.interrupt(unique);
+        send(request.channel().sharedView(), reply, unique, Errno.EINTR.number());
+      }
+      LockSupport.parkNanos(KILL_CHECK_INTERVAL.toNanos());
+    }
+  }
+
+  /// Reads and queues requests while all handler threads are blocked. A killed process flushes its
+  /// files as it exits, and that request must be read to be abandoned.
+  private void readOverflow(FuseChannel channel) {
+    MemorySegment buffer = Arena.ofAuto().allocate(BUFFER_BYTES, PAGE_BYTES);
+    Reply reply = new Reply(Arena.ofAuto().allocate(BUFFER_BYTES, PAGE_BYTES), staleness);
+    Semaphore memory = new Semaphore(MAX_OVERFLOW_BYTES);
+    try (ExecutorService queue =
+        Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("fuse-queue").daemon().factory())) {
+      while (!disconnected) {
+        if (idleThreads.get() > 0
+            || System.nanoTime() - lastReadNanos < KILL_CHECK_INTERVAL.toNanos()) {
+          LockSupport.parkNanos(KILL_CHECK_INTERVAL.toNanos());
+          continue;
+        }
+        long length = read(channel, buffer);
+        if (length >= 0) {
+          int cost = (int) length + PAGE_BYTES;
+          memory.acquireUninterruptibly(cost);
+          MemorySegment copy =
+              MemorySegment.ofArray(buffer.asSlice(0, length).toArray(Layouts.BYTE));
+          queue.execute(
+              () -> {
+                handle(copy, reply, channel.sharedView());
+                memory.release(cost);
+              });
+        }
+      }
+    } catch (IOException e) {
+      log.accept("FUSE overflow thread exited: " + e.getMessage());
+    }
+  }
+
+  private long read(FuseChannel channel, MemorySegment request) throws IOException {
+    long length = channel.read(request);
+    if (length < 0) {
+      disconnected = true;
+    } else if (pending.isPresent() && length >= RequestHeader.BYTES) {
+      RequestHeader header = RequestHeader.of(request);
+      if (!isOneWay(header.opcode())) {
+        pending.get().add(header, channel);
+      }
+    }
+    return length;
+  }
+
+  /// Returns whether the file system has been unmounted, even if handlers are still running.
+  public boolean isDisconnected() {
+    return disconnected;
   }
 
   private void negotiate() throws IOException {
@@ -127,14 +224,46 @@ public final class FuseServer {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = arena.allocate(BUFFER_BYTES, PAGE_BYTES);
       Reply reply = new Reply(arena.allocate(BUFFER_BYTES, PAGE_BYTES), staleness);
-      for (long length = channel.read(request); length >= 0; length = channel.read(request)) {
-        OptionalInt error = process(request.asSlice(0, length), reply, channel);
-        if (error.isPresent()) {
-          send(channel, reply, RequestHeader.of(request).unique(), error.getAsInt());
+      while (true) {
+        idleThreads.incrementAndGet();
+        long length = read(channel, request);
+        lastReadNanos = System.nanoTime();
+        idleThreads.decrementAndGet();
+        if (length < 0) {
+          return;
         }
+        handle(request.asSlice(0, length), reply, channel);
       }
     } catch (IOException e) {
       log.accept("FUSE handler thread exited: " + e.getMessage());
+    }
+  }
+
+  private void handle(MemorySegment request, Reply reply, FuseChannel channel) {
+    OptionalInt error = process(request, reply, channel);
+    if (error.isPresent()) {
+      finish(channel, reply, RequestHeader.of(request), error.getAsInt());
+    }
+  }
+
+  /// Sends a handler's reply. For an abandoned request, closes any handle that it opened instead.
+  private void finish(FuseChannel channel, Reply reply, RequestHeader header, int error) {
+    if (pending.isEmpty() || !pending.get().remove(header.unique())) {
+      send(channel, reply, header.unique(), error);
+      return;
+    }
+    reply.onSent();
+    boolean directory = header.opcode() == Opcode.OPENDIR.number();
+    boolean file =
+        header.opcode() == Opcode.OPEN.number() || header.opcode() == Opcode.CREATE.number();
+    if (error == 0 && (file || directory)) {
+      MemorySegment opened = reply.finish(header.unique(), 0);
+      long handle = opened.get(Layouts.LONG, opened.byteSize() - OPEN_REPLY_BYTES);
+      var _ =
+          dispatch(
+              header,
+              file ? new Operation.Release(handle) : new Operation.ReleaseDirectory(handle),
+              reply);
     }
   }
 
@@ -205,10 +334,10 @@ public final class FuseServer {
         _ -> {
           try (Arena arena = Arena.ofConfined()) {
             Reply deferredReply = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(response);
-            send(
+            finish(
                 channel.sharedView(),
                 deferredReply,
-                header.unique(),
+                header,
                 invalidatePages(header, invalidation.get()));
           }
         });
@@ -227,7 +356,7 @@ public final class FuseServer {
       if (error == 0 && reply.pageInvalidation().isPresent()) {
         error = invalidatePages(header, reply.pageInvalidation().get());
       }
-      send(channel.sharedView(), reply, header.unique(), error);
+      finish(channel.sharedView(), reply, header, error);
     }
   }
 
@@ -259,8 +388,14 @@ public final class FuseServer {
         reply.xattr(statistics.toString().getBytes(StandardCharsets.UTF_8), get.size());
         return 0;
       }
+      if (pending.isPresent()) {
+        pending.get().awaitPredecessors(header.unique());
+      }
       handler.handle(header, operation, reply);
       return 0;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Errno.EINTR.number();
     } catch (FuseException e) {
       return e.errno().number();
     } catch (RuntimeException | Error e) {
@@ -295,6 +430,7 @@ public final class FuseServer {
 
   /// Closes the channels, failing all pending requests.
   public void close() {
+    disconnected = true;
     deferred.interruptAll();
     try {
       kernelCache.drainNotifications();

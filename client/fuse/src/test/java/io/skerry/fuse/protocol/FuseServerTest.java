@@ -15,6 +15,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /// Tests the server with a fake kernel and a minimal request handler.
@@ -82,6 +83,7 @@ final class FuseServerTest {
           reply
               .int64(7)
               .invalidatePagesFirst(header.node(), notifier -> notifier.accept(staleRange.join()));
+      case Operation.Unlink _ -> staleRange.join();
       case Operation.Forget _ -> reply.int64(header.node());
       default -> throw new FuseException(Errno.ENOENT);
     }
@@ -135,6 +137,25 @@ final class FuseServerTest {
         assertTrue(responses <= notifications);
       }
     }
+    kernel.unmount(2);
+  }
+
+  @Test
+  void killedCallersAreReleasedWhileAllThreadsAreBlocked() throws Exception {
+    AtomicBoolean killed = new AtomicBoolean(true);
+    kernel.requests.add(init(7, 40).request(Opcode.INIT.number(), 1, 0));
+    server.startKillable(1, _ -> killed.get());
+    kernel.responses.take();
+    for (int unique = 2; unique <= 4; unique++) {
+      MemorySegment response =
+          call(new RequestBuilder().text("f").request(Opcode.UNLINK.number(), unique, 5));
+      assertEquals(Errno.EINTR.number(), error(response));
+    }
+    killed.set(false);
+    staleRange.complete(new StalePages.Range(0, 1));
+    MemorySegment next = call(new RequestBuilder().request(Opcode.READLINK.number(), 42, 5));
+    assertEquals(42, next.get(Layouts.LONG, 8), "abandoned requests get no second reply");
+    assertEquals(0, error(next));
     kernel.unmount(2);
   }
 

@@ -35,6 +35,7 @@ public final class FaultProxy implements AutoCloseable {
   private final InetSocketAddress target;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
   private volatile boolean droppingReplies;
+  private volatile boolean refusing;
   private volatile long delayNanos;
   private volatile int maxReadBytes = BUFFER_BYTES;
   private volatile long maxReplyBytes = Long.MAX_VALUE;
@@ -69,6 +70,20 @@ public final class FaultProxy implements AutoCloseable {
   /// Discards all further data from the server. Requests are still delivered.
   public void dropReplies() {
     droppingReplies = true;
+  }
+
+  /// Ends [#disconnect] and [#dropReplies] for new connections.
+  public void restore() {
+    droppingReplies = false;
+    refusing = false;
+  }
+
+  /// Closes all connections and refuses new ones until [#restore].
+  public void disconnect() throws IOException {
+    refusing = true;
+    for (Socket socket : sockets) {
+      socket.close();
+    }
   }
 
   /// Discards server data beyond this many bytes per connection, so that the handshake succeeds but
@@ -124,7 +139,7 @@ public final class FaultProxy implements AutoCloseable {
     sockets.add(server);
     try (caller;
         server) {
-      if (listener.isClosed() || sockets.size() > MAX_SOCKETS) {
+      if (refusing || listener.isClosed() || sockets.size() > MAX_SOCKETS) {
         return;
       }
       Link link = links.from(caller.getPort());

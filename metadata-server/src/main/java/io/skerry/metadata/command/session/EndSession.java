@@ -29,7 +29,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     if (row.isPresent() && !mayEnd(row.get())) {
       throw notPermitted("The session belongs to another user");
     }
-    int rows = releaseLocks(state) ? MAX_ROWS : releaseAllocations(state);
+    int rows = releaseLocks(state, session) ? MAX_ROWS : releaseAllocations(state);
     if (rows < MAX_ROWS) {
       // Earlier outcomes are already deleted, and scanning from 0 would traverse their tombstones.
       long first = row.map(Session::acknowledgedBelow).orElse(0L);
@@ -53,10 +53,11 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     return caller.isAdministrator() || caller.owns(row);
   }
 
-  /// Releases a batch of locks. A step that releases any does nothing else.
+  /// Releases a batch of locks, in token order. A step that releases any does nothing else.
   ///
   /// @return whether any locks were released
-  private boolean releaseLocks(Overlay state) {
+  static boolean releaseLocks(Overlay state, long session) {
+    long lastToken = 0;
     int rows = 0;
     int locks = 0;
     for (LockFence fence : state.scan(LockFence.of(session), MAX_ROWS / 2)) {
@@ -69,10 +70,11 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
           .forEach(lock -> state.delete(lock.key()));
       rows += fence.locks() + 1;
       locks += fence.locks();
+      lastToken = fence.number();
     }
     if (locks > 0) {
       Session row = state.get(Session.key(session)).orElseThrow();
-      state.put(row.withLocks(row.locks() - locks));
+      state.put(row.withLocks(row.locks() - locks).withFencedThrough(lastToken));
     }
     return locks > 0;
   }

@@ -36,7 +36,6 @@ import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -100,9 +99,7 @@ public final class SessionHandlers implements BindableService {
             caller,
             new OpenSession(caller, mutations.nowMillis(), request.getDelegations()));
     var _ = mutations.leases(replica).renew(applied.id());
-    mutations
-        .leases(replica)
-        .extendByRequestTimeout(applied.id(), Duration.ofMillis(request.getRequestTimeoutMillis()));
+
     return OpenSessionReply.newBuilder()
         .setSaltedKeys(true)
         .setSession(applied.id())
@@ -129,20 +126,32 @@ public final class SessionHandlers implements BindableService {
     GroupReplica replica = resolver.leader(request.getGroup());
     Caller caller = resolver.caller();
     long id = request.getSession();
-    Optional<Session> session =
-        calls.readApplied(replica, view -> view.get(Session.key(id))).filter(caller::owns);
-    boolean idle = request.getIdle() && session.filter(SessionLeases::canIdle).isPresent();
+    Session before = ownSession(replica, caller, id);
+    boolean idle = request.getIdle() && SessionLeases.canIdle(before);
     SessionLeases leases = mutations.leases(replica);
-    if (session.isEmpty() || !(idle ? leases.renewIdle(id) : leases.renew(id))) {
-      throw new RpcException(
-          ErrorCode.SESSION_LOST, "session " + id + " has expired or was closed");
+    if (!(idle ? leases.renewIdle(id) : leases.renew(id))) {
+      throw leases.isResumable(id)
+          ? new RpcException(ErrorCode.RETRY, "the session's expired locks are being released")
+          : sessionLost(id);
     }
-    leases.extendByRequestTimeout(id, Duration.ofMillis(request.getRequestTimeoutMillis()));
-    updateAwaitingGroups(replica, caller, session.get(), request.getUncommittedList());
+    Session session = ownSession(replica, caller, id); // locks may have expired just before
+    updateAwaitingGroups(replica, caller, session, request.getUncommittedList());
     return RenewSessionReply.newBuilder()
         .setLeaseMillis(leases.leaseMillis())
         .setIdleMillis(idle ? leases.idleRenewalMillis() : 0)
+        .setFencedThrough(session.fencedThrough())
         .build();
+  }
+
+  private Session ownSession(GroupReplica replica, Caller caller, long id) {
+    return calls
+        .readApplied(replica, view -> view.get(Session.key(id)))
+        .filter(caller::owns)
+        .orElseThrow(() -> sessionLost(id));
+  }
+
+  private static RpcException sessionLost(long id) {
+    return new RpcException(ErrorCode.SESSION_LOST, "session " + id + " has expired or was closed");
   }
 
   /// Asynchronously records the placement groups in which the session's uncommitted chunks rely on

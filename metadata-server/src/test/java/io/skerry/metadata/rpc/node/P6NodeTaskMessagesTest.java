@@ -102,7 +102,8 @@ final class P6NodeTaskMessagesTest {
     GroupCalls calls = new GroupCalls(Runnable::run, Runnable::run);
     return new NodeTaskMessages(
         new RequestResolver(groups, rows, new ImportedNamespaces()),
-        new Mutations(calls, SessionLeases.of(groups, 20_000), clock),
+        new Mutations(
+            calls, SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO), clock),
         new CapabilityIssuer(new KeyRing(master), clock, MetadataFixture.INCARNATION, 60_000),
         CLUSTER,
         antiEntropy);

@@ -72,14 +72,21 @@ public record MetadataConfig(
             defaultValue = "2GiB")
         ByteSize minFreeSpace,
     @Key(
-            doc =
-                "A client that is unreachable for this long loses its session and its"
-                    + " uncommitted writes. An idle session without locks lasts 35 times as long.",
+            doc = "A client that is unreachable for this long loses its locks.",
             defaultValue = "20s",
             min = "2s",
             max = "1h",
             clusterWide = true)
         Duration sessionLease,
+    @Key(
+            doc =
+                "How long after its lease an unreachable client can still resume its session"
+                    + " and commit its writes. An idle session's lease is 35 times sessionLease.",
+            defaultValue = "1h",
+            min = "1s",
+            max = "7d",
+            clusterWide = true)
+        Duration sessionGrace,
     @Key(
             doc =
                 "How long deleted files and replaced versions are retained for an"

@@ -46,6 +46,7 @@ final class MetadataConfigTest {
     assertEquals(
         Map.ofEntries(
             Map.entry("sessionLease", "20s"),
+            Map.entry("sessionGrace", "1h"),
             Map.entry("nodeLease", "10s"),
             Map.entry("nodeOutTimeout", "10m"),
             Map.entry("electionTimeout", "1200ms"),

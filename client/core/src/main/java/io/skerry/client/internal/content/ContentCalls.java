@@ -14,6 +14,8 @@ import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.session.ActiveWriters;
+import io.skerry.client.internal.session.HeldLocks;
+import io.skerry.client.internal.session.UnresolvedMutation;
 import io.skerry.proto.rpc.AllocateChunksReply;
 import io.skerry.proto.rpc.AllocateChunksRequest;
 import io.skerry.proto.rpc.CloseForWriteRequest;
@@ -45,6 +47,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// The metadata requests of the read and write paths.
@@ -64,6 +67,16 @@ public final class ContentCalls {
   /// Returns a view that sends requests through `other`, for impersonation.
   public ContentCalls with(MetadataCalls other) {
     return new ContentCalls(other, spares);
+  }
+
+  /// Returns a view in which repeating a commit that timed out continues the same request.
+  public ContentCalls resumable(UnresolvedMutation holder) {
+    return with(calls.resumable(holder));
+  }
+
+  /// Returns the token of this client's locks on a file, if it has any.
+  public Optional<HeldLocks.FencingToken> lockToken(RemotePath path, long inode) {
+    return calls.sessions().heldLocks().token(path.namespace(), inode);
   }
 
   /// Creates the file, or opens an existing one if the options allow it.

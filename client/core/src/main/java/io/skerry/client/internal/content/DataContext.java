@@ -4,6 +4,7 @@ import io.skerry.client.internal.blockcache.DiskBlockCache;
 import io.skerry.client.internal.blockcache.MemoryBlockCache;
 import io.skerry.client.internal.buffer.MemoryBudget;
 import io.skerry.client.internal.storage.StorageNodeTracker;
+import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.transport.marshal.ArrayPool;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,8 @@ public record DataContext(
     Optional<DiskBlockCache> diskCache,
     Optional<MemoryBlockCache> memoryCache,
     int parallelism,
-    Duration callTimeout) {
+    Duration callTimeout,
+    OutageMonitor outages) {
   /// Returns a context that sends requests through `other`, for impersonation.
   public DataContext with(ContentCalls other) {
     return new DataContext(
@@ -41,6 +43,7 @@ public record DataContext(
         diskCache,
         memoryCache,
         parallelism,
-        callTimeout);
+        callTimeout,
+        outages);
   }
 }

@@ -7,6 +7,7 @@ import io.skerry.client.internal.time.Timers;
 import io.skerry.proto.rpc.FileLeaseInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.LeaseFilesReply;
+import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -324,6 +325,32 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
                   Timers.newPool("skerry-chunk-leases", MAX_CONCURRENT_PAGES, Integer.MAX_VALUE));
     }
     Timers.executeOrRunInline(threads, call);
+  }
+
+  /// A request that presents the handle of an open file.
+  public interface HandleCall<T> {
+    T run() throws SkerryException;
+  }
+
+  /// Runs a request, and repeats it after a renewal if it is denied although the path names an open
+  /// file. A handle confers nothing while its lease has lapsed, as it may have just after an
+  /// outage.
+  public <T> T callWithLease(RemotePath path, HandleCall<T> call) throws SkerryException {
+    try {
+      return call.run();
+    } catch (SkerryException e) {
+      Optional<OpenFile> file =
+          path.inodeId().flatMap(inode -> find(new File(path.namespace(), inode)));
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || file.isEmpty()) {
+        throw e;
+      }
+      FileLeaseInfo unused = renew(file.get());
+      return call.run();
+    }
+  }
+
+  private synchronized Optional<OpenFile> find(File file) {
+    return open.getOrDefault(file, Set.of()).stream().findAny();
   }
 
   /// Renews one file's lease synchronously.

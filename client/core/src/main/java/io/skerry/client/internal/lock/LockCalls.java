@@ -151,10 +151,27 @@ public final class LockCalls implements FileLocks {
                 calls.impersonation()),
             Optional.of(use),
             grantedIn::set);
-    heldLocks.recordGrant(use, requireNonNull(grantedIn.get()), reply.getFencingToken());
+    var token =
+        new HeldLocks.FencingToken(requireNonNull(grantedIn.get()), reply.getFencingToken());
+    requireStillHeld(token);
+    heldLocks.recordGrant(use, token.session(), token.number());
     // the previous holder's writes must be visible despite any staleness bound
     calls.invalidateUndelegated(path.namespace());
     return reply.getFence();
+  }
+
+  /// After an outage, the response may be the stored outcome for a lock that has since expired.
+  private void requireStillHeld(HeldLocks.FencingToken token) throws CallFailedException {
+    boolean held;
+    try {
+      held = sessions.isValid(token);
+    } catch (CallFailedException e) {
+      throw new CallFailedException(
+          ErrorCode.OUTCOME_UNKNOWN, String.valueOf(e.getMessage()), /* mayHaveRun= */ true, e);
+    }
+    if (!held) {
+      throw HeldLocks.lostFailure();
+    }
   }
 
   private static HeldLocks.Owner owner(LockSpec spec) {

@@ -19,7 +19,9 @@ import io.skerry.client.internal.rpc.RoutedCall;
 import io.skerry.client.internal.session.HeldLocks;
 import io.skerry.client.internal.session.Mutation;
 import io.skerry.client.internal.session.Sessions;
+import io.skerry.client.internal.session.UnresolvedMutation;
 import io.skerry.client.internal.time.Backoff;
+import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -44,6 +46,7 @@ public final class MetadataCalls {
   private final Optional<Delegations> delegations;
   private final Optional<Impersonation> impersonation;
   private final Principal principal;
+  private final Optional<UnresolvedMutation> unresolved;
 
   /// The cache, if this principal may use it. Impersonated users have not opted in to stale reads.
   private final Optional<Delegations> readCache;
@@ -51,14 +54,16 @@ public final class MetadataCalls {
   /// @param delegations the metadata cache; empty if disabled
   public MetadataCalls(
       MetadataRouter router, Sessions sessions, Optional<Delegations> delegations) {
-    this(router, sessions, delegations, Optional.empty());
+    this(router, sessions, delegations, Optional.empty(), Optional.empty());
   }
 
   private MetadataCalls(
       MetadataRouter router,
       Sessions sessions,
       Optional<Delegations> delegations,
-      Optional<Impersonation> impersonation) {
+      Optional<Impersonation> impersonation,
+      Optional<UnresolvedMutation> unresolved) {
+    this.unresolved = unresolved;
     this.router = router;
     this.sessions = sessions;
     this.delegations = delegations;
@@ -70,7 +75,12 @@ public final class MetadataCalls {
   /// Returns a view whose file operations impersonate a user.
   public MetadataCalls impersonate(PosixUser user) {
     Impersonation other = new Impersonation(user.uid(), user.gid(), user.groups());
-    return new MetadataCalls(router, sessions, delegations, Optional.of(other));
+    return new MetadataCalls(router, sessions, delegations, Optional.of(other), unresolved);
+  }
+
+  /// Returns a view in which repeating a file mutation that timed out continues the same request.
+  public MetadataCalls resumable(UnresolvedMutation holder) {
+    return new MetadataCalls(router, sessions, delegations, impersonation, Optional.of(holder));
   }
 
   /// Runs a query that may be served from the cache.
@@ -127,7 +137,8 @@ public final class MetadataCalls {
         readCache.flatMap(cache -> cache.beforeMutation(principal, path, method));
     Function<RequestId, Q> annotated =
         id -> request.apply(invalidation.map(it -> it.attachTo(id)).orElse(id));
-    Mutation<Q, R> mutation = new Mutation<>(path.namespace(), method, annotated, impersonation);
+    Mutation<Q, R> mutation =
+        new Mutation<>(path.namespace(), method, annotated, impersonation, unresolved);
     try {
       R reply = mutate(mutation, path.inodeId().orElse(NO_INODE), subject);
       invalidation.ifPresent(SelfInvalidation::complete);
@@ -145,7 +156,8 @@ public final class MetadataCalls {
   public <Q, R> R mutateFile(
       RemotePath path, long inode, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
-    Mutation<Q, R> mutation = new Mutation<>(path.namespace(), method, request, impersonation);
+    Mutation<Q, R> mutation =
+        new Mutation<>(path.namespace(), method, request, impersonation, unresolved);
     return mutate(mutation, inode, path::toString);
   }
 
@@ -195,16 +207,21 @@ public final class MetadataCalls {
       throws SkerryException {
     Deadline deadline = router.deadline();
     Backoff backoff = new Backoff(ALLOCATE_BACKOFF_MILLIS);
-    while (true) {
-      try {
-        return mutate(path, method, request);
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.NOT_ENOUGH_REPLICAS) {
-          throw e;
-        }
-        backoff.sleep(deadline);
-        if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
-          throw e;
+    try (OutageMonitor.Wait wait = router.outages().begin(OutageMonitor.Servers.STORAGE)) {
+      while (true) {
+        try {
+          R reply = mutate(path, method, request);
+          wait.onResponse();
+          return reply;
+        } catch (SkerryException e) {
+          if (e.errorCode() != ErrorCode.NOT_ENOUGH_REPLICAS) {
+            throw e;
+          }
+          backoff.sleep(deadline);
+          if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
+            throw e;
+          }
+          wait.onRetry(String.valueOf(e.getMessage()));
         }
       }
     }

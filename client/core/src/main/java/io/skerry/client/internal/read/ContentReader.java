@@ -17,6 +17,7 @@ import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
 import io.skerry.client.internal.time.Backoff;
+import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
@@ -243,12 +244,17 @@ public final class ContentReader {
     Backoff backoff = new Backoff();
     RangeFetch fetch = first;
     FileRange range = first.range();
-    try {
+    try (OutageMonitor.Wait wait = context.outages().begin(OutageMonitor.Servers.STORAGE)) {
       while (true) {
         Optional<PlaintextRange> plain = awaitFetch(fetch, streamClosed);
         if (plain.isPresent()) {
+          wait.onResponse();
           context.calls().requireLocks(path, status.inode());
           return plain.get();
+        }
+        if (context.outages().isHard() && fetch.mayRecover()) {
+          wait.onRetry(fetch.failures());
+          deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
         }
         // On a slow link, the grants may expire before the other replicas are tried.
         boolean grantExpired =

@@ -322,6 +322,12 @@ public final class RangeFetch {
     return failures.isEmpty() ? "no known replica" : String.join("; ", failures);
   }
 
+  /// Returns whether a node that may have the data was unreachable. A coalesced read cannot tell,
+  /// but is never a retry.
+  boolean mayRecover() {
+    return coalesced.isPresent() || hedgedRead.hasUnreachableNode();
+  }
+
   SkerryException unreadable(RemotePath path) {
     long last = range.position() + range.length() - 1;
     String bytes = "bytes " + range.position() + " to " + last;

@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.concurrent.TimeoutException;
 
 /// The final failure of a metadata call, before a path is attached to form a [SkerryException].
 public final class CallFailedException extends Exception {
@@ -53,6 +54,11 @@ public final class CallFailedException extends Exception {
   /// Returns whether an attempt without a response may have been executed.
   public boolean mayHaveRun() {
     return mayHaveRun;
+  }
+
+  /// Returns whether the call gave up without a final response.
+  public boolean isTimeout() {
+    return getCause() instanceof TimeoutException;
   }
 
   /// Returns the user-facing exception for a path.

@@ -11,6 +11,7 @@ import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.internal.rpc.RetryDecision.Next;
 import io.skerry.client.internal.time.Backoff;
+import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.client.internal.transport.CertificateRenewal;
 import io.skerry.client.internal.transport.ChannelPool;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
@@ -31,7 +32,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Finds the leader for a scope (a namespace or a metadata group) and retries a request unchanged
@@ -41,6 +44,7 @@ public final class MetadataRouter {
   /// A healthy leader responds in milliseconds; an election takes about a second.
   private static final long ATTEMPT_MILLIS = 3_000;
 
+  private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
   private static final int MAX_IMMEDIATE_REDIRECTS = 2;
   private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
   private static final String QUORUM_ADVICE =
@@ -51,6 +55,7 @@ public final class MetadataRouter {
   private final StandbyConnections standby;
   private final LeaderHints hints;
   private final Duration callTimeout;
+  private final OutageMonitor outages;
   private final Optional<CertificateRenewal> renewal;
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
 
@@ -66,6 +71,18 @@ public final class MetadataRouter {
       LeaderHints hints,
       Duration callTimeout,
       Optional<CertificateRenewal> renewal) {
+    this(channels, servers, hints, callTimeout, renewal, Optional.empty());
+  }
+
+  /// @param outageLog present if calls retry indefinitely
+  public MetadataRouter(
+      ChannelPool channels,
+      List<String> servers,
+      LeaderHints hints,
+      Duration callTimeout,
+      Optional<CertificateRenewal> renewal,
+      Optional<Consumer<String>> outageLog) {
+    this.outages = new OutageMonitor(callTimeout, outageLog);
     this.renewal = renewal;
     this.channels = channels;
     this.servers = new ServerDiscovery(servers, hints);
@@ -80,7 +97,11 @@ public final class MetadataRouter {
 
   /// Returns a new deadline for one API call.
   public Deadline deadline() {
-    return CallDeadline.deadline(callTimeout, System::nanoTime);
+    return CallDeadline.deadline(outages.isHard() ? NO_TIMEOUT : callTimeout, System::nanoTime);
+  }
+
+  public OutageMonitor outages() {
+    return outages;
   }
 
   /// Acquires a lock that another call may hold while it waits for a server, so a timeout is
@@ -137,9 +158,31 @@ public final class MetadataRouter {
   }
 
   private <Q, R> R route(RoutedCall<Q, R> call) throws CallFailedException {
+    try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
+      return retry(call, wait, /* sentBefore= */ false);
+    }
+  }
+
+  /// Continues a mutation whose outcome is unknown, with a new deadline.
+  public <Q, R> R resend(RoutedCall<Q, R> call, Deadline deadline) throws CallFailedException {
+    var again =
+        new RoutedCall<>(
+            call.scope(),
+            call.method(),
+            call.request(),
+            call.mutation(),
+            deadline,
+            call.impersonation());
+    try (OutageMonitor.Wait wait = outages.begin(OutageMonitor.Servers.METADATA)) {
+      return retry(again, wait, /* sentBefore= */ true);
+    }
+  }
+
+  private <Q, R> R retry(RoutedCall<Q, R> call, OutageMonitor.Wait wait, boolean sentBefore)
+      throws CallFailedException {
     LeaderSearch search = new LeaderSearch(candidates(call.scope()));
     Backoff backoff = new Backoff();
-    boolean mayHaveRun = false;
+    boolean mayHaveRun = sentBefore;
     int authFailures = 0;
     int redirects = 0;
     while (true) {
@@ -150,6 +193,7 @@ public final class MetadataRouter {
       try {
         R reply = attempt(server, call, ATTEMPT_MILLIS << search.timeoutCount(server));
         onSuccess(call.scope(), server);
+        wait.onResponse();
         return reply;
       } catch (StatusRuntimeException e) {
         decision = RetryDecision.of(e).explainingExpiry(channels.tls().chain().get(0));
@@ -166,17 +210,11 @@ public final class MetadataRouter {
       search.recordFailure(server, decision);
       if (decision.next() == Next.GIVE_UP) {
         lastResponseNanos.put(call.scope(), System.nanoTime());
+        wait.onResponse();
         throw rejection(decision, mayHaveRun, call.mutation() && notDeduplicated);
       }
-      if (decision.next() == Next.OTHER_SERVER_ONCE && search.allFailedPermanently()) {
-        throw new CallFailedException(
-            decision.code(),
-            decision.message() + " (tried " + search.triedServers() + ')',
-            mayHaveRun);
-      }
-      if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
-        throw timeoutFailure(call, search, mayHaveRun);
-      }
+      requireRetryable(call, search, decision, mayHaveRun);
+      wait.onRetry(server + ": " + decision.message());
       if (decision.leader().isPresent() && redirects < MAX_IMMEDIATE_REDIRECTS) {
         redirects++;
       } else {
@@ -187,11 +225,26 @@ public final class MetadataRouter {
     }
   }
 
+  private void requireRetryable(
+      RoutedCall<?, ?> call, LeaderSearch search, RetryDecision decision, boolean mayHaveRun)
+      throws CallFailedException {
+    if (decision.next() == Next.OTHER_SERVER_ONCE && search.allFailedPermanently()) {
+      throw new CallFailedException(
+          decision.code(),
+          decision.message() + " (tried " + search.triedServers() + ')',
+          mayHaveRun);
+    }
+    if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
+      throw timeoutFailure(call, search, mayHaveRun);
+    }
+  }
+
   /// Asks all servers for their state. Later calls go straight to the root group leader, if found.
   public QuorumReport probeQuorum(Duration timeout) throws CallFailedException {
     QuorumProbe probe = new QuorumProbe(channels, candidates(""));
     try {
-      QuorumReport report = probe.run(timeout, deadline());
+      QuorumReport report =
+          probe.run(timeout, CallDeadline.deadline(callTimeout, System::nanoTime));
       probe.rootLeader().ifPresent(leader -> recordLeader("", leader));
       return report;
     } catch (InterruptedException e) {
@@ -306,8 +359,12 @@ public final class MetadataRouter {
     boolean outcomeUnknown = call.mutation() && mayHaveRun;
     return outcomeUnknown
         ? new CallFailedException(
-            ErrorCode.OUTCOME_UNKNOWN, message + " The change may still be applied.", true)
-        : new CallFailedException(ErrorCode.UNAVAILABLE, message, mayHaveRun);
+            ErrorCode.OUTCOME_UNKNOWN,
+            message + " The change may still be applied.",
+            true,
+            new TimeoutException(message))
+        : new CallFailedException(
+            ErrorCode.UNAVAILABLE, message, mayHaveRun, new TimeoutException(message));
   }
 
   private void recordLeader(String scope, String server) {

@@ -57,7 +57,12 @@ public final class HeldLocks implements AutoCloseable {
   }
 
   /// The server-issued token for a session's locks on a file.
-  public record FencingToken(Session session, long number) {}
+  public record FencingToken(Session session, long number) {
+    /// Returns whether the locks are known to have expired.
+    public boolean isLost() {
+      return session.isFenced(number);
+    }
+  }
 
   /// Pins a file's lock state for the duration of an operation. Must be closed.
   public record Pin(
@@ -74,7 +79,7 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  static CallFailedException lostFailure() {
+  public static CallFailedException lostFailure() {
     return new CallFailedException(
         ErrorCode.LOCK_LOST,
         "the metadata service was unreachable for too long, and another client may hold the lock;"
@@ -187,7 +192,7 @@ public final class HeldLocks implements AutoCloseable {
   public void recordGrant(Pin pin, Session session, long number) {
     synchronized (pin.entry) {
       pin.entry.token = Optional.of(new FencingToken(session, number));
-      pin.entry.lost |= session.isEnded();
+      pin.entry.lost |= session.isFenced(number);
     }
   }
 
@@ -234,11 +239,22 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// Marks all locks of an ended session as lost.
-  void onSessionLost(Session session) {
+  /// Returns the token of this client's locks on a file, even if they were lost.
+  public Optional<FencingToken> token(String namespace, long inode) {
+    Entry entry = entries.isEmpty() ? null : entries.get(new FileId(namespace, inode));
+    if (entry == null) {
+      return Optional.empty();
+    }
+    synchronized (entry) {
+      return entry.token;
+    }
+  }
+
+  /// Marks the locks that have expired, or whose session has ended, as lost.
+  void markExpired() {
     for (Entry entry : entries.values()) {
       synchronized (entry) {
-        entry.lost |= entry.token.filter(token -> token.session() == session).isPresent();
+        entry.lost |= entry.token.filter(FencingToken::isLost).isPresent();
       }
     }
   }

@@ -1,9 +1,14 @@
 package io.skerry.client.internal.session;
 
+import io.grpc.Deadline;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.RequestId;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /// A lease with one metadata group, and its request numbering. The server retains each request's
@@ -33,6 +38,12 @@ public final class Session {
   private long renewedNanos;
 
   private volatile boolean ended;
+
+  /// The highest fencing token whose locks have expired.
+  private final AtomicLong fencedThrough = new AtomicLong();
+
+  /// Outstanding requests without a waiting caller, and the actions that resend them.
+  private final Map<RequestId, Consumer<Deadline>> deferred = new ConcurrentHashMap<>();
 
   /// Completion time of the last mutation.
   private long usedNanos;
@@ -81,6 +92,35 @@ public final class Session {
   /// Marks the session as ended on the server.
   void end() {
     ended = true;
+    deferred.keySet().forEach(this::completeDeferred);
+  }
+
+  void recordFencing(long token) {
+    fencedThrough.accumulateAndGet(token, Math::max);
+  }
+
+  /// Returns whether the locks of a fencing token are known to be lost.
+  boolean isFenced(long token) {
+    return ended || token <= fencedThrough.get();
+  }
+
+  /// Keeps a request outstanding until [#completeDeferred].
+  void defer(RequestId request, Consumer<Deadline> resend) {
+    deferred.put(request, resend);
+  }
+
+  void completeDeferred(RequestId request) {
+    if (deferred.remove(request) != null) {
+      complete(request);
+    }
+  }
+
+  void resendDeferred(Deadline deadline) {
+    for (Consumer<Deadline> resend : deferred.values()) {
+      if (!deadline.isExpired()) {
+        resend.accept(deadline);
+      }
+    }
   }
 
   boolean isEnded() {

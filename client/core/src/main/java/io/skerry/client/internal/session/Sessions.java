@@ -78,16 +78,10 @@ public final class Sessions implements AutoCloseable {
 
   private OpenSessionRequest openRequest(String scope) {
     OpenSessionRequest.Builder request =
-        OpenSessionRequest.newBuilder()
-            .setDelegations(delegations)
-            .setRequestTimeoutMillis(timeoutMillis());
+        OpenSessionRequest.newBuilder().setDelegations(delegations);
     return scope.startsWith(GROUP_PREFIX)
         ? request.setGroup(Integer.parseInt(scope.substring(GROUP_PREFIX.length()))).build()
         : request.setNamespace(scope).build();
-  }
-
-  private int timeoutMillis() {
-    return (int) Math.min(Integer.MAX_VALUE, callTimeout().toMillis());
   }
 
   /// Applies a mutation exactly once, or fails with OUTCOME_UNKNOWN.
@@ -105,6 +99,9 @@ public final class Sessions implements AutoCloseable {
       throws CallFailedException {
     Optional<HeldLocks.FencingToken> token = locks.flatMap(HeldLocks.Pin::token);
     Deadline deadline = router.deadline();
+    if (mutation.unresolved().filter(UnresolvedMutation::isPresent).isPresent()) {
+      return mutation.unresolved().orElseThrow().resolve(mutation.method(), deadline);
+    }
     while (true) {
       if (token.filter(it -> live.get(mutation.scope()) != it.session()).isPresent()) {
         locks.ifPresent(HeldLocks.Pin::markLost);
@@ -116,19 +113,10 @@ public final class Sessions implements AutoCloseable {
       if (!session.isLeaseSafe() && !confirm(session, deadline)) {
         continue;
       }
-      RequestId baseId = withMirrorFence(session.begin());
-      RequestId id =
-          token.map(it -> baseId.toBuilder().setFencingToken(it.number()).build()).orElse(baseId);
       try {
         onAttempt.accept(session);
-        return router.call(
-            new RoutedCall<>(
-                mutation.scope(),
-                mutation.method(),
-                mutation.request().apply(id),
-                /* mutation= */ true,
-                deadline,
-                mutation.impersonation()));
+        return send(
+            mutation, session, token.map(HeldLocks.FencingToken::number).orElse(0L), deadline);
       } catch (CallFailedException e) {
         if (e.code() == ErrorCode.LOCK_LOST) {
           locks.ifPresent(HeldLocks.Pin::markLost);
@@ -145,14 +133,46 @@ public final class Sessions implements AutoCloseable {
         if (e.code() == ErrorCode.LOCK_LOST || deadline.isExpired()) {
           throw e;
         }
-      } finally {
-        session.complete(baseId);
+      }
+    }
+  }
+
+  private <Q, R> R send(
+      Mutation<Q, R> mutation, Session session, long fencingToken, Deadline deadline)
+      throws CallFailedException {
+    RequestId id =
+        session.begin().toBuilder()
+            .setMirrorFence(mirrorFence)
+            .setFencingToken(fencingToken)
+            .build();
+    boolean deferred = false;
+    try {
+      var call =
+          new RoutedCall<>(
+              mutation.scope(),
+              mutation.method(),
+              mutation.request().apply(id),
+              /* mutation= */ true,
+              deadline,
+              mutation.impersonation());
+      try {
+        return router.call(call);
+      } catch (CallFailedException e) {
+        deferred = e.isTimeout() && e.mayHaveRun() && mutation.unresolved().isPresent();
+        if (deferred) {
+          mutation.unresolved().orElseThrow().set(router, session, id, call);
+        }
+        throw e;
+      }
+    } finally {
+      if (!deferred) {
+        session.complete(id);
       }
     }
   }
 
   /// The server discards recorded outcomes when their session ends.
-  private static CallFailedException outcomeUnknown(CallFailedException cause) {
+  static CallFailedException outcomeUnknown(CallFailedException cause) {
     return new CallFailedException(
         ErrorCode.OUTCOME_UNKNOWN,
         "the session ended before a response arrived; the change may or may not have been applied",
@@ -167,10 +187,6 @@ public final class Sessions implements AutoCloseable {
       mirrorFence = UUID.randomUUID().getLeastSignificantBits();
     }
     return mirrorFence;
-  }
-
-  private RequestId withMirrorFence(RequestId id) {
-    return mirrorFence == 0 ? id : id.toBuilder().setMirrorFence(mirrorFence).build();
   }
 
   public HeldLocks heldLocks() {
@@ -201,12 +217,17 @@ public final class Sessions implements AutoCloseable {
   }
 
   private void requireSafeLease(HeldLocks.Pin pin) throws CallFailedException {
-    Optional<Session> unconfirmed =
-        pin.token().map(HeldLocks.FencingToken::session).filter(session -> !session.isLeaseSafe());
-    if (unconfirmed.isPresent() && !confirm(unconfirmed.get(), router.deadline())) {
+    if (pin.token().isPresent() && !isValid(pin.token().get())) {
       pin.markLost();
       throw HeldLocks.lostFailure();
     }
+  }
+
+  /// Returns whether a token's locks are held. Renews the session first if half its lease has
+  /// elapsed.
+  public boolean isValid(HeldLocks.FencingToken token) throws CallFailedException {
+    return (token.session().isLeaseSafe() || confirm(token.session(), router.deadline()))
+        && !token.isLost();
   }
 
   private boolean confirm(Session session, Deadline deadline) throws CallFailedException {
@@ -266,7 +287,7 @@ public final class Sessions implements AutoCloseable {
   public void markLost(Session session) {
     session.end();
     live.remove(session.scope(), session);
-    heldLocks.onSessionLost(session);
+    heldLocks.markExpired();
   }
 
   private Session session(String scope, Deadline deadline) throws CallFailedException {
@@ -322,6 +343,8 @@ public final class Sessions implements AutoCloseable {
     try {
       if (!session.canSkipRenewal() || !writers.uncommitted(session.scope()).isEmpty()) {
         callRenew(session, Deadline.after(session.leaseMillis(), TimeUnit.MILLISECONDS));
+        session.resendDeferred(
+            Deadline.after(session.leaseMillis() / RENEWALS_IN_LEASE, TimeUnit.MILLISECONDS));
       }
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.SESSION_LOST) {
@@ -343,12 +366,13 @@ public final class Sessions implements AutoCloseable {
             SessionServiceGrpc.getRenewSessionMethod(),
             RenewSessionRequest.newBuilder()
                 .setIdle(session.isIdle(sent))
-                .setRequestTimeoutMillis(timeoutMillis())
                 .addAllUncommitted(writers.uncommitted(session.scope()))
                 .setGroup(session.group())
                 .setSession(session.id())
                 .build(),
             deadline);
+    session.recordFencing(reply.getFencedThrough());
+    heldLocks.markExpired();
     session.recordRenewal(sent, reply.getIdleMillis());
   }
 

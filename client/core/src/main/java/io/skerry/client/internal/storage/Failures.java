@@ -32,6 +32,11 @@ public final class Failures {
     return path.failure(ErrorCode.UNAVAILABLE, "interrupted while writing", e);
   }
 
+  static boolean isTemporary(ErrorDetail detail) {
+    ErrorCode code = ErrorCode.ofNumber(detail.getCode());
+    return code == ErrorCode.UNAVAILABLE || code == ErrorCode.BUSY || code == ErrorCode.NOT_SERVING;
+  }
+
   static boolean isNodeFault(ErrorDetail detail) {
     return !REQUEST_ERRORS.contains(ErrorCode.ofNumber(detail.getCode()));
   }

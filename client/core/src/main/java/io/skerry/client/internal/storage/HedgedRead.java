@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /// Reads a range from the best replica, fails over to the next, and sends a concurrent request if a
@@ -31,6 +32,9 @@ public final class HedgedRead {
   private final List<ReadAttempt> running = new ArrayList<>();
   private boolean cancelled;
 
+  /// Shared with related reads.
+  private final AtomicBoolean unreachable;
+
   /// The budget is bypassed only once: on a saturated link, more requests would stall too.
   private boolean forcedHedge;
 
@@ -38,7 +42,12 @@ public final class HedgedRead {
   private boolean dropped;
 
   private HedgedRead(
-      BlockRequest request, StorageNodeTracker nodes, Object lock, BooleanSupplier stopWaiting) {
+      BlockRequest request,
+      StorageNodeTracker nodes,
+      Object lock,
+      BooleanSupplier stopWaiting,
+      AtomicBoolean unreachable) {
+    this.unreachable = unreachable;
     this.stopWaiting = stopWaiting;
     this.lock = lock;
     this.request = request;
@@ -48,14 +57,16 @@ public final class HedgedRead {
 
   /// Sends a request to the best replica without blocking.
   public static HedgedRead start(BlockRequest request, StorageNodeTracker nodes) {
-    return new HedgedRead(request, nodes, new Object(), () -> false).sendFirst();
+    return new HedgedRead(request, nodes, new Object(), () -> false, new AtomicBoolean())
+        .sendFirst();
   }
 
   /// Starts a read of other blocks, whose waits end once this read [#isReady].
   ///
   /// @param sibling tests whether another related read has a response, which also ends a wait
   public HedgedRead startRelated(BlockRequest other, BooleanSupplier sibling) {
-    return new HedgedRead(other, nodes, lock, () -> isReady() || sibling.getAsBoolean())
+    return new HedgedRead(
+            other, nodes, lock, () -> isReady() || sibling.getAsBoolean(), unreachable)
         .sendFirst();
   }
 
@@ -110,6 +121,7 @@ public final class HedgedRead {
         Optional<ReadAttempt> finished = running.stream().filter(ReadAttempt::isDone).findFirst();
         if (finished.isPresent()) {
           running.remove(finished.get());
+          unreachable.compareAndSet(false, finished.get().isUnreachable());
           return finished;
         }
         if (isExhausted()) {
@@ -205,6 +217,11 @@ public final class HedgedRead {
       running.forEach(ReadAttempt::cancelAsSlow);
       running.clear();
     }
+  }
+
+  /// Returns whether this or a related read failed to reach a node, which may have the data.
+  public boolean hasUnreachableNode() {
+    return unreachable.get();
   }
 
   public boolean isCancelled() {

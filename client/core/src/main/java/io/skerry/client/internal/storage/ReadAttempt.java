@@ -45,6 +45,7 @@ public final class ReadAttempt
   private Optional<ClientCallStreamObserver<ReadRequest>> stream = Optional.empty();
   private Optional<String> failure = Optional.empty();
   private boolean nodeFault;
+  private boolean unreachable;
   private boolean complete;
   private long bytes;
   private long progressAt = System.nanoTime();
@@ -138,6 +139,7 @@ public final class ReadAttempt
         if (!faulty) { // otherwise a distant node that lacks new chunks would always be tried first
           nodes.recordFirstByte(member, System.nanoTime() - startedAt);
         }
+        unreachable = ErrorTrailer.detail(cause).map(Failures::isTemporary).orElse(true);
         recordFailure(ErrorTrailer.reason(cause), faulty);
       }
     }
@@ -175,6 +177,13 @@ public final class ReadAttempt
     }
   }
 
+  /// Returns whether the attempt failed without learning whether the node has the data.
+  boolean isUnreachable() {
+    synchronized (lock) {
+      return unreachable;
+    }
+  }
+
   /// Returns whether all frames have arrived.
   boolean isSuccessful() {
     synchronized (lock) {
@@ -195,6 +204,7 @@ public final class ReadAttempt
           System.nanoTime() - progressAt - (congestion.delayNanos() - congestionBaselineNanos);
       long remaining = timeout - Math.min(stalledNanos, idleNanos(since, timeout));
       if (remaining <= 0) {
+        unreachable = true;
         fail("sent no data for " + TimeUnit.NANOSECONDS.toSeconds(timeout) + " s", true);
       }
       return remaining;

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /// Collects the chunks for a writer's next commit. At most two are in flight: one being filled and
-/// one awaiting receipts. Guarded by the writer's lock.
+/// one awaiting receipts. Guarded by the writer's lock. A call that fails keeps all data and can be
+/// repeated.
 final class ChunkPipeline {
   /// Keeps a commit within the server's limit for one command.
   private static final int MAX_EXTENTS_PER_COMMIT = 2_000;
@@ -114,16 +115,19 @@ final class ChunkPipeline {
     }
   }
 
-  private boolean tryStoreUploading() throws SkerryException, InterruptedException {
-    if (uploading.isPresent() && uploading.get().tryStore()) {
+  private boolean tryStoreUploading() throws InterruptedException {
+    try {
       awaitUploading();
+      return true;
+    } catch (SkerryException e) {
+      return false; // the writer's next call retries and reports the error
     }
-    return uploading.isEmpty();
   }
 
   private void awaitUploading() throws SkerryException, InterruptedException {
     if (uploading.isPresent()) {
       PendingChunk chunk = uploading.get();
+      chunk.storeOrKeep();
       uploading = Optional.empty();
       stored.add(chunk.awaitStored());
     }

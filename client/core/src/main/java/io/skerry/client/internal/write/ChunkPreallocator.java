@@ -100,6 +100,12 @@ public final class ChunkPreallocator {
     uncommittedSession = chunk.session();
   }
 
+  /// Releases a chunk whose upload failed.
+  void release(LocatedChunk chunk) {
+    inUse.remove(chunk.chunk());
+    context.allocationReleaser().add(path.namespace(), chunk);
+  }
+
   void recordCommitted(List<NewChunk> chunks) {
     chunks.forEach(
         it -> inUse.remove(new ChunkId(it.getChunk().getHigh(), it.getChunk().getLow())));

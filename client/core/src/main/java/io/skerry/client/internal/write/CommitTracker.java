@@ -11,6 +11,7 @@ import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.session.UnresolvedMutation;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.InitialFileData;
@@ -19,7 +20,9 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -42,6 +45,13 @@ final class CommitTracker {
   private final ChunkPreallocator allocator;
   private final WriteLease lease;
   private final boolean append;
+  private final UnresolvedMutation unresolved = new UnresolvedMutation();
+
+  /// The parts of the current commit that have not succeeded yet, in order.
+  private final Deque<Batch> batches = new ArrayDeque<>();
+
+  /// Whether repeating the last request is pointless or could apply it twice.
+  private boolean rejected;
 
   /// Whether other clients may modify the file between this writer's commits.
   private final boolean shared;
@@ -61,6 +71,8 @@ final class CommitTracker {
 
   /// Maximum file size for inline storage.
   private int inlineBytes;
+
+  private record Batch(List<NewChunk> chunks, CommitAttributes attributes, boolean closes) {}
 
   CommitTracker(
       DataContext context,
@@ -153,38 +165,64 @@ final class CommitTracker {
     return size <= inlineBytes;
   }
 
-  void commit(List<NewChunk> chunks, CommitAttributes attributes, boolean closes)
-      throws SkerryException, InterruptedException {
-    try {
-      commitBatch(chunks, attributes, closes);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.FILE_TOO_LARGE
-          || chunks.size() < 2
-          || needsCommit()
-          || append) {
-        throw e;
+  /// Queues a commit for [#finish].
+  void begin(List<NewChunk> chunks, CommitAttributes attributes, boolean closes) {
+    commitAttempted = true;
+    batches.add(new Batch(new ArrayList<>(chunks), attributes, closes));
+  }
+
+  boolean isUnfinished() {
+    return !batches.isEmpty();
+  }
+
+  /// Returns whether [#finish] may be repeated after it failed in an outage.
+  boolean isResumable() {
+    return !rejected;
+  }
+
+  /// Gives up the current commit, which may have been applied.
+  void abandon() {
+    batches.clear();
+    unresolved.clear();
+  }
+
+  /// Sends what remains of the current commit.
+  void finish() throws SkerryException, InterruptedException {
+    while (!batches.isEmpty()) {
+      Batch batch = batches.element();
+      if (!unresolved.isPresent() && !fitsInline(batch.chunks())) {
+        uploadInline(batch.chunks());
       }
-      // The chunks overwrite more extents than one command allows, so split the commit.
-      int half = chunks.size() / 2;
-      commit(chunks.subList(0, half), CommitAttributes.NONE, /* closes= */ false);
-      commit(chunks.subList(half, chunks.size()), attributes, closes);
+      try {
+        recordResult(batch.chunks(), send(batch.chunks(), batch.attributes(), batch.closes()));
+        batches.remove();
+      } catch (SkerryException e) {
+        adaptOrThrow(batch, e);
+      }
     }
   }
 
-  private void commitBatch(List<NewChunk> chunks, CommitAttributes attributes, boolean closes)
-      throws SkerryException, InterruptedException {
-    commitAttempted = true;
-    ContentCalls.Committed result;
-    try {
-      result = send(fitsInline(chunks) ? chunks : uploadInline(chunks), attributes, closes);
-    } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.NOT_INLINE) {
-        throw e;
-      }
+  private void adaptOrThrow(Batch batch, SkerryException failure) throws SkerryException {
+    List<NewChunk> chunks = batch.chunks();
+    ErrorCode code = failure.errorCode();
+    if (code == ErrorCode.NOT_INLINE && inlineBytes > 0) {
       // The policy changed, another writer extended the file, or inline capacity is exhausted.
       inlineBytes = 0;
-      result = send(uploadInline(chunks), attributes, closes);
+    } else if (code == ErrorCode.FILE_TOO_LARGE && chunks.size() > 1 && !needsCommit() && !append) {
+      // The chunks overwrite more extents than one command allows, so split the commit.
+      int half = chunks.size() / 2;
+      batches.remove();
+      batches.push(
+          new Batch(chunks.subList(half, chunks.size()), batch.attributes(), batch.closes()));
+      batches.push(new Batch(chunks.subList(0, half), CommitAttributes.NONE, /* closes= */ false));
+    } else {
+      rejected = code != ErrorCode.UNAVAILABLE && !unresolved.isPresent();
+      throw failure;
     }
+  }
+
+  private void recordResult(List<NewChunk> chunks, ContentCalls.Committed result)
+      throws SkerryException {
     if (verifyExpected && result.status().links() == 0) {
       // The file was unlinked or replaced, so the written data would be unreachable.
       throw SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
@@ -230,13 +268,12 @@ final class CommitTracker {
   }
 
   /// Uploads any inline chunks to storage nodes instead.
-  private List<NewChunk> uploadInline(List<NewChunk> chunks)
-      throws SkerryException, InterruptedException {
-    List<NewChunk> moved = new ArrayList<>(chunks.size());
-    for (NewChunk chunk : chunks) {
-      moved.add(chunk.getCiphertext().isEmpty() ? chunk : uploadInline(chunk));
+  private void uploadInline(List<NewChunk> chunks) throws SkerryException, InterruptedException {
+    for (int i = 0; i < chunks.size(); i++) {
+      if (!chunks.get(i).getCiphertext().isEmpty()) {
+        chunks.set(i, uploadInline(chunks.get(i)));
+      }
     }
-    return moved;
   }
 
   private NewChunk uploadInline(NewChunk chunk) throws SkerryException, InterruptedException {
@@ -271,7 +308,7 @@ final class CommitTracker {
         InitialFileData.newBuilder().setKey(handle.keyId()).addAllChunks(chunks);
     Timestamps.toNanos(path.toString(), attributes.mtime()).ifPresent(content::setMtimeNanos);
     try {
-      return context.calls().create(path, options, content.build());
+      return context.calls().resumable(unresolved).create(path, options, content.build());
     } catch (SkerryException e) {
       if (INVALID_KEY_ERRORS.contains(e.errorCode())) {
         context.preallocated().invalidate(path);
@@ -297,12 +334,12 @@ final class CommitTracker {
     Timestamps.toNanos(path.toString(), attributes.atime()).ifPresent(request::setAtimeNanos);
     Timestamps.toNanos(path.toString(), attributes.mtime()).ifPresent(request::setMtimeNanos);
     try {
-      return context.calls().commit(path, request.build());
+      return context.calls().resumable(unresolved).commit(path, request.build());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED || !tryReopen(e)) {
         throw e;
       }
-      return context.calls().commit(path, request.build());
+      return context.calls().resumable(unresolved).commit(path, request.build());
     }
   }
 

@@ -150,9 +150,12 @@ public final class ContentEditor {
       writer.write(bytes, offset, length);
     } else {
       long version = writer.status().version();
-      writer.write(position, bytes, offset, length);
-      if (writer.status().version() != version) {
-        retireReader(); // the write triggered a commit
+      try {
+        writer.write(position, bytes, offset, length);
+      } finally {
+        if (writer.status().version() != version) {
+          retireReader(); // the write triggered a commit
+        }
       }
     }
   }
@@ -223,6 +226,10 @@ public final class ContentEditor {
   /// Returns the attributes as of the last commit.
   public FileStatus status() {
     return writer.status();
+  }
+
+  public boolean hasFailed() {
+    return writer.hasFailed();
   }
 
   public synchronized void close() throws SkerryException {

@@ -10,19 +10,30 @@ import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.session.HeldLocks;
 import io.skerry.client.internal.storage.Failures;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ErrorCode;
+import java.nio.ByteBuffer;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// Writes file data sequentially or at arbitrary offsets. Errors are sticky: earlier commits
-/// remain, and nothing further is committed. Thread-safe.
+/// remain, and nothing further is committed. The exception is an outage, after which the next call
+/// continues the interrupted work (ADR 0039). Thread-safe.
 public final class ContentWriter {
   /// Amount of stored data at which a staged file is committed.
   static final long CHECKPOINT_BYTES = 32L << 20;
+
+  private static final Set<ErrorCode> OUTAGES =
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_ENOUGH_REPLICAS);
+
+  /// A call this soon after an unreported timeout reports it instead of waiting for another.
+  private static final long REPORT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final DataContext context;
   private final RemotePath path;
@@ -45,6 +56,23 @@ public final class ContentWriter {
 
   /// Set for staged files, whose offsets only ascend and whose commits are not visible.
   private boolean staged;
+
+  /// Whether the current commit leaves no chunks in flight.
+  private boolean commitsAll;
+
+  private Optional<Backlog> backlog = Optional.empty();
+
+  /// The error of the last write, unless a write or sync has succeeded since.
+  private Optional<SkerryException> refusedWrite = Optional.empty();
+
+  /// The locks under which uncommitted data was written.
+  private Optional<HeldLocks.FencingToken> lock = Optional.empty();
+
+  /// The rest of a write that an outage interrupted, so that every write is accepted entirely or
+  /// not at all.
+  ///
+  /// @param end the file offset at which the data ends
+  private record Backlog(long end, ByteBuffer data, SkerryException cause, long sinceNanos) {}
 
   private ContentWriter(
       DataContext context,
@@ -100,7 +128,8 @@ public final class ContentWriter {
   static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     checkTime(path, options.mtime());
-    WriteHandle handle = context.calls().openForWrite(path, options);
+    WriteHandle handle =
+        context.leases().callWithLease(path, () -> context.calls().openForWrite(path, options));
     ContentWriter writer =
         new ContentWriter(context, path, handle, options, /* shared= */ true)
             .checkExpectedVersion();
@@ -128,7 +157,7 @@ public final class ContentWriter {
   }
 
   public synchronized void write(byte[] bytes, int offset, int length) throws SkerryException {
-    write(position, bytes, offset, length);
+    write(position(), bytes, offset, length);
   }
 
   /// Writes at a file offset; a gap past the end reads as zeros. Not for append mode.
@@ -138,16 +167,62 @@ public final class ContentWriter {
     if (length == 0) {
       return;
     }
-    runOrFail(
-        () -> {
-          moveTo(fileOffset, length);
-          for (int done = 0; done < length; ) {
-            int appended = writableChunk().append(bytes, offset + done, length - done);
-            done += appended;
-            written.add(position, position + appended);
-            position += appended;
-          }
-        });
+    try {
+      runResumably(this::resume);
+    } catch (SkerryException e) {
+      refusedWrite = Optional.of(e);
+      throw e;
+    }
+    refusedWrite = Optional.empty();
+    runOrFail(() -> accept(fileOffset + length, ByteBuffer.wrap(bytes, offset, length)));
+  }
+
+  private void accept(long end, ByteBuffer data) throws SkerryException, InterruptedException {
+    try {
+      append(end, data);
+    } catch (SkerryException e) {
+      if (!canResumeAfter(e)) {
+        throw e;
+      }
+      ByteBuffer rest = ByteBuffer.allocate(data.remaining()).put(data).flip();
+      backlog = Optional.of(new Backlog(end, rest, e, System.nanoTime()));
+    }
+  }
+
+  @SuppressWarnings("ByteBufferBackingArray") // the buffers wrap whole arrays
+  private void append(long end, ByteBuffer data) throws SkerryException, InterruptedException {
+    recordLock();
+    moveTo(end - data.remaining(), data.remaining());
+    while (data.hasRemaining()) {
+      int appended = writableChunk().append(data.array(), data.position(), data.remaining());
+      data.position(data.position() + appended);
+      written.add(position, position + appended);
+      position += appended;
+    }
+  }
+
+  private void recordLock() {
+    if (lock.isEmpty() && commits.status().isPresent()) {
+      lock = context.calls().lockToken(path, commits.inode());
+    }
+  }
+
+  synchronized void resumeOrFail() throws SkerryException {
+    runOrFail(this::resume);
+  }
+
+  /// Completes the commit and the write that an outage interrupted, if any.
+  private void resume() throws SkerryException, InterruptedException {
+    if (backlog.isPresent() && System.nanoTime() - backlog.get().sinceNanos() < REPORT_NANOS) {
+      throw Failures.copyOf(backlog.get().cause());
+    }
+    if (commits.isUnfinished()) {
+      finishCommit();
+    }
+    if (backlog.isPresent()) {
+      append(backlog.get().end(), backlog.get().data());
+      backlog = Optional.empty();
+    }
   }
 
   /// Ranges within a commit must not overlap, so overwriting uncommitted data forces a commit
@@ -171,8 +246,9 @@ public final class ContentWriter {
     if (chunks.isFull()) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
     } else if (staged && chunks.storedBytes() >= CHECKPOINT_BYTES) {
-      commits.commit(chunks.takeStored(), CommitAttributes.NONE, /* closes= */ false);
-      written.clear();
+      commits.begin(chunks.takeStored(), CommitAttributes.NONE, /* closes= */ false);
+      commitsAll = false;
+      finishCommit();
     }
     PendingChunk chunk = new PendingChunk(context, path, handle, commits.allocator(), position);
     chunk.memory().onMemoryPressure(() -> flushIdle(chunk));
@@ -182,9 +258,9 @@ public final class ContentWriter {
 
   private synchronized void flushIdle(PendingChunk chunk) {
     try {
-      runOrFail(() -> chunks.flushIdle(chunk));
+      runResumably(() -> chunks.flushIdle(chunk));
     } catch (SkerryException | RuntimeException e) {
-      // The error is sticky and surfaces in the next call.
+      // The next call retries, or reports a sticky error.
     }
   }
 
@@ -198,37 +274,58 @@ public final class ContentWriter {
     checkOpen();
     checkTime(path, attributes.atime());
     checkTime(path, attributes.mtime());
-    runOrFail(
+    runResumably(
         () -> {
+          resume();
           List<NewChunk> stored = chunks.takeAll();
           if (!stored.isEmpty() || commits.needsCommit()) {
             commit(stored, attributes);
           }
         });
+    refusedWrite = Optional.empty();
+    lock = Optional.empty();
   }
 
   private void commit(List<NewChunk> stored, CommitAttributes attributes)
       throws SkerryException, InterruptedException {
-    commits.commit(stored, attributes, closed && lease.stopRenewing());
-    commits.allocator().clear();
+    if (lock.filter(HeldLocks.FencingToken::isLost).isPresent()) {
+      throw HeldLocks.lostFailure().forPath(path.toString()); // even if it was released since
+    }
+    commits.begin(stored, attributes, closed && lease.stopRenewing());
+    commitsAll = true;
+    finishCommit();
+  }
+
+  private void finishCommit() throws SkerryException, InterruptedException {
+    commits.finish();
+    if (commitsAll) {
+      commits.allocator().clear();
+    }
     written.clear();
   }
 
   /// Commits, then shrinks or zero-extends the file.
   synchronized void truncate(long size) throws SkerryException {
     sync();
-    runOrFail(
+    runResumably(
         () ->
             commits.setStatus(
                 IncrementalExtentRemoval.truncate(
-                    size,
-                    part -> context.calls().truncate(path, commits.inode(), lease.handle(), part),
-                    () -> context.calls().size(lease.inodePath()))));
+                    size, this::truncateOnce, () -> context.calls().size(lease.inodePath()))));
+  }
+
+  private FileStatus truncateOnce(long size) throws SkerryException {
+    return context
+        .leases()
+        .callWithLease(
+            lease.inodePath(),
+            () -> context.calls().truncate(path, commits.inode(), lease.handle(), size));
   }
 
   /// Returns the locally known size, including uncommitted writes. Not for append mode.
   synchronized long size() {
-    return Math.max(commits.baseSize(), written.end());
+    return Math.max(
+        Math.max(commits.baseSize(), written.end()), backlog.map(Backlog::end).orElse(0L));
   }
 
   /// Updates the attributes with changes by other clients.
@@ -238,17 +335,20 @@ public final class ContentWriter {
 
   /// Returns whether a commit would change the file.
   synchronized boolean isDirty() {
-    return commits.replaces() || !written.isEmpty();
+    return commits.replaces() || backlog.isPresent() || !written.isEmpty();
   }
 
   /// Returns whether a commit would change existing bytes in this range. Not for append mode.
   synchronized boolean isRangeDirty(long start, long end) {
-    return commits.replaces() || written.overlaps(start, end);
+    return commits.replaces() || backlog.isPresent() || written.overlaps(start, end);
   }
 
   /// Commits pending writes and closes the file. Idempotent.
   public synchronized void close() throws SkerryException {
     if (closed) {
+      if (failure instanceof SkerryException e && OUTAGES.contains(e.errorCode())) {
+        throw Failures.copyOf(e); // a retry must not appear to succeed
+      }
       return;
     }
     closed = true;
@@ -263,6 +363,11 @@ public final class ContentWriter {
   }
 
   private void commitLast() throws SkerryException, InterruptedException {
+    if (refusedWrite.isPresent() && commits.needsCommit()) {
+      // Probably the cleanup after that failure, which must not publish a truncated file.
+      throw Failures.copyOf(refusedWrite.get());
+    }
+    resume();
     List<NewChunk> stored = chunks.takeAll();
     Optional<Instant> mtime = options.mtime();
     if (!stored.isEmpty() || commits.needsCommit()) {
@@ -283,6 +388,8 @@ public final class ContentWriter {
   }
 
   private void abandonChunks() {
+    backlog = Optional.empty();
+    commits.abandon();
     chunks.abandon();
     commits.allocator().clear();
   }
@@ -311,7 +418,7 @@ public final class ContentWriter {
   }
 
   public synchronized long position() {
-    return position;
+    return backlog.isPresent() ? backlog.get().end() : position;
   }
 
   WriteLease lease() {
@@ -343,12 +450,40 @@ public final class ContentWriter {
   /// would be missing data.
   synchronized void runOrFail(Step step) throws SkerryException {
     try {
+      runResumably(step);
+    } catch (SkerryException e) {
+      fail(e);
+      throw e;
+    }
+  }
+
+  /// Data written under a lock is not kept, because the lock may be released before the next
+  /// commit.
+  private boolean canResumeAfter(SkerryException e) {
+    return OUTAGES.contains(e.errorCode())
+        && commits.isResumable()
+        && lock.isEmpty()
+        && !Thread.currentThread().isInterrupted();
+  }
+
+  synchronized boolean hasFailed() {
+    return failure != null;
+  }
+
+  /// Like [#runOrFail], but keeps all data if the cluster is unavailable.
+  private void runResumably(Step step) throws SkerryException {
+    try {
       step.run();
     } catch (InterruptedException e) {
       SkerryException stopped = Failures.interrupted(path, e);
       fail(stopped);
       throw stopped;
-    } catch (SkerryException | RuntimeException | Error e) {
+    } catch (SkerryException e) {
+      if (!canResumeAfter(e)) {
+        fail(e);
+      }
+      throw e;
+    } catch (RuntimeException | Error e) {
       fail(e);
       throw e;
     }

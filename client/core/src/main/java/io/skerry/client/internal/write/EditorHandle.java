@@ -97,6 +97,11 @@ public final class EditorHandle implements FileEditor {
   }
 
   @Override
+  public boolean hasFailed() {
+    return content.hasFailed();
+  }
+
+  @Override
   public FileStatus status() {
     return content.status();
   }

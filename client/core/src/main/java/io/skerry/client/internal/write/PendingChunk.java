@@ -12,6 +12,7 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.client.internal.storage.EncryptedChunk;
 import io.skerry.client.internal.time.Backoff;
+import io.skerry.client.internal.time.OutageMonitor;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.NewChunk;
@@ -33,6 +34,9 @@ public final class PendingChunk {
   /// Size of a network frame; under half a G1 region on a small heap, to avoid humongous
   /// allocations.
   private static final int FRAME_BYTES = 256 * 1024;
+
+  /// Every retry allocates a chunk and encrypts the data again.
+  private static final long MAX_BACKOFF_MILLIS = 2_000;
 
   private final DataContext context;
   private final RemotePath path;
@@ -77,11 +81,11 @@ public final class PendingChunk {
   }
 
   public boolean isFull() {
-    return length() >= limit;
+    return ended || length() >= limit;
   }
 
   public boolean canGrow() {
-    return limit < chunkLimit() && (packed || extentMappings.isEmpty());
+    return !ended && limit < chunkLimit() && (packed || extentMappings.isEmpty());
   }
 
   /// Maps the next `count` bytes to another file offset, if they fit in the first frame. The chunk
@@ -151,6 +155,9 @@ public final class PendingChunk {
     int accepted = Math.min(count, limit - length());
     memory.beginWork();
     try {
+      if (bufferedBytes + accepted >= frameBytes) {
+        allocate();
+      }
       appendAll(bytes, from, accepted);
     } finally {
       memory.endWork();
@@ -158,8 +165,14 @@ public final class PendingChunk {
     return accepted;
   }
 
-  private void appendAll(byte[] bytes, int from, int accepted)
-      throws SkerryException, InterruptedException {
+  /// Must precede any change of state, so that the caller can repeat a call that failed here.
+  private void allocate() throws SkerryException {
+    if (allocation.isEmpty()) {
+      allocation = Optional.of(allocator.take(Set.of()));
+    }
+  }
+
+  private void appendAll(byte[] bytes, int from, int accepted) throws InterruptedException {
     int consumed = 0;
     while (consumed < accepted) {
       if (bufferedBytes == 0 && accepted - consumed >= frameBytes) {
@@ -173,8 +186,7 @@ public final class PendingChunk {
     }
   }
 
-  private void appendToBuffer(byte[] bytes, int from, int count)
-      throws SkerryException, InterruptedException {
+  private void appendToBuffer(byte[] bytes, int from, int count) throws InterruptedException {
     int needed = bufferedBytes + count;
     if (needed > buffer.length) {
       buffer = Arrays.copyOf(buffer, Math.min(frameBytes, Math.max(needed, 2 * buffer.length)));
@@ -186,18 +198,16 @@ public final class PendingChunk {
     }
   }
 
-  private void flushBuffer() throws SkerryException, InterruptedException {
+  private void flushBuffer() throws InterruptedException {
     encryptAndSend(buffer, 0, bufferedBytes);
     bufferedBytes = 0;
   }
 
   /// Encrypts and sends a frame. The first is deferred until the second, because single-frame
   /// chunks use a different RPC.
-  private void encryptAndSend(byte[] plain, int from, int count)
-      throws SkerryException, InterruptedException {
+  private void encryptAndSend(byte[] plain, int from, int count) throws InterruptedException {
     if (encrypted.isEmpty()) {
-      LocatedChunk target = inline ? allocator.takeInline() : allocator.take(Set.of());
-      allocation = Optional.of(target);
+      LocatedChunk target = allocation.orElseThrow();
       // Inline chunks store no block lengths, so only a single-block chunk may be compressed.
       boolean multiBlock = inline && count > handle.blockBytes();
       encrypted =
@@ -245,6 +255,7 @@ public final class PendingChunk {
       end();
       return;
     }
+    allocation = Optional.of(allocator.takeInline());
     ended = true;
     inline = true;
     flushBuffer();
@@ -255,6 +266,7 @@ public final class PendingChunk {
     if (ended) {
       return;
     }
+    allocate();
     ended = true;
     if (bufferedBytes > 0) {
       flushBuffer();
@@ -282,14 +294,13 @@ public final class PendingChunk {
     }
   }
 
-  /// Tries to store the chunk, so that [#awaitStored] returns immediately. On failure the data
-  /// stays buffered.
-  boolean tryStore() throws InterruptedException {
+  /// Stores the chunk, so that [#awaitStored] returns immediately. On failure the data stays
+  /// buffered.
+  void storeOrKeep() throws SkerryException, InterruptedException {
     try {
-      result = Optional.of(store());
-      return true;
-    } catch (SkerryException e) {
-      return false; // awaitStored retries and reports the error
+      if (result.isEmpty()) {
+        result = Optional.of(store());
+      }
     } finally {
       memory.endWork();
     }
@@ -303,20 +314,30 @@ public final class PendingChunk {
     }
     ChunkUpload last = upload.orElseThrow();
     if (last.located().session() != 0 && !context.calls().isSessionAlive(path, last.located())) {
-      last.cancel(); // the allocation ended with its session; upload the data again
-      last = retryUpload(Set.of());
-      trackUpload(last);
+      last.cancel(); // the session may have ended; upload the data again
+      trackUpload(retryUpload(Set.of()));
     }
     var unused = encrypted.orElseThrow().digest(); // hash while the nodes sync
+    try (OutageMonitor.Wait wait = context.outages().begin(OutageMonitor.Servers.STORAGE)) {
+      return awaitQuorum(wait);
+    }
+  }
+
+  private NewChunk awaitQuorum(OutageMonitor.Wait wait)
+      throws SkerryException, InterruptedException {
+    ChunkUpload last = upload.orElseThrow();
     Optional<List<Receipt>> receipts = last.awaitReceipts();
     Set<Integer> failed = new TreeSet<>();
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    Backoff backoff = new Backoff();
+    Backoff backoff = context.outages().isHard() ? new Backoff(MAX_BACKOFF_MILLIS) : new Backoff();
     while (receipts.isEmpty()) {
       failed.addAll(last.faultyNodes());
       String reason = last.failures();
       last.cancel();
-      if (deadline.isExpired()) {
+      wait.onRetry(reason);
+      if (context.outages().isHard()) {
+        deadline = Deadline.after(MAX_BACKOFF_MILLIS, TimeUnit.MILLISECONDS);
+      } else if (deadline.isExpired()) {
         throw path.failure(
             ErrorCode.NOT_ENOUGH_REPLICAS,
             "too few storage nodes accepted the data (" + reason + ')');
@@ -326,12 +347,14 @@ public final class PendingChunk {
       trackUpload(last);
       receipts = last.awaitReceipts();
     }
+    wait.onResponse();
     return withReceipts(last.located(), receipts.get());
   }
 
   private ChunkUpload retryUpload(Set<Integer> failed)
       throws SkerryException, InterruptedException {
     LocatedChunk target = allocator.take(failed);
+    allocator.release(upload.orElseThrow().located());
     EncryptedChunk chunk = encrypted.orElseThrow();
     chunk.reencrypt(handle.key().newCipher(target.chunk()));
     if (chunk.frames().size() == 1) {

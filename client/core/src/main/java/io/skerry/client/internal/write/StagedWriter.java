@@ -90,7 +90,7 @@ public final class StagedWriter implements StagedFile {
     position = end;
     bytesSinceRange += ranges > 0 ? length : 0;
     if (bytesSinceRange >= ContentWriter.CHECKPOINT_BYTES) {
-      checkpoint();
+      writer.runOrFail(this::checkpoint);
     }
   }
 
@@ -128,7 +128,7 @@ public final class StagedWriter implements StagedFile {
       send(key, pending);
     }
     if (ranges >= CHECKPOINT_RANGES) {
-      checkpoint();
+      writer.runOrFail(this::checkpoint);
     }
   }
 
@@ -139,6 +139,7 @@ public final class StagedWriter implements StagedFile {
               .nextRequest()
               .setSource(source.path().reference(LinkPolicy.FOLLOW))
               .setSourceVersion(source.version());
+      writer.resumeOrFail(); // the request must name the current version
       writer.runOrFail(() -> pending.acknowledge(extend(request, source.path() + " -> " + path)));
     }
   }

@@ -295,7 +295,6 @@ final class RoutingTest {
       assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
       await().until(() -> sessions.renewed() >= 2);
       assertEquals(0, sessions.ended());
-      assertEquals(30_000, sessions.renewals().get(0).getRequestTimeoutMillis());
     }
     assertEquals(1, sessions.opened());
     assertEquals(1, sessions.ended());

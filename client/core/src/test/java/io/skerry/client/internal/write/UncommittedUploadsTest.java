@@ -89,6 +89,7 @@ final class UncommittedUploadsTest {
 
       var lost = assertThrows(SkerryException.class, () -> writer.write(new byte[3 * CHUNK_BYTES]));
       assertEquals(ErrorCode.NOT_ALLOCATED, lost.errorCode());
+      assertThrows(SkerryException.class, () -> writer.write(1), "the error is sticky");
     }
   }
 
