@@ -9,14 +9,7 @@ import io.skerry.transport.security.Pem;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.security.GeneralSecurityException;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.Executors;
@@ -93,7 +86,7 @@ public final class IdentityRenewer implements AutoCloseable {
       if (Instant.now().isBefore(issued.plus(RENEWAL_AGE))) {
         return false;
       }
-      return replace(files.certificate().toRealPath(), text, request(config, files.read()));
+      return renew(config, files);
     } catch (GeneralSecurityException e) {
       throw new IOException(files.certificate() + ": " + e.getMessage(), e);
     } catch (FileSystemException e) {
@@ -103,57 +96,16 @@ public final class IdentityRenewer implements AutoCloseable {
   }
 
   /// Uses its own connection, because a running client may not have loaded these credentials yet.
-  private static String request(ClientConfig config, MutualTls tls)
-      throws SkerryException, GeneralSecurityException {
+  private static boolean renew(ClientConfig config, IdentityFiles files)
+      throws IOException, GeneralSecurityException {
+    MutualTls tls = files.read();
     try (Skerry client =
         Skerry.connect(
             ClientConfig.of(config.cluster(), config.servers(), tls)
+                .withIdentityFiles(files)
                 .withLeaderHints(config.leaderHints())
                 .withCallTimeout(config.callTimeout()))) {
-      String pem = client.cluster().renewCertificate();
-      X509Certificate renewed = Pem.certificates(pem).get(0);
-      renewed.verify(tls.ca().getPublicKey());
-      if (!renewed.getPublicKey().equals(tls.chain().get(0).getPublicKey())) {
-        throw new GeneralSecurityException("the new certificate is for another key");
-      }
-      if (renewed.getNotBefore().toInstant().isAfter(Instant.now())) {
-        throw new GeneralSecurityException("the new certificate is not valid yet; check the clock");
-      }
-      return pem;
-    }
-  }
-
-  /// Replaces the file, unless another process has renewed it or joined again in the meantime.
-  private static boolean replace(Path file, String expected, String next) throws IOException {
-    Path temporary = Files.createTempFile(file.resolveSibling("."), ".certificate", ".tmp");
-    try {
-      Files.writeString(
-          temporary,
-          next,
-          StandardOpenOption.WRITE,
-          StandardOpenOption.SYNC,
-          LinkOption.NOFOLLOW_LINKS);
-      PosixFileAttributeView view =
-          Files.getFileAttributeView(
-              temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-      if (view != null) {
-        // The file must stay readable for its owner if root renews it.
-        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
-        view.setPermissions(old.permissions());
-        try {
-          view.setOwner(old.owner());
-          view.setGroup(old.group());
-        } catch (FileSystemException e) {
-          throw new IOException(file + ": cannot preserve its owner and group", e);
-        }
-      }
-      if (!Files.readString(file).equals(expected)) {
-        return false;
-      }
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      return true;
-    } finally {
-      Files.deleteIfExists(temporary);
+      return files.update(tls, Pem.certificates(client.cluster().renewCertificate()), tls.trust());
     }
   }
 

@@ -52,7 +52,8 @@ public interface Skerry extends AutoCloseable {
   /// Returns the counters of the on-disk content cache.
   ContentCacheStatistics contentCache();
 
-  /// Closes all sessions and connections. Blocks for at most about two seconds.
+  /// Closes all sessions and connections. Blocks for at most about two seconds, plus up to ten if
+  /// it has to update the identity files after a CA rotation.
   @Override
   void close();
 }

@@ -2,6 +2,7 @@ package io.skerry.localcluster;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.auth.IdentityFiles;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
@@ -72,7 +73,9 @@ public final class LocalCluster {
     Description description = layout.readOrFail();
     MutualTls tls = Identity.in(layout.identityDir("admin")).load();
     return Skerry.connect(
-        ClientConfig.of(description.cluster(), servers, tls).withCallTimeout(callTimeout));
+        ClientConfig.of(description.cluster(), servers, tls)
+            .withIdentityFiles(IdentityFiles.in(layout.identityDir("admin")))
+            .withCallTimeout(callTimeout));
   }
 
   /// Resolves a selector: a node name, `leader` (of the root group), `leader:GROUP` or `all`.

@@ -69,11 +69,9 @@ public final class WorkerServer implements Daemon.Server {
         new PersistedServerList(
             config.metadataAddresses(), certificateDir == null ? Path.of("") : certificateDir);
     try {
-      CertificateRenewal certificate =
-          new CertificateRenewal(tls, config.tls().certificate(), clock);
+      CertificateRenewal certificate = new CertificateRenewal(tls, config.tls(), clock);
       WorkerMembership membership =
-          new WorkerMembership(
-              new HeartbeatSource(profile, certificate, clock), servers, tls.clientContext());
+          new WorkerMembership(new HeartbeatSource(profile, certificate, clock), servers, tls);
       TaskRunner runner = createRunner(config, tls, servers, membership);
       ServerMetrics metrics = metrics(membership, runner.tasks());
       StatusPort status =

@@ -27,6 +27,7 @@ import io.skerry.metadata.model.HistoryRow;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
@@ -133,7 +134,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case MacRotation _, OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
-      case FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
+      case IssuedCredential _, FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
       case FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _ -> Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);
@@ -161,7 +162,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case CHUNK, FEED, FEED_TRIMMED, FEED_TIMELINE, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
       case NEWEST_SNAPSHOT, SNAPSHOTS, FILE_VERSIONS, DELETED_RESTORE_POINTS -> 0;
-      case HISTORY_ROWS, HISTORY_BYTES -> 0;
+      case CA_RETIREMENT, HISTORY_ROWS, HISTORY_BYTES -> 0;
       case TRASH, TRASH_TRIMMED, BYTES_SHORTFALL, INODES_SHORTFALL -> 0;
       case KEYS_REWRAPPED,
           OLDEST_KEY_VERSION,

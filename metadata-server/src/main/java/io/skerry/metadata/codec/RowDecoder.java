@@ -62,6 +62,7 @@ import io.skerry.proto.stored.HistoryEntryRow;
 import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.stored.InodeRow;
+import io.skerry.proto.stored.IssuedCredentialRow;
 import io.skerry.proto.stored.JobPauseRow;
 import io.skerry.proto.stored.LinkNameRow;
 import io.skerry.proto.stored.LockFenceRow;
@@ -149,6 +150,7 @@ final class RowDecoder {
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
       case MIRROR -> MirrorRows.link(MirrorRow.parseFrom(body));
       case SYNC_JOB -> SyncJobRows.job(SyncJobRow.parseFrom(body));
+      case ISSUED_CREDENTIAL -> TokenRows.issued(IssuedCredentialRow.parseFrom(body));
       case JOB_PAUSE -> jobPause(JobPauseRow.parseFrom(body));
       case COMPACTION_CANDIDATE ->
           ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));

@@ -32,6 +32,7 @@ import io.skerry.metadata.model.IdRange;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Lock;
@@ -142,6 +143,7 @@ final class RowEncoder {
       case MetadataGroup r -> metadataGroup(r);
       case Mirror r -> MirrorRows.message(r);
       case SyncJob r -> SyncJobRows.message(r);
+      case IssuedCredential r -> TokenRows.message(r);
       case JobPause r -> jobPause(r);
       case StagedInode r -> StagedRows.message(r);
       case TrashedInode r -> FeedRows.message(r);

@@ -3,10 +3,12 @@ package io.skerry.metadata.codec;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Token;
 import io.skerry.proto.stored.AccessTokenRow;
+import io.skerry.proto.stored.IssuedCredentialRow;
 import io.skerry.proto.stored.RevokedTokenRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.types.TokenScope;
@@ -45,6 +47,16 @@ final class TokenRows {
         .build();
   }
 
+  static MessageLite message(IssuedCredential r) {
+    return IssuedCredentialRow.newBuilder()
+        .setPrincipal(r.principal())
+        .setKind(r.kind().number())
+        .setId(r.id())
+        .setSource(r.source())
+        .setCaVersion(r.caVersion())
+        .build();
+  }
+
   static MessageLite message(RevokedToken r) {
     return RevokedTokenRow.newBuilder().setAtMillis(r.atMillis()).setId(r.id()).build();
   }
@@ -62,5 +74,14 @@ final class TokenRows {
 
   static Row revoked(RevokedTokenRow r) {
     return new RevokedToken(r.getAtMillis(), r.getId());
+  }
+
+  static Row issued(IssuedCredentialRow r) {
+    return new IssuedCredential(
+        r.getPrincipal(),
+        IssuedCredential.Kind.ofNumber(r.getKind()),
+        r.getId(),
+        r.getSource(),
+        r.getCaVersion());
   }
 }

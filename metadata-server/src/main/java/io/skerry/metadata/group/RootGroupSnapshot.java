@@ -4,6 +4,7 @@ import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
 import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.MacRotation;
@@ -23,10 +24,12 @@ import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.cluster.MacSecrets;
+import io.skerry.metadata.security.CaCertificates;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.transport.security.TrustBundle;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -66,6 +69,7 @@ public final class RootGroupSnapshot {
   private final List<JobPause> pauses;
   private final Optional<Secret> caKey;
   private final Optional<Secret> caCertificate;
+  private final long caRetirementMillis;
   private final Map<String, Node> nodesByName = new HashMap<>();
   private final Set<String> revokedTokenIds = new HashSet<>();
 
@@ -102,8 +106,9 @@ public final class RootGroupSnapshot {
     retiredKeys = List.copyOf(all(state, RetiredKey.all()));
     masterKey = state.get(ActiveMasterKey.singletonKey());
     pauses = List.copyOf(all(state, JobPause.all()));
-    caKey = state.get(Secret.key(Secret.Kind.CA_KEY, 1));
-    caCertificate = state.get(Secret.key(Secret.Kind.CA_CERTIFICATE, 1));
+    caKey = all(state, Secret.of(Secret.Kind.CA_KEY)).stream().findFirst();
+    caCertificate = all(state, Secret.of(Secret.Kind.CA_CERTIFICATE)).stream().findFirst();
+    caRetirementMillis = state.counter(Counter.Kind.CA_RETIREMENT, 0);
   }
 
   private static <R extends Row> List<R> all(StateReader state, RowRange<R> range) {
@@ -324,6 +329,23 @@ public final class RootGroupSnapshot {
 
   public Optional<Secret> caCertificate() {
     return caCertificate;
+  }
+
+  /// Returns the trusted CAs. Empty before bootstrap.
+  public Optional<TrustBundle> trust() {
+    return caCertificate.map(row -> CaCertificates.of(row).trust());
+  }
+
+  /// Returns when the previous CA is to be retired, or 0 if no CA rotation is in progress.
+  public long caRetirementMillis() {
+    return caRetirementMillis;
+  }
+
+  /// Returns when an identity was last revoked, or 0 if never.
+  public long revokedAtMillis(Role role, String name) {
+    return role.isServer()
+        ? nodeIncludingRemoved(role, name).map(Node::revokedAtMillis).orElse(0L)
+        : account(role, name).map(User::revokedAtMillis).orElse(0L);
   }
 
   public int masterVersion() {

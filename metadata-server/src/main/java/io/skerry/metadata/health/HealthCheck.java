@@ -3,6 +3,7 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
@@ -111,6 +112,7 @@ public final class HealthCheck {
         snapshot.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
     new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
     new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
+    addCaProblem(snapshot, problems);
     boolean allHaveLeaders = addGroupProblems(problems);
     new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
@@ -152,6 +154,12 @@ public final class HealthCheck {
         mirrors);
   }
 
+  private void addCaProblem(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    new CaRotationProgress(groups.root(), snapshot, heartbeats)
+        .problem(clock.millis())
+        .ifPresent(problems::add);
+  }
+
   /// Returns a description of the data that backups retain, if any.
   private Optional<String> addBackupProblems(
       RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
@@ -170,6 +178,7 @@ public final class HealthCheck {
             new ErasureCodingReport(snapshot).activities().stream(),
             describeAsyncSites(it -> Stream.of("async site " + it.site() + ", " + it.summary())),
             retention.stream(),
+            CaRotationProgress.activity(snapshot).stream(),
             compaction.activity().stream(),
             NamespaceActivityReport.of(snapshot, groups.data(), clock.instant())
                 .activities()

@@ -16,6 +16,7 @@ import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
+import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
 import io.skerry.metadata.maintenance.rekey.MacRotationMonitor;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
@@ -163,6 +164,16 @@ public final class BackgroundTasks {
     HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, clock);
     runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
     return health;
+  }
+
+  /// Starts the task that ends the overlap of a CA rotation.
+  public void startCaRetirement(HeartbeatTracker heartbeats) {
+    runner.every(
+        SECOND,
+        "CA retirement",
+        () ->
+            new CaRotationProgress(groups.root(), rootCache.current(), heartbeats)
+                .retireIfDue(clock.millis()));
   }
 
   /// Starts scrubbing the local metadata store.

@@ -26,6 +26,7 @@ final class RootGroupFlusher {
             rows.peersIncludingRemoved(),
             rows.nodes().stream().map(it -> List.of(it.address(), it.revokedAtMillis())).toList(),
             rows.namespaces().stream().map(it -> it.name()).toList(),
+            rows.caCertificate(),
             rows.revokedUsers(),
             rows.revokedTokens());
     if (!current.equals(flushed)) {

@@ -30,6 +30,10 @@ public final class HeartbeatTracker {
   private final Map<String, Long> peerContactNanos = new ConcurrentHashMap<>();
   private final Map<String, Report> peerReports = new ConcurrentHashMap<>();
   private final Map<String, ReachabilityReport> reachabilityReports = new ConcurrentHashMap<>();
+
+  /// By principal. Kept across terms, because an outdated ID only makes a server look behind.
+  private final Map<String, String> trustIds = new ConcurrentHashMap<>();
+
   private final Set<String> stopped = ConcurrentHashMap.newKeySet();
   private final DuplicateIdentityDetector duplicates =
       new DuplicateIdentityDetector(System::nanoTime);
@@ -169,6 +173,15 @@ public final class HeartbeatTracker {
 
   public DuplicateIdentityDetector duplicates() {
     return duplicates;
+  }
+
+  /// Records the step of a CA rotation that a server has reached.
+  public void recordTrust(String principal, String trustId) {
+    trustIds.put(principal, trustId);
+  }
+
+  public boolean hasReportedTrust(String principal, String trustId) {
+    return trustId.equals(trustIds.get(principal));
   }
 
   public NodeProbes probes() {

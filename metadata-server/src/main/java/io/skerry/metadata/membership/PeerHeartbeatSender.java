@@ -9,6 +9,7 @@ import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,6 +108,9 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     /// response.
     boolean isRenewalDue();
 
+    /// Identifies the CAs that this server trusts.
+    String trustId();
+
     /// Returns the remaining lifetime of the current certificate.
     Duration certificateTtl();
 
@@ -172,6 +176,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       if (self.isRenewalDue()) {
         transport.report(self.address(), report(root)); // renew through the same RPC as followers
       }
+      heartbeats.recordTrust(Role.METADATA.label() + '/' + self.name(), self.trustId());
       return;
     }
     Optional<String> leader = root.leaderAddress().or(() -> leaderHint).or(this::nextCandidate);

@@ -28,6 +28,7 @@ public sealed interface Row
         RetainedChunk,
         InlineBytes,
         Inode,
+        IssuedCredential,
         JobPause,
         LinkName,
         Lock,

@@ -9,7 +9,8 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
   public enum Kind {
     /// The CA's private key in PKCS #8, padded to a multiple of 8 bytes.
     CA_KEY(1),
-    /// The CA certificate in DER. Not wrapped.
+    /// The CA certificate in DER, followed during a rotation by the previous CA's certificate and
+    /// the cross-certificate. Not wrapped.
     CA_CERTIFICATE(2),
     /// 32 bytes from which the keys for capabilities and receipts are derived.
     MAC(3);

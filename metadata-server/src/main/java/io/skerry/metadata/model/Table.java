@@ -63,6 +63,7 @@ public enum Table {
   SYNC_JOB(61),
   MIRROR(62),
   FEED_TIMELINE(63),
+  ISSUED_CREDENTIAL(64),
   MAC_ROTATION(66);
 
   private static final List<Table> ALL = List.of(values());

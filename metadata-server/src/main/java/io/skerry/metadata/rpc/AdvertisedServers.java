@@ -4,6 +4,7 @@ import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Peer;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.transport.security.JoinToken;
+import io.skerry.transport.security.MutualTls;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -11,10 +12,10 @@ import java.util.Optional;
 
 /// The list of metadata servers that is advertised to clients and joining nodes.
 ///
-/// @param caFingerprint SHA-256 of the CA certificate, embedded in join tokens
+/// @param tls this server's credentials; tokens pin their CA
 /// @param settings values that must be identical on all metadata servers, by configuration key
 public record AdvertisedServers(
-    String cluster, String caFingerprint, Peers peers, Map<String, String> settings) {
+    String cluster, MutualTls tls, Peers peers, Map<String, String> settings) {
   public AdvertisedServers {
     settings = Map.copyOf(settings);
   }
@@ -56,6 +57,6 @@ public record AdvertisedServers(
   /// Returns a token that lets its bearer find and verify these servers and present the secret.
   public JoinToken joinToken(byte[] secret) {
     String encoded = Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
-    return new JoinToken(cluster, caFingerprint, joinAddresses(), encoded);
+    return new JoinToken(cluster, JoinToken.fingerprint(tls.ca()), joinAddresses(), encoded);
   }
 }

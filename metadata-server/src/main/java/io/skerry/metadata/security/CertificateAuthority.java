@@ -2,8 +2,10 @@ package io.skerry.metadata.security;
 
 import io.skerry.proto.types.TokenScope;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.Revocations;
 import io.skerry.transport.security.ServerNames;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
@@ -24,8 +26,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
-import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
@@ -74,9 +76,16 @@ public final class CertificateAuthority {
   private final PrivateKey key;
   private final X509Certificate certificate;
 
+  private final CaCertificates certificates;
+
   public CertificateAuthority(PrivateKey key, X509Certificate certificate) {
+    this(key, new CaCertificates(certificate));
+  }
+
+  CertificateAuthority(PrivateKey key, CaCertificates certificates) {
     this.key = key;
-    this.certificate = certificate;
+    this.certificate = certificates.trust().newest();
+    this.certificates = certificates;
   }
 
   /// The serial number and issue time of one certificate.
@@ -107,30 +116,66 @@ public final class CertificateAuthority {
   /// Creates a self-signed RSA CA.
   public static CertificateAuthority create(String cluster, Instant now)
       throws GeneralSecurityException {
+    return create(cluster, 1, now);
+  }
+
+  private static CertificateAuthority create(String cluster, int version, Instant now)
+      throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
     generator.initialize(CA_KEY_BITS);
     KeyPair pair = generator.generateKeyPair();
-    X500Name name = name("Skerry authority of " + cluster);
+    X500Principal name =
+        new X500Principal(
+            encoded(
+                name("Skerry authority of " + cluster).addRDN(BCStyle.OU, "version " + version)));
+    X509Certificate certificate =
+        sign(caCertificate(name, name, pair.getPublic(), now), pair.getPrivate());
+    return new CertificateAuthority(pair.getPrivate(), new CaCertificates(certificate));
+  }
+
+  /// Creates the next CA and cross-signs it, so that peers that know only this CA accept its
+  /// certificates.
+  public CertificateAuthority successor(String cluster, Instant now)
+      throws GeneralSecurityException {
+    CertificateAuthority next = create(cluster, trust().version() + 1, now);
+    X509Certificate cross =
+        sign(
+            caCertificate(
+                certificate.getSubjectX500Principal(),
+                next.certificate.getSubjectX500Principal(),
+                next.certificate.getPublicKey(),
+                now),
+            key);
+    return new CertificateAuthority(
+        next.key,
+        new CaCertificates(
+            new TrustBundle(List.of(next.certificate, certificate)), Optional.of(cross)));
+  }
+
+  private static X509v3CertificateBuilder caCertificate(
+      X500Principal issuer, X500Principal subject, PublicKey key, Instant now)
+      throws GeneralSecurityException {
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
-            name,
+            issuer,
             serial(),
             Date.from(now.minus(Revocations.BACKDATING)),
             Date.from(now.plus(CA_VALIDITY)),
-            name,
-            pair.getPublic());
+            subject,
+            key);
     try {
-      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
+      int intermediates = issuer.equals(subject) ? 1 : 0;
+      builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(intermediates));
       builder.addExtension(
           Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
       builder.addExtension(
           Extension.subjectKeyIdentifier,
           false,
-          new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
+          new JcaX509ExtensionUtils().createSubjectKeyIdentifier(key));
     } catch (IOException e) {
       throw new GeneralSecurityException("cannot encode the CA certificate's extensions", e);
     }
-    return new CertificateAuthority(pair.getPrivate(), sign(builder, pair.getPrivate()));
+    return builder;
   }
 
   /// Generates a P-256 key pair, the type used for all certificates except the CA's.
@@ -142,6 +187,19 @@ public final class CertificateAuthority {
 
   public X509Certificate certificate() {
     return certificate;
+  }
+
+  public CaCertificates certificates() {
+    return certificates;
+  }
+
+  public TrustBundle trust() {
+    return certificates.trust();
+  }
+
+  /// Returns the PEM chain that the holder of a certificate from this CA presents.
+  public String chain(X509Certificate leaf) {
+    return Pem.encode(Stream.concat(Stream.of(leaf), certificates.cross().stream()).toList());
   }
 
   /// Returns the private key in PKCS #8 format. Use only for wrapping.
@@ -204,16 +262,19 @@ public final class CertificateAuthority {
         PeerIdentity.of(current)
             .filter(it -> it.role().isServer())
             .orElseThrow(() -> new GeneralSecurityException("not a server certificate"));
-    Collection<List<?>> names = current.getSubjectAlternativeNames();
-    List<String> hosts =
-        (names == null ? List.<List<?>>of() : names)
-            .stream()
-                .filter(name -> name.get(1) instanceof String)
-                .filter(name -> HOST_KINDS.contains(name.get(0)))
-                .map(name -> String.valueOf(name.get(1)))
-                .filter(CertificateAuthority::isAllowedHost) // skips the reserved names
-                .toList();
-    return issue(identity, current.getPublicKey(), hosts, now);
+    return issue(identity, current.getPublicKey(), hosts(current), now);
+  }
+
+  /// Returns the hosts for which a certificate was issued.
+  public static List<String> hosts(X509Certificate certificate) throws GeneralSecurityException {
+    Collection<List<?>> names = certificate.getSubjectAlternativeNames();
+    return (names == null ? List.<List<?>>of() : names)
+        .stream()
+            .filter(name -> name.get(1) instanceof String)
+            .filter(name -> HOST_KINDS.contains(name.get(0)))
+            .map(name -> String.valueOf(name.get(1)))
+            .filter(CertificateAuthority::isAllowedHost) // skips the reserved names
+            .toList();
   }
 
   /// Returns whether a requester may have this host in its certificate. Names that identify a role
@@ -263,16 +324,15 @@ public final class CertificateAuthority {
     return new GeneralNames(names.toArray(GeneralName[]::new));
   }
 
-  private static X500Name name(String commonName) {
+  private static X500NameBuilder name(String commonName) {
     return new X500NameBuilder(BCStyle.INSTANCE)
         .addRDN(BCStyle.O, "Skerry")
-        .addRDN(BCStyle.CN, commonName.substring(0, Math.min(64, commonName.length())))
-        .build();
+        .addRDN(BCStyle.CN, commonName.substring(0, Math.min(64, commonName.length())));
   }
 
-  private static byte[] encoded(X500Name name) throws GeneralSecurityException {
+  private static byte[] encoded(X500NameBuilder name) throws GeneralSecurityException {
     try {
-      return name.getEncoded();
+      return name.build().getEncoded();
     } catch (IOException e) {
       throw new GeneralSecurityException("cannot encode a name", e);
     }

@@ -6,15 +6,12 @@ import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.types.Macs;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.util.Arrays;
@@ -67,26 +64,21 @@ public final class KeyRing {
   ///
   /// @throws GeneralSecurityException if no available master key unwraps the CA key
   public CertificateAuthority ca(Secret key, Secret certificate) throws GeneralSecurityException {
+    CaCertificates certificates = CaCertificates.of(certificate);
     Optional<CachedCa> cached = ca.filter(last -> Arrays.equals(last.wrapped(), key.wrapped()));
-    if (cached.isPresent()) {
-      return cached.get().ca();
+    if (cached.isEmpty()) {
+      PrivateKey unwrapped =
+          KeyFactory.getInstance(certificates.trust().newest().getPublicKey().getAlgorithm())
+              .generatePrivate(new PKCS8EncodedKeySpec(masterKeys.unwrap(key.wrapped())));
+      cached = Optional.of(new CachedCa(key.wrapped(), unwrapped));
+      ca = cached;
     }
-    byte[] pkcs8 = masterKeys.unwrap(key.wrapped());
-    X509Certificate caCertificate =
-        (X509Certificate)
-            CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(certificate.wrapped()));
-    PrivateKey unwrapped =
-        KeyFactory.getInstance(caCertificate.getPublicKey().getAlgorithm())
-            .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-    CertificateAuthority loaded = new CertificateAuthority(unwrapped, caCertificate);
-    ca = Optional.of(new CachedCa(key.wrapped(), loaded));
-    return loaded;
+    return new CertificateAuthority(cached.get().key(), certificates);
   }
 
-  /// The CA and the wrapped key from which it was loaded.
+  /// The CA's key, wrapped and unwrapped.
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
-  private record CachedCa(byte[] wrapped, CertificateAuthority ca) {}
+  private record CachedCa(byte[] wrapped, PrivateKey key) {}
 
   /// Returns the key with which a storage node verifies capabilities.
   public byte[] capabilityKey(Secret mac, int node) {

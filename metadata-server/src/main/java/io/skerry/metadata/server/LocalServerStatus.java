@@ -3,6 +3,7 @@ package io.skerry.metadata.server;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.leader.MetadataScrubber;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
 import io.skerry.metadata.membership.Peers;
@@ -20,6 +21,7 @@ record LocalServerStatus(
     MetadataConfig config,
     KeyRing keyRing,
     Peers peers,
+    RootGroupCache rootCache,
     RemovalMarker removalMarker,
     CertificateRenewal certificate,
     MetadataScrubber scrubber,
@@ -49,7 +51,13 @@ record LocalServerStatus(
 
   @Override
   public boolean isRenewalDue() {
-    return certificate.isDue();
+    return certificate.isDue()
+        || rootCache.current().trust().filter(it -> !it.id().equals(trustId())).isPresent();
+  }
+
+  @Override
+  public String trustId() {
+    return certificate.trustId();
   }
 
   @Override

@@ -57,6 +57,7 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.PeerInterceptor;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.auth.RevocationInterceptor;
+import io.skerry.metadata.rpc.auth.TrustAnnouncer;
 import io.skerry.metadata.rpc.fs.AttributeHandlers;
 import io.skerry.metadata.rpc.fs.FeedHandlers;
 import io.skerry.metadata.rpc.fs.LockHandlers;
@@ -77,11 +78,10 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.security.AuthorizationInterceptor;
-import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
+import io.skerry.transport.security.TrustInterceptor;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
@@ -169,7 +169,7 @@ public final class MetadataServer implements AutoCloseable {
     ImportedNamespaces imports = new ImportedNamespaces();
     var leases = SessionLeases.of(groups, config.sessionLease(), config.sessionGrace());
     BackgroundTasks tasks = startBackgroundTasks(state, leases, material, keys);
-    tasks.startCertificateChecks(rows -> sweepCertificates(rows, state.peers()));
+    tasks.startCertificateChecks(rows -> sweepCertificates(rows, state.peers(), tls));
     PerGroup<VoterReconciler> reconcilers = tasks.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
     LocalServerStatus self = localStatus(state, keys, tls, onFatal);
@@ -200,9 +200,11 @@ public final class MetadataServer implements AutoCloseable {
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
-  private void sweepCertificates(RootGroupSnapshot rows, Peers peers) {
+  private void sweepCertificates(RootGroupSnapshot rows, Peers peers, MutualTls tls) {
     revocations.sweep(rows);
-    connections.sweep(certificate -> RevocationInterceptor.isRevoked(rows, peers, certificate));
+    connections.sweep(
+        certificate ->
+            !tls.trusts(certificate) || RevocationInterceptor.isRevoked(rows, peers, certificate));
   }
 
   /// Opens the main port for Raft. The other services become available through the result.
@@ -210,7 +212,7 @@ public final class MetadataServer implements AutoCloseable {
       Ports ports, RaftTransport transport, AdmissionControl admission, ExecutorService readers)
       throws StartRefusedException {
     DeferredServices services = new DeferredServices();
-    List<ServerInterceptor> interceptors = interceptors(admission);
+    List<ServerInterceptor> interceptors = interceptors(admission, ports.tls());
     List<ServerServiceDefinition> directServices =
         List.of(
             transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
@@ -234,11 +236,13 @@ public final class MetadataServer implements AutoCloseable {
         readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
   }
 
-  private List<ServerInterceptor> interceptors(AdmissionControl admission) {
+  private List<ServerInterceptor> interceptors(AdmissionControl admission, MutualTls tls) {
     AuthorizationInterceptor roles = new AuthorizationInterceptor(config.cluster());
     return List.of(
         new Audit(config.audit()),
         roles,
+        new TrustInterceptor(tls),
+        new TrustAnnouncer(tls),
         admission,
         revocations,
         peerInterceptor,
@@ -297,9 +301,16 @@ public final class MetadataServer implements AutoCloseable {
 
   private LocalServerStatus localStatus(
       ClusterState state, KeyRing keys, MutualTls tls, Consumer<Throwable> onFatal) {
-    CertificateRenewal certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
+    CertificateRenewal certificate = new CertificateRenewal(tls, config.tls(), clock);
     return new LocalServerStatus(
-        config, keys, state.peers(), removalMarker, certificate, state.scrubber(), onFatal);
+        config,
+        keys,
+        state.peers(),
+        state.rootCache(),
+        removalMarker,
+        certificate,
+        state.scrubber(),
+        onFatal);
   }
 
   private PeerHeartbeatSender heartbeatSender(
@@ -375,6 +386,7 @@ public final class MetadataServer implements AutoCloseable {
     tasks.startAntiEntropy(state.antiEntropy());
     tasks.startMacRotation(heartbeats);
     tasks.startScrub(state.scrubber());
+    tasks.startCaRetirement(heartbeats);
     return tasks;
   }
 
@@ -411,14 +423,8 @@ public final class MetadataServer implements AutoCloseable {
         reason -> fatal.accept(removalMarker.recordRollback(reason)));
   }
 
-  private AdvertisedServers advertisedServers(MutualTls tls, Peers peers)
-      throws StartRefusedException {
-    try {
-      return new AdvertisedServers(
-          config.cluster(), JoinToken.fingerprint(tls.ca()), peers, config.clusterWideSettings());
-    } catch (GeneralSecurityException e) {
-      throw new StartRefusedException("cannot encode the CA certificate", e);
-    }
+  private AdvertisedServers advertisedServers(MutualTls tls, Peers peers) {
+    return new AdvertisedServers(config.cluster(), tls, peers, config.clusterWideSettings());
   }
 
   private void openStatus(LocalGroups groups, HealthCheck health, Metrics metrics)

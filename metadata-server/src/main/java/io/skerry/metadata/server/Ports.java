@@ -74,6 +74,10 @@ final class Ports {
     this.handlers = handlers;
   }
 
+  MutualTls tls() {
+    return tls;
+  }
+
   /// The services of the main port.
   ///
   /// @param readers runs calls that block only on the database

@@ -136,10 +136,8 @@ final class ServerDirectories {
     X509Certificate certificate = ca.issue(identity, pair.getPublic(), hosts, clock.instant());
     SecretFiles.create(
         dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
-    Files.writeString(
-        dir.resolve("certificate.pem"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
-    Files.writeString(
-        dir.resolve("authority.pem"), Pem.encode("CERTIFICATE", ca.certificate().getEncoded()));
+    Files.writeString(dir.resolve("certificate.pem"), ca.chain(certificate));
+    Files.writeString(dir.resolve("authority.pem"), ca.trust().pem());
   }
 
   private static byte[] ascii(String text) {

@@ -31,6 +31,7 @@ import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.LastWrite;
@@ -267,6 +268,7 @@ public final class SampleRows {
           new RetiredKey(3, 1, new byte[0]),
           new MetadataGroup(2, List.of("h:1"), List.of("m1")),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
+          new IssuedCredential("user/a", IssuedCredential.Kind.CERTIFICATE, "ab", "::1", 2),
           new Mirror(
               3,
               1,

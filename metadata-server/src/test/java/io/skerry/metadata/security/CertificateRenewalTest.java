@@ -9,15 +9,19 @@ import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
+import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.tls.CertificateRenewal;
+import io.skerry.daemon.tls.ServerCredentials;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
@@ -57,7 +61,15 @@ final class CertificateRenewalTest {
     tls = new MutualTls(pair.getPrivate(), List.of(first), ca.certificate());
     file = directory.resolve("certificate.pem");
     Files.writeString(file, pem(first));
-    renewal = new CertificateRenewal(tls, file, () -> now);
+    renewal = new CertificateRenewal(tls, files(), () -> now);
+  }
+
+  private TlsFiles files() {
+    return new TlsFiles(file, directory.resolve("key.pem"), directory.resolve("authority.pem"));
+  }
+
+  private boolean install(String chain) throws GeneralSecurityException, IOException {
+    return renewal.install(chain, "");
   }
 
   private static String pem(X509Certificate certificate) throws GeneralSecurityException {
@@ -79,7 +91,7 @@ final class CertificateRenewalTest {
     assertEquals(
         offered, renewal.requestIfDue(), "the request is retried if there was no response");
 
-    assertTrue(renewal.install(pem(renew(tls.chain().get(0)))));
+    assertTrue(install(pem(renew(tls.chain().get(0)))));
     assertEquals(
         now.plus(Duration.ofDays(365)).getEpochSecond(), renewal.expiresAt().getEpochSecond());
     now = now.plus(Duration.ofDays(200));
@@ -93,7 +105,7 @@ final class CertificateRenewalTest {
     SslContext clientContext = tls.clientContext();
     assertEquals(List.of(first, first), handshake(serverContext, clientContext));
     X509Certificate renewed = renew(first);
-    assertTrue(renewal.install(pem(renewed)));
+    assertTrue(install(pem(renewed)));
     assertEquals(List.of(renewed, renewed), handshake(serverContext, clientContext));
     assertEquals(List.of(renewed), Pem.certificates(Files.readString(file)));
     assertEquals(first.getSubjectAlternativeNames().size(), HOSTS.size() + 3);
@@ -141,12 +153,45 @@ final class CertificateRenewalTest {
             ca.issue(other, pair.getPublic(), HOSTS, now),
             ca.issue(SERVER, otherPair.getPublic(), HOSTS, now),
             foreignCa.issue(SERVER, pair.getPublic(), HOSTS, now))) {
-      assertThrows(GeneralSecurityException.class, () -> renewal.install(pem(wrong)));
+      assertThrows(GeneralSecurityException.class, () -> install(pem(wrong)));
     }
-    assertThrows(GeneralSecurityException.class, () -> renewal.install("no certificate"));
-    assertFalse(renewal.install(""));
+    assertThrows(GeneralSecurityException.class, () -> install("no certificate"));
+    assertFalse(install(""));
     assertEquals(List.of(first), tls.chain());
     assertEquals(List.of(first), Pem.certificates(Files.readString(file)));
+  }
+
+  @Test
+  void rotationReplacesKeyAndSurvivesInterruptedWrites() throws Exception {
+    SecretFiles.create(
+        files().key(),
+        Pem.encode("PRIVATE KEY", tls.key().getEncoded()).getBytes(StandardCharsets.US_ASCII));
+    Path oldKey =
+        Files.copy(files().key(), directory.resolve("old"), StandardCopyOption.COPY_ATTRIBUTES);
+    SslContext outdated = new MutualTls(tls.key(), tls.chain(), tls.trust()).serverContext();
+    SslContext client = tls.clientContext();
+    CertificateAuthority next = ca.successor("c1", now);
+    String both = next.trust().pem();
+    assertFalse(renewal.install("", both));
+    assertTrue(renewal.isDue());
+    String chain =
+        next.chain(next.issue(SERVER, Pem.publicKey(renewal.newPublicKey()), HOSTS, now));
+
+    Path obstacle = Files.createDirectory(directory.resolve("certificate.pem.next"));
+    assertThrows(IOException.class, () -> renewal.install(chain, both));
+    assertEquals(pair.getPrivate(), ServerCredentials.load(files(), SERVER, now).key());
+    Files.delete(obstacle);
+
+    assertTrue(renewal.install(chain, both));
+    // The state after a crash between the renames of the certificate and the key.
+    Files.move(files().key(), directory.resolve("key.pem.next"));
+    Files.move(oldKey, files().key());
+    assertEquals(tls.key(), ServerCredentials.load(files(), SERVER, now).key());
+    handshake(outdated, client);
+
+    assertTrue(renewal.install("", pem(next.certificate())));
+    assertFalse(renewal.install("", both), "a stale response must not restore the retired CA");
+    assertThrows(Exception.class, () -> handshake(outdated, client));
   }
 
   @Test
@@ -154,7 +199,7 @@ final class CertificateRenewalTest {
     X509Certificate first = tls.chain().get(0);
     Files.createDirectory(directory.resolve("certificate.pem.next"));
     String renewed = pem(renew(first));
-    assertThrows(IOException.class, () -> renewal.install(renewed));
+    assertThrows(IOException.class, () -> install(renewed));
     assertEquals(List.of(first), tls.chain());
   }
 

@@ -163,6 +163,7 @@ final class RandomCallsTest {
           }
         }
       }
+      methods.remove(KeyServiceGrpc.getRotateCaMethod()); // would lock out the fuzzer
       admins = channels(servers.admin().clientContext(), InitSpec.Server::port);
       rootSession = open("");
       worker = servers.join(token("worker", "w1"));

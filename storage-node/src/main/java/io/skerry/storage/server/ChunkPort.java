@@ -22,6 +22,7 @@ import io.skerry.transport.net.Sockets;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MalformedRequests;
 import io.skerry.transport.security.MutualTls;
+import io.skerry.transport.security.TrustInterceptor;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Optional;
@@ -95,6 +96,7 @@ final class ChunkPort implements AutoCloseable {
                   // interceptors run last to first
                   new IncompleteRequestLimiter(maxIncompleteRequests()))
               .intercept(new RevocationInterceptor(calls.membership()))
+              .intercept(new TrustInterceptor(tls))
               .intercept(new AuthorizationInterceptor(config.cluster()))
               .addService(MalformedRequests.guard(service.bindService()))
               .maxInboundMessageSize(MAX_MESSAGE_BYTES)

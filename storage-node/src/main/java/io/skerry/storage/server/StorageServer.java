@@ -121,7 +121,7 @@ public final class StorageServer implements Daemon.Server {
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
       var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
       var service = new ChunkServiceEndpoint(calls, forwarding);
-      port = register(ChunkPort.open(config, tls, calls, service, connections(timer)));
+      port = register(ChunkPort.open(config, tls, calls, service, connections(tls, timer)));
       ServerMetrics metrics = metrics(calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
@@ -135,9 +135,12 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
-  private ServerConnections connections(ScheduledExecutorService timer) {
+  private ServerConnections connections(MutualTls tls, ScheduledExecutorService timer) {
     ServerConnections connections = new ServerConnections();
-    Runnable sweep = () -> connections.sweep(it -> RevocationInterceptor.isRevoked(membership, it));
+    Runnable sweep =
+        () ->
+            connections.sweep(
+                it -> !tls.trusts(it) || RevocationInterceptor.isRevoked(membership, it));
     var _ = timer.scheduleWithFixedDelay(sweep, 1, 1, TimeUnit.SECONDS);
     return connections;
   }
@@ -152,7 +155,7 @@ public final class StorageServer implements Daemon.Server {
   private HeartbeatClient heartbeats(
       MutualTls tls, PeerChannels leaders, PersistedServerList metadata) {
     Clock clock = Clock.systemUTC();
-    var certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
+    var certificate = new CertificateRenewal(tls, config.tls(), clock);
     var source = new HeartbeatSource(profile(), certificate, clock);
     return new HeartbeatClient(source, metadata, leaders::metadataChannel, membership);
   }

@@ -33,12 +33,14 @@ public final class PeerChannels implements AutoCloseable {
   private static final long STOP_SECONDS = 2;
 
   private final UnresponsiveSources unresponsive = new UnresponsiveSources(System::nanoTime);
+  private final MutualTls tls;
   private final SslContext context;
   private final EventLoopGroup loop;
   private final SequencedMap<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param name the name of the event loop thread
   public PeerChannels(MutualTls tls, String name) throws SSLException {
+    this.tls = tls;
     this.context = Sockets.tls(tls.clientContext());
     this.loop =
         new MultiThreadIoEventLoopGroup(
@@ -90,7 +92,9 @@ public final class PeerChannels implements AutoCloseable {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     boolean heartbeats = peer.serverName.equals(ServerNames.ofRole(Role.METADATA));
     return new Link(
-        (heartbeats ? HeartbeatChannels.withKeepAlive(channel) : channel).build(), congestion);
+        tls.reconnectOnChange(
+            (heartbeats ? HeartbeatChannels.withKeepAlive(channel) : channel).build()),
+        congestion);
   }
 
   @Override

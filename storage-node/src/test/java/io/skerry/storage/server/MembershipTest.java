@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
@@ -174,7 +175,7 @@ final class MembershipTest {
             new HeartbeatClient(
                 new HeartbeatSource(
                     new NodeProfile("skerry-test", Role.STORAGE, "s1", "a", "r1", "127.0.0.1:1"),
-                    new CertificateRenewal(tls, dir.resolve("unused"), Clock.systemUTC()),
+                    new CertificateRenewal(tls, new TlsFiles(dir, dir, dir), Clock.systemUTC()),
                     Clock.systemUTC()),
                 new PersistedServerList(List.of(metadata.address()), dir),
                 channels::metadataChannel,

@@ -15,6 +15,26 @@ public interface Keys {
   /// are unaffected.
   KeyStatus rotate(String namespace) throws SkerryException;
 
+  /// Returns the status of the certificate authority.
+  CaStatus ca() throws SkerryException;
+
+  /// Replaces the certificate authority, and waits up to 20 seconds for running servers to follow.
+  /// Clients with writable identity files obtain new certificates automatically.
+  ///
+  /// @param overlap time until the previous CA is retired, from zero to 365 days; extended while
+  ///   that would lock out a server or all administrators
+  /// @throws SkerryException INVALID_ARGUMENT if a rotation is in progress
+  CaStatus rotateCa(Duration overlap) throws SkerryException;
+
+  /// Ends the overlap, and waits up to 20 seconds for running servers to follow. Certificates of
+  /// the previous CA and tokens created before the rotation are then refused. Does nothing if no
+  /// rotation is in progress.
+  ///
+  /// @param force proceed even if servers or the caller are locked out, except for a running
+  ///   metadata server
+  /// @throws SkerryException NOT_PERMITTED, naming those who would be locked out
+  CaStatus retireCa(boolean force) throws SkerryException;
+
   /// Returns the status of the master key and which servers have it.
   MasterKeyStatus master() throws SkerryException;
 

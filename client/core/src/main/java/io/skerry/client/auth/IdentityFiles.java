@@ -4,11 +4,20 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -38,8 +47,69 @@ public record IdentityFiles(Path certificate, Path key, Path ca) {
   /// @throws GeneralSecurityException if a file is not valid PEM
   public MutualTls read() throws SkerryException, GeneralSecurityException {
     List<X509Certificate> chain = Pem.certificates(readFile(certificate));
-    return new MutualTls(
-        Pem.privateKey(readFile(key)), chain, Pem.certificates(readFile(ca)).get(0));
+    return new MutualTls(Pem.privateKey(readFile(key)), chain, TrustBundle.parse(readFile(ca)));
+  }
+
+  /// Stores a renewed certificate chain and the CAs to trust. Each file is replaced atomically, and
+  /// the identity is usable after every step.
+  ///
+  /// @param current the credentials for which the renewal was requested
+  /// @return false if another process has changed the files since they contained `current`
+  /// @throws GeneralSecurityException if the chain is not a valid renewal of `current`
+  /// @throws IOException if a file cannot be replaced
+  public boolean update(MutualTls current, List<X509Certificate> chain, TrustBundle trust)
+      throws IOException, GeneralSecurityException {
+    if (!trust.mayReplace(current.trust()) || !trust.trusts(chain)) {
+      throw new GeneralSecurityException("the new certificate is from an unknown CA");
+    }
+    if (!chain.get(0).getPublicKey().equals(current.chain().get(0).getPublicKey())) {
+      throw new GeneralSecurityException("the new certificate is for another key");
+    }
+    if (chain.get(0).getNotBefore().toInstant().isAfter(Instant.now())) {
+      throw new GeneralSecurityException("the new certificate is not valid yet; check the clock");
+    }
+    return (trust.equals(current.trust())
+            || replace(ca.toRealPath(), current.trust().certificates(), trust.pem()))
+        && replace(certificate.toRealPath(), current.chain(), Pem.encode(chain));
+  }
+
+  private static boolean replace(Path file, List<X509Certificate> expected, String next)
+      throws IOException, GeneralSecurityException {
+    Path temporary = Files.createTempFile(file.resolveSibling("."), ".certificate", ".tmp");
+    try {
+      Files.writeString(
+          temporary,
+          next,
+          StandardOpenOption.WRITE,
+          StandardOpenOption.SYNC,
+          LinkOption.NOFOLLOW_LINKS);
+      PosixFileAttributeView view =
+          Files.getFileAttributeView(
+              temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+      if (view != null) {
+        // The file must stay readable for its owner if root renews it.
+        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
+        view.setPermissions(old.permissions());
+        try {
+          view.setOwner(old.owner());
+          view.setGroup(old.group());
+        } catch (FileSystemException e) {
+          throw new IOException(file + ": cannot preserve its owner and group", e);
+        }
+      }
+      if (!Pem.certificates(Files.readString(file)).equals(expected)) {
+        return false;
+      }
+      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+      if (view != null) {
+        try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
+          directory.force(true);
+        }
+      }
+      return true;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
   }
 
   static String readFile(Path file) throws SkerryException {

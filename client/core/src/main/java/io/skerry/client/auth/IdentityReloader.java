@@ -4,6 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
@@ -22,8 +23,8 @@ final class IdentityReloader {
   /// Returns the credentials on disk if they are a valid replacement, otherwise the current ones.
   MutualTls reload() {
     try {
-      X509Certificate onDisk = Pem.certificates(IdentityFiles.readFile(files.certificate())).get(0);
-      if (!onDisk.equals(current.chain().get(0))) {
+      if (!Pem.certificates(IdentityFiles.readFile(files.certificate())).equals(current.chain())
+          || !TrustBundle.parse(IdentityFiles.readFile(files.ca())).equals(current.trust())) {
         MutualTls next = files.read();
         current = isValidReplacement(next) ? next : current;
       }
@@ -33,12 +34,14 @@ final class IdentityReloader {
     }
   }
 
-  /// Requires the same CA and principal, because sessions, locks and caches carry over.
+  /// Requires the same principal and the same or a later CA, because sessions, locks and caches
+  /// carry over.
   private boolean isValidReplacement(MutualTls next) throws GeneralSecurityException {
     X509Certificate certificate = next.chain().get(0);
     certificate.checkValidity();
-    certificate.verify(current.ca().getPublicKey());
-    return next.ca().equals(current.ca())
+    return next.trust().trusts(next.chain())
+        && (next.trust().mayReplace(current.trust())
+            || next.trust().version() > current.trust().version())
         && PeerIdentity.of(certificate).equals(PeerIdentity.of(current.chain().get(0)))
         && keyMatchesCertificate(next);
   }

@@ -8,6 +8,7 @@ import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
@@ -48,7 +49,7 @@ record TokenCertificate(
         new MutualTls(
             key.pair().getPrivate(),
             Pem.certificates(reply.getCertificateChain()),
-            Pem.certificates(reply.getCaCertificate()).get(0));
+            TrustBundle.parse(reply.getCaCertificate()));
     JoinToken original = token.joinToken();
     // Refresh the addresses: the token's servers may all be replaced before the next renewal.
     JoinToken updated =

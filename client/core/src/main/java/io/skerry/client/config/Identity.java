@@ -3,6 +3,7 @@ package io.skerry.client.config;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ public record Identity(Path certificate, Path key, Path ca) {
     try {
       List<X509Certificate> chain = Pem.certificates(read(certificate));
       chain.get(0).checkValidity();
-      return new MutualTls(Pem.privateKey(read(key)), chain, Pem.certificates(read(ca)).get(0));
+      return new MutualTls(Pem.privateKey(read(key)), chain, TrustBundle.parse(read(ca)));
     } catch (CertificateExpiredException e) {
       throw new ConfigurationException(
           certificate

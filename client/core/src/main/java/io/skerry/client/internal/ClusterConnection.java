@@ -17,6 +17,7 @@ import io.skerry.client.internal.content.OpenFileLeaseRenewer;
 import io.skerry.client.internal.content.PreallocatedFiles;
 import io.skerry.client.internal.content.UnusedAllocationReleaser;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.client.internal.rpc.CaRotationFollower;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.storage.StorageNodeTracker;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 public final class ClusterConnection implements Skerry {
   private final ChannelPool channels;
   private final Optional<TokenLogin> login;
+  private final Optional<CaRotationFollower> identity;
   private final Optional<CertificateRenewal> renewal;
   private final Optional<DiskBlockCache> diskCache;
   private final Sessions sessions;
@@ -51,7 +53,8 @@ public final class ClusterConnection implements Skerry {
     diskCache = config.contentCache().map(DiskBlockCache::open);
     channels = new ChannelPool(config.tls());
     login = config.login();
-    renewal = certificates(config).map(source -> new CertificateRenewal(channels, source));
+    identity = identity(config, channels);
+    renewal = certificates(login, identity).map(source -> new CertificateRenewal(channels, source));
     MetadataRouter router =
         new MetadataRouter(
             channels,
@@ -89,11 +92,28 @@ public final class ClusterConnection implements Skerry {
     files = new RemoteFileSystem(calls, cluster, data);
   }
 
-  private static Optional<Supplier<MutualTls>> certificates(ClientConfig config) {
-    if (config.login().isPresent()) {
-      return Optional.of(config.login().get()::renewIfDue);
-    }
-    return config.identityFiles().map(files -> files.reloading(config.tls()));
+  private static Optional<CaRotationFollower> identity(ClientConfig config, ChannelPool channels) {
+    return config
+        .identityFiles()
+        .filter(files -> config.login().isEmpty())
+        .map(
+            files ->
+                new CaRotationFollower(
+                    channels,
+                    new MetadataRouter(
+                        channels,
+                        config.servers(),
+                        config.leaderHints(),
+                        config.callTimeout(),
+                        Optional.empty()),
+                    files));
+  }
+
+  private static Optional<Supplier<MutualTls>> certificates(
+      Optional<TokenLogin> login, Optional<CaRotationFollower> identity) {
+    return login.isPresent()
+        ? Optional.of(login.get()::renewIfDue)
+        : identity.map(it -> it::refresh);
   }
 
   @Override
@@ -139,6 +159,8 @@ public final class ClusterConnection implements Skerry {
 
   @Override
   public void close() {
+    // A short-lived client closes before its first poll.
+    identity.filter(CaRotationFollower::isBehind).ifPresent(CaRotationFollower::refresh);
     renewal.ifPresent(CertificateRenewal::close);
     openFiles.close();
     allocationReleaser.close();

@@ -14,6 +14,7 @@ import io.skerry.proto.types.MirrorAccount;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -42,7 +43,7 @@ record PairingIdentity(MirrorAccount account, JoinedIdentity joined, Skerry clie
           new MutualTls(
               key.pair().getPrivate(),
               Pem.certificates(joined.certificateChain()),
-              Pem.certificates(joined.ca()).get(0));
+              TrustBundle.parse(joined.ca()));
       ClientConfig config = ClientConfig.of(joined.cluster(), joined.metadataServers(), tls);
       return new PairingIdentity(token.account(), joined, Skerry.connect(config));
     } catch (GeneralSecurityException e) {

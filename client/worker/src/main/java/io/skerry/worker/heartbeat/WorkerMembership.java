@@ -11,24 +11,29 @@ import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.net.ChannelResolver;
+import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 
 /// The worker's heartbeats, their channels, and the state from the latest response. Thread-safe.
 public final class WorkerMembership implements HeartbeatClient.Handler, AutoCloseable {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-  private final SslContext tls;
+  private final MutualTls tls;
+  private final SslContext context;
   private final HeartbeatClient heartbeats;
   private volatile HeartbeatReply latest = HeartbeatReply.getDefaultInstance();
   private volatile long leaseEndNanos = System.nanoTime();
 
-  public WorkerMembership(HeartbeatSource source, PersistedServerList servers, SslContext tls) {
+  public WorkerMembership(HeartbeatSource source, PersistedServerList servers, MutualTls tls)
+      throws SSLException {
+    this.context = tls.clientContext();
     this.tls = tls;
     this.heartbeats = new HeartbeatClient(source, servers, this::channel, this);
   }
@@ -64,12 +69,13 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
         channels.computeIfAbsent(
             address,
             target ->
-                HeartbeatChannels.withKeepAlive(
-                        ChannelResolver.builderFor(target, ServerNames.ofRole(Role.METADATA)))
-                    .sslContext(tls)
-                    .directExecutor()
-                    .disableRetry()
-                    .build());
+                tls.reconnectOnChange(
+                    HeartbeatChannels.withKeepAlive(
+                            ChannelResolver.builderFor(target, ServerNames.ofRole(Role.METADATA)))
+                        .sslContext(context)
+                        .directExecutor()
+                        .disableRetry()
+                        .build()));
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       channel.resetConnectBackoff(); // gRPC's backoff grows to minutes
     }

@@ -45,6 +45,7 @@ public final class RaftTransport implements AutoCloseable {
   private static final int FLOW_WINDOW_BYTES = 4 << 20;
 
   private final String selfAddress;
+  private final MutualTls credentials;
   private final SslContext tls;
   private final RaftService service;
   private final UnreadableSnapshots unreadable = new UnreadableSnapshots();
@@ -59,6 +60,7 @@ public final class RaftTransport implements AutoCloseable {
   /// @param selfAddress the host:port by which peers identify this server
   public RaftTransport(MutualTls tls, String selfAddress) {
     this.selfAddress = selfAddress;
+    this.credentials = tls;
     try {
       this.tls = tls.clientContext();
     } catch (SSLException e) {
@@ -178,7 +180,7 @@ public final class RaftTransport implements AutoCloseable {
             .intercept(FormatHeader.sender())
             .build();
     watch(endpoint, channel, ConnectivityState.IDLE);
-    return channel;
+    return credentials.reconnectOnChange(channel);
   }
 
   private void watch(Endpoint endpoint, ManagedChannel channel, ConnectivityState known) {

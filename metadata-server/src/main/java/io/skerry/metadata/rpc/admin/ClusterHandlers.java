@@ -108,7 +108,7 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getListUsersMethod(), query(ClusterReplies::users))
         .unary(ClusterServiceGrpc.getListGroupsMethod(), query(ClusterReplies::groups))
         .unary(ClusterServiceGrpc.getWhoAmIMethod(), query(this::whoAmI))
-        .unary(ClusterServiceGrpc.getRenewCertificateMethod(), _ -> certificates.renew())
+        .unary(ClusterServiceGrpc.getRenewCertificateMethod(), certificates::renew)
         .unary(ClusterServiceGrpc.getListServersMethod(), _ -> listServers())
         .unary(
             ClusterServiceGrpc.getDescribeServerMethod(),

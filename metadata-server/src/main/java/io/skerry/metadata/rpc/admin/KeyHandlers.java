@@ -36,6 +36,7 @@ public final class KeyHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final MacSecretCalls mac;
+  private final CaCalls ca;
   private final NamespaceAdministration namespaces;
   private final MasterKeyRotation master;
 
@@ -43,6 +44,7 @@ public final class KeyHandlers implements BindableService {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mac = new MacSecretCalls(shared);
+    this.ca = new CaCalls(shared, status.heartbeats());
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
     this.master = new MasterKeyRotation(shared, status.heartbeats()::voters);
   }
@@ -50,6 +52,9 @@ public final class KeyHandlers implements BindableService {
   @Override
   public ServerServiceDefinition bindService() {
     return new ServiceBuilder(KeyServiceGrpc.getServiceDescriptor())
+        .unary(KeyServiceGrpc.getDescribeCaMethod(), _ -> ca.describe())
+        .unary(KeyServiceGrpc.getRotateCaMethod(), ca::rotate)
+        .unary(KeyServiceGrpc.getRetireCaMethod(), ca::retire)
         .unary(KeyServiceGrpc.getListKeysMethod(), _ -> listKeys())
         .unary(KeyServiceGrpc.getRotateMasterKeyMethod(), master::rotate)
         .unary(KeyServiceGrpc.getRotateMacSecretMethod(), mac::rotate)

@@ -5,6 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.CreateAccessToken;
 import io.skerry.metadata.command.identity.RevokeAccessToken;
 import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
@@ -51,6 +52,7 @@ public final class AccessTokenHandlers implements BindableService {
   private final Mutations mutations;
   private final KeyRing keys;
   private final AdvertisedServers servers;
+  private final CredentialIssuer issuer;
 
   public AccessTokenHandlers(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
@@ -58,6 +60,7 @@ public final class AccessTokenHandlers implements BindableService {
     this.mutations = shared.mutations();
     this.keys = shared.keys();
     this.servers = servers;
+    this.issuer = new CredentialIssuer(shared);
   }
 
   @Override
@@ -114,6 +117,8 @@ public final class AccessTokenHandlers implements BindableService {
             .orElseThrow(() -> RpcException.stale("the token was revoked concurrently"));
     audit("CreateAccessToken", user, stored.id());
     JoinToken joinToken = servers.joinToken(registered.bytes());
+    issuer.recordToken(
+        IssuedCredential.Kind.ACCESS_TOKEN, Role.USER.label() + '/' + user.name(), joinToken);
     return CreateAccessTokenReply.newBuilder()
         .setToken(new io.skerry.transport.security.AccessToken(user.name(), joinToken).text())
         .setInfo(info(stored, user))

@@ -4,10 +4,8 @@ import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RedeemToken;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -27,8 +25,6 @@ import io.skerry.proto.rpc.MetadataServerInfo;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.Pem;
-import io.skerry.transport.security.Revocations;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -36,9 +32,9 @@ import java.security.KeyFactory;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.Signature;
+import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,6 +52,7 @@ public final class JoinHandlers implements BindableService {
   private final GroupCalls calls;
   private final Mutations mutations;
   private final AdvertisedServers servers;
+  private final CredentialIssuer issuer;
   private final TokenExchange exchange;
   private final FailureRateLimiter joinFailures = new FailureRateLimiter(FAILURES_PER_SECOND);
 
@@ -68,6 +65,7 @@ public final class JoinHandlers implements BindableService {
     this.calls = shared.calls();
     this.mutations = shared.mutations();
     this.servers = servers;
+    this.issuer = new CredentialIssuer(shared);
     this.exchange = new TokenExchange(shared, servers);
   }
 
@@ -131,6 +129,8 @@ public final class JoinHandlers implements BindableService {
         && resolver.snapshot().user(token.name()).isEmpty()) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
+    // Before the redemption, so that a join at the very end of an overlap is still recorded.
+    CertificateAuthority ca = issuer.loadCa();
     mutations.submitWithoutSession(
         root, Caller.SERVICE, new RedeemToken(hash, keyHash, mutations.nowMillis()));
     Token used =
@@ -138,7 +138,7 @@ public final class JoinHandlers implements BindableService {
             .readApplied(root, view -> view.get(Token.key(hash)))
             .filter(row -> row.use().isPresent())
             .orElseThrow(() -> new RpcException(ErrorCode.TOKEN_REFUSED, "the token has expired"));
-    return issueCertificate(root, used, key, request.getHostsList());
+    return issueCertificate(ca, used, key, request.getHostsList());
   }
 
   /// Explains why a token was rejected. A server token redeemed with another key may have been
@@ -212,20 +212,22 @@ public final class JoinHandlers implements BindableService {
   /// Issues the certificate. Serial number and issue time are derived from the token row and the
   /// request, so a retry gets the same certificate.
   private JoinReply issueCertificate(
-      GroupReplica root, Token token, PublicKey key, List<String> hosts) {
+      CertificateAuthority ca, Token token, PublicKey key, List<String> hosts) {
     try {
-      CertificateAuthority ca = exchange.loadCa(root);
+
       PeerIdentity identity = new PeerIdentity(servers.cluster(), token.role(), token.name());
       CertificateAuthority.Issuance issue =
-          new CertificateAuthority.Issuance(serial(token, key, hosts), issueTime(token));
-      byte[] certificate = ca.issue(identity, key, hosts, issue).getEncoded();
+          new CertificateAuthority.Issuance(
+              serial(token, key, hosts),
+              issuer.recordJoin(ca, identity, key, token.use().orElseThrow().atMillis()));
+      X509Certificate certificate = ca.issue(identity, key, hosts, issue);
       JoinReply.Builder reply = JoinReply.newBuilder();
       if (token.role() == Role.METADATA) {
         addClusterInfo(reply);
       }
       return reply
-          .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
-          .setCaCertificate(Pem.encode("CERTIFICATE", ca.certificate().getEncoded()))
+          .setCertificateChain(ca.chain(certificate))
+          .setCaCertificate(ca.trust().pem())
           .setName(token.name())
           .setRole(token.role().label())
           .setSite(token.location().site())
@@ -236,20 +238,6 @@ public final class JoinHandlers implements BindableService {
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("cannot sign the certificate", e);
     }
-  }
-
-  /// Returns an issue time later than any revocation of this identity, so that it can rejoin.
-  private Instant issueTime(Token token) {
-    long redeemedAtMillis = token.use().orElseThrow().atMillis();
-    long revokedAtMillis =
-        token.role().isServer()
-            ? resolver.snapshot().nodes().stream()
-                .filter(it -> it.role() == token.role() && it.name().equals(token.name()))
-                .mapToLong(Node::revokedAtMillis)
-                .findFirst()
-                .orElse(0)
-            : resolver.snapshot().user(token.name()).map(User::revokedAtMillis).orElse(0L);
-    return Revocations.issueTime(redeemedAtMillis, revokedAtMillis);
   }
 
   /// Adds the cluster configuration that a joining metadata server needs.

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.CreateToken;
+import io.skerry.metadata.model.IssuedCredential;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
@@ -29,12 +30,14 @@ public final class JoinTokenIssuer {
   private final Mutations mutations;
   private final KeyRing keys;
   private final AdvertisedServers servers;
+  private final CredentialIssuer issuer;
 
   public JoinTokenIssuer(HandlerDependencies shared, AdvertisedServers servers) {
     this.resolver = shared.resolver();
     this.mutations = shared.mutations();
     this.keys = shared.keys();
     this.servers = servers;
+    this.issuer = new CredentialIssuer(shared);
   }
 
   public CreateTokenReply create(CreateTokenRequest request) {
@@ -62,6 +65,7 @@ public final class JoinTokenIssuer {
         secret.registered(
             mutations.submit(root, caller, request.getId(), command), resolver.snapshot());
     JoinToken token = servers.joinToken(registered.bytes());
+    issuer.recordToken(IssuedCredential.Kind.JOIN_TOKEN, role.label() + '/' + name, token);
     return CreateTokenReply.newBuilder()
         .setToken(
             role == Role.MIRROR

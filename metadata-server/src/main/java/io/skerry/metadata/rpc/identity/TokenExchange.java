@@ -16,10 +16,10 @@ import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
-import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.Revocations;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HexFormat;
@@ -38,13 +38,13 @@ final class TokenExchange {
 
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final ServerCertificates certificates;
+  private final CredentialIssuer issuer;
   private final AdvertisedServers servers;
 
   TokenExchange(HandlerDependencies shared, AdvertisedServers servers) {
     this.calls = shared.calls();
     this.mutations = shared.mutations();
-    this.certificates = new ServerCertificates(calls, shared.keys());
+    this.issuer = new CredentialIssuer(shared);
     this.servers = servers;
   }
 
@@ -69,17 +69,17 @@ final class TokenExchange {
     Instant issuedAt = Revocations.issueTime(now, holder.user().revokedAtMillis());
     Instant expiresAt = issuedAt.plus(certificateTtl(holder.token(), now));
     try {
-      CertificateAuthority ca = loadCa(root);
+      CertificateAuthority ca = issuer.loadCa();
       PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, holder.user().name());
       CertificateAuthority.TokenGrant tokenClaims =
           new CertificateAuthority.TokenGrant(
               holder.token().id(), holder.token().scope(), expiresAt);
       CertificateAuthority.Issuance issue =
           CertificateAuthority.Issuance.forToken(issuedAt, tokenClaims);
-      byte[] certificate = ca.issue(identity, key, List.of(), issue).getEncoded();
+      X509Certificate certificate = ca.issue(identity, key, List.of(), issue);
       return JoinReply.newBuilder()
-          .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
-          .setCaCertificate(Pem.encode("CERTIFICATE", ca.certificate().getEncoded()))
+          .setCertificateChain(ca.chain(certificate))
+          .setCaCertificate(ca.trust().pem())
           .setName(identity.name())
           .setRole(identity.role().label())
           .addAllMetadataServers(servers.addresses())
@@ -110,9 +110,5 @@ final class TokenExchange {
     return List.of(preferred, remaining, AccessTokens.MAX_CERTIFICATE_TTL).stream()
         .min(Duration::compareTo)
         .orElseThrow();
-  }
-
-  CertificateAuthority loadCa(GroupReplica root) throws GeneralSecurityException {
-    return certificates.loadCa(root);
   }
 }

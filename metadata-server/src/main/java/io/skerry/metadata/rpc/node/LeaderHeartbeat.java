@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.net.ssl.SSLException;
 
 /// Sends a metadata server's heartbeats to the root group's leader over the Raft connections.
 public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
@@ -80,6 +81,9 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
           detail.map(it -> ErrorCode.ofNumber(it.getCode())).orElse(ErrorCode.UNAVAILABLE);
       if (code == ErrorCode.NOT_LEADER) {
         return new NotLeader(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
+      }
+      if (e.getCause() instanceof SSLException) {
+        throw new IllegalStateException(leaderAddress + ": " + ErrorTrailer.reason(e), e);
       }
       if (code.retryable() || code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL) {
         throw e;

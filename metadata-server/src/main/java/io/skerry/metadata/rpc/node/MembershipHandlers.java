@@ -84,7 +84,7 @@ public final class MembershipHandlers implements BindableService {
     this.capabilities = shared.capabilities();
     this.leader = leader;
     this.peers = new PeerCalls(resolver, mutations, leader);
-    this.certificates = new ServerCertificates(shared.calls(), keys);
+    this.certificates = new ServerCertificates(shared, leader.heartbeats());
     this.groups = new GroupHeartbeats(shared, leader);
   }
 
@@ -127,7 +127,7 @@ public final class MembershipHandlers implements BindableService {
       HeartbeatReply reply = peers.reply(request, report);
       return peers.isJoining(request.getName())
           ? reply
-          : certificates.withRenewal(root, request, identity, reply);
+          : certificates.withRenewal(request, identity, reply);
     }
     if (resolver.snapshot().cluster().isEmpty()) {
       throw RpcException.bootstrapping();
@@ -138,7 +138,7 @@ public final class MembershipHandlers implements BindableService {
     if (identity.role() == Role.STORAGE) {
       probe(request).ifPresent(reply::setProbe);
     }
-    return certificates.withRenewal(root, request, identity, reply.build());
+    return certificates.withRenewal(request, identity, reply.build());
   }
 
   private void checkIdentity(HeartbeatRequest request, PeerIdentity identity) {

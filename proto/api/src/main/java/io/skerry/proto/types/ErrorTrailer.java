@@ -9,9 +9,11 @@ import io.grpc.protobuf.ProtoUtils;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
 import java.io.IOException;
+import java.security.cert.CertPathBuilderException;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// Encodes and decodes errors as a gRPC status plus an `ErrorDetail` in the binary trailer
@@ -27,6 +29,7 @@ public final class ErrorTrailer {
   private static final int MAX_MESSAGE = 1_000;
 
   private static final int MAX_DESCRIPTION = 300;
+  private static final int MAX_CAUSES = 16;
 
   /// The prefix that Netty adds to system call errors.
   private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
@@ -102,6 +105,10 @@ public final class ErrorTrailer {
       String message = detail.get().getMessage();
       return message.isEmpty() ? ErrorCode.ofNumber(detail.get().getCode()).text() : message;
     }
+    if (isUnknownCa(failure)) {
+      return "the server's CA is unknown; if this is the right cluster, its CA was rotated:"
+          + " join again with a new token";
+    }
     if (!(failure instanceof StatusRuntimeException || failure instanceof StatusException)) {
       return firstLine(failure);
     }
@@ -115,6 +122,12 @@ public final class ErrorTrailer {
     }
     @Nullable String description = status.getDescription();
     return description == null ? status.getCode().toString() : firstLine(description);
+  }
+
+  private static boolean isUnknownCa(Throwable failure) {
+    return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .anyMatch(CertPathBuilderException.class::isInstance);
   }
 
   private static String firstLine(Throwable failure) {

@@ -40,6 +40,8 @@ public final class HeartbeatSource {
         .setAddress(profile.address())
         .setClockMillis(clockMillis())
         .setCertificateExpiresAtMillis(certificate.expiresAt().toEpochMilli())
+        .setTrustId(certificate.trustId())
+        .setNewPublicKey(certificate.newPublicKey())
         .setCertificate(certificate.requestIfDue());
   }
 
@@ -50,7 +52,7 @@ public final class HeartbeatSource {
   /// Installs the certificate in the response, if any. On failure, logs and keeps the current one.
   public void renewCertificate(HeartbeatReply response) {
     try {
-      if (certificate.install(response.getCertificateChain())) {
+      if (certificate.install(response.getCertificateChain(), response.getCaCertificates())) {
         LOG.atInfo().addKeyValue("expires", certificate.expiresAt()).log("certificate renewed");
       }
     } catch (GeneralSecurityException | IOException e) {

@@ -1,16 +1,17 @@
 package io.skerry.daemon.tls;
 
+import io.skerry.daemon.config.TlsFiles;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.security.spec.ECGenParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -19,7 +20,8 @@ import java.util.Optional;
 
 /// Renews a running server's certificate (ADR 0006). In the last third of its lifetime, the
 /// certificate is sent with a heartbeat and the response carries its replacement, which all new
-/// connections then use. Thread-safe.
+/// connections then use. After a CA rotation, renewal is due at once and replaces the private key
+/// too (ADR 0038). Thread-safe.
 public final class CertificateRenewal {
   /// Renewal starts when the lifetime divided by this value remains.
   private static final int RENEWAL_DIVISOR = 3;
@@ -27,16 +29,31 @@ public final class CertificateRenewal {
   /// Delay before retrying a renewal that was not granted or could not be saved.
   private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
+  private static final Duration ROTATION_RETRY_DELAY = Duration.ofSeconds(3);
+
   private final MutualTls tls;
-  private final Path file;
+  private final TlsFiles files;
   private final InstantSource clock;
   private Optional<Instant> lastRequest = Optional.empty();
 
-  /// @param file the certificate file that the server loads at startup; replaced on renewal
-  public CertificateRenewal(MutualTls tls, Path file, InstantSource clock) {
+  /// Present from the announcement of a new CA until its certificate is installed.
+  private Optional<KeyPair> newKey = Optional.empty();
+
+  /// @param files the files that the server loads at startup; replaced on renewal
+  public CertificateRenewal(MutualTls tls, TlsFiles files, InstantSource clock) {
     this.tls = tls;
-    this.file = file;
+    this.files = files;
     this.clock = clock;
+  }
+
+  /// Returns the server's [MutualTls#trustId].
+  public String trustId() {
+    return tls.trustId();
+  }
+
+  /// Returns the public key for a new CA to certify, as PEM; empty if there is no new CA.
+  public synchronized String newPublicKey() {
+    return newKey.map(it -> Pem.encode("PUBLIC KEY", it.getPublic().getEncoded())).orElse("");
   }
 
   /// Returns the expiry time of the current certificate.
@@ -52,12 +69,12 @@ public final class CertificateRenewal {
   /// Returns whether a renewal should be requested now.
   public synchronized boolean isDue() {
     Instant now = clock.instant();
+    Duration delay = newKey.isPresent() ? ROTATION_RETRY_DELAY : RETRY_DELAY;
     boolean recentlyRequested =
-        lastRequest
-            .filter(at -> Duration.between(at, now).abs().compareTo(RETRY_DELAY) < 0)
-            .isPresent();
+        lastRequest.filter(at -> Duration.between(at, now).abs().compareTo(delay) < 0).isPresent();
     return !recentlyRequested
-        && isInRenewalWindow(current().getNotBefore().toInstant(), expiresAt(), now);
+        && (newKey.isPresent()
+            || isInRenewalWindow(current().getNotBefore().toInstant(), expiresAt(), now));
   }
 
   /// Returns whether a certificate is in the last third of its lifetime.
@@ -73,59 +90,69 @@ public final class CertificateRenewal {
       return "";
     }
     lastRequest = Optional.of(clock.instant());
-    return encoded(current());
+    return Pem.encode(List.of(current()));
   }
 
-  /// Installs the certificate from a heartbeat response. Saves it first, so that a restart does not
-  /// revert to the old one. On failure, the old certificate stays in use.
+  /// Installs the certificates from a heartbeat response. Saves a new certificate first, so that a
+  /// restart does not revert to the old one. On failure, the old certificate stays in use.
   ///
   /// @param chain PEM certificate chain; empty if the response had none
-  /// @return whether a new certificate was installed
+  /// @param authorities the CAs to trust, as PEM; empty if unchanged
+  /// @return whether the credentials changed
   /// @throws GeneralSecurityException if the chain is not a valid renewal of the current
   ///   certificate
-  /// @throws IOException if the file cannot be written
-  public synchronized boolean install(String chain) throws GeneralSecurityException, IOException {
-    if (chain.isEmpty()) {
+  /// @throws IOException if a file cannot be written
+  public synchronized boolean install(String chain, String authorities)
+      throws GeneralSecurityException, IOException {
+    TrustBundle trust = authorities.isEmpty() ? tls.trust() : TrustBundle.parse(authorities);
+    if (!trust.mayReplace(tls.trust())) {
       return false;
     }
-    List<X509Certificate> next = Pem.certificates(chain);
-    check(next.get(0));
-    Path temporary = file.resolveSibling(file.getFileName() + ".next");
-    // Sync before the rename: a server with an empty certificate file cannot start.
-    Files.writeString(
-        temporary,
-        chain,
-        StandardCharsets.US_ASCII,
-        StandardOpenOption.CREATE,
-        StandardOpenOption.TRUNCATE_EXISTING,
-        StandardOpenOption.WRITE,
-        StandardOpenOption.DSYNC);
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    tls.replaceChain(next);
-    return true;
+    if (!chain.isEmpty()) {
+      installCertificate(Pem.certificates(chain), trust);
+      return true;
+    }
+    if (authorities.isEmpty()) {
+      newKey = Optional.empty();
+      return false;
+    }
+    if (trust.isCurrent(current())) {
+      // A failing disk must not keep a retired CA trusted.
+      tls.replace(tls.key(), trust.trim(tls.chain()), trust);
+      ServerCredentials.save(files, Optional.empty(), tls.chain(), Optional.of(trust));
+      return true;
+    }
+    if (newKey.isEmpty()) {
+      KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
+      generator.initialize(new ECGenParameterSpec("secp256r1"));
+      newKey = Optional.of(generator.generateKeyPair());
+      lastRequest = Optional.empty();
+    }
+    return false;
   }
 
-  private void check(X509Certificate next) throws GeneralSecurityException {
-    next.verify(tls.ca().getPublicKey());
-    if (!next.getPublicKey().equals(current().getPublicKey())
+  private void installCertificate(List<X509Certificate> chain, TrustBundle trust)
+      throws GeneralSecurityException, IOException {
+    X509Certificate next = chain.getFirst();
+    Optional<PrivateKey> key =
+        newKey.filter(it -> it.getPublic().equals(next.getPublicKey())).map(KeyPair::getPrivate);
+    boolean extended =
+        next.getPublicKey().equals(current().getPublicKey())
+            && next.getNotAfter().toInstant().isAfter(expiresAt());
+    if (!trust.isCurrent(next)
+        || (key.isEmpty() && !extended)
         || !PeerIdentity.of(next).equals(PeerIdentity.of(current()))
-        || clock.instant().isBefore(next.getNotBefore().toInstant())
-        || !next.getNotAfter().toInstant().isAfter(expiresAt())) {
+        || clock.instant().isBefore(next.getNotBefore().toInstant())) {
       throw new GeneralSecurityException(
           "the received certificate is not a valid renewal of the current one");
     }
+    ServerCredentials.save(
+        files, key, chain, Optional.of(trust).filter(it -> !it.equals(tls.trust())));
+    tls.replace(key.orElse(tls.key()), chain, trust);
+    newKey = Optional.empty();
   }
 
   private X509Certificate current() {
     return tls.chain().get(0);
-  }
-
-  private static String encoded(X509Certificate certificate) {
-    try {
-      return Pem.encode("CERTIFICATE", certificate.getEncoded());
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("cannot encode the current certificate", e);
-    }
   }
 }

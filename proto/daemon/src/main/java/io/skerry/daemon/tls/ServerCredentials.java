@@ -6,11 +6,16 @@ import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -36,15 +41,81 @@ public final class ServerCredentials {
   public static MutualTls load(TlsFiles files, PeerIdentity expected, Instant now)
       throws StartRefusedException {
     List<X509Certificate> chain = certificates(files.certificate());
-    X509Certificate ca = certificates(files.ca()).getFirst();
+    TrustBundle trust = new TrustBundle(certificates(files.ca()));
     X509Certificate leaf = chain.getFirst();
+    finishSave(files, leaf);
     PrivateKey key = key(files.key());
     checkTime(files.certificate(), leaf, now, expected.role());
-    checkTime(files.ca(), ca, now, expected.role());
-    checkSigner(files, leaf, ca);
+    checkTime(files.ca(), trust.newest(), now, expected.role());
+    if (!trust.trusts(chain)) {
+      throw new StartRefusedException(
+          "certificate " + files.certificate() + " was not issued by " + files.ca());
+    }
     checkIdentity(files.certificate(), leaf, expected);
     checkPair(files, leaf.getPublicKey(), key);
-    return new MutualTls(key, chain, ca);
+    return new MutualTls(key, chain, trust);
+  }
+
+  /// Replaces the certificate, and the key and CAs if given. Renaming the certificate commits the
+  /// change: after a crash, [#load] moves the new key into place if it matches.
+  static void save(
+      TlsFiles files,
+      Optional<PrivateKey> key,
+      List<X509Certificate> chain,
+      Optional<TrustBundle> trust)
+      throws IOException {
+    if (trust.isPresent()) {
+      stage(files.ca(), trust.get().pem(), "rw-r--r--");
+      publish(files.ca());
+    }
+    if (key.isPresent()) {
+      stage(files.key(), Pem.encode("PRIVATE KEY", key.get().getEncoded()), "rw-------");
+    }
+    stage(files.certificate(), Pem.encode(chain), "rw-r--r--");
+    publish(files.certificate());
+    if (key.isPresent()) {
+      publish(files.key());
+    }
+  }
+
+  private static void finishSave(TlsFiles files, X509Certificate leaf)
+      throws StartRefusedException {
+    try {
+      checkPair(files, leaf.getPublicKey(), key(staged(files.key())));
+    } catch (StartRefusedException e) {
+      return; // no new key, or its certificate was not committed
+    }
+    try {
+      publish(files.key());
+    } catch (IOException e) {
+      throw new StartRefusedException("cannot replace " + files.key() + ": " + e, e);
+    }
+  }
+
+  private static Path staged(Path file) {
+    return file.resolveSibling(file.getFileName() + ".next");
+  }
+
+  private static void stage(Path file, String text, String mode) throws IOException {
+    if (!Files.exists(staged(file))) {
+      Files.createFile(
+          staged(file),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
+    }
+    Files.writeString(
+        staged(file), text, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.DSYNC);
+    syncDirectoryOf(file);
+  }
+
+  private static void publish(Path file) throws IOException {
+    Files.move(staged(file), file, StandardCopyOption.ATOMIC_MOVE);
+    syncDirectoryOf(file);
+  }
+
+  private static void syncDirectoryOf(Path file) throws IOException {
+    try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
+      directory.force(true);
+    }
   }
 
   private static List<X509Certificate> certificates(Path file) throws StartRefusedException {
@@ -110,16 +181,6 @@ public final class ServerCredentials {
                   now,
                   Duration.between(now, certificate.getNotBefore().toInstant()).toDays()),
           e);
-    }
-  }
-
-  private static void checkSigner(TlsFiles files, X509Certificate leaf, X509Certificate ca)
-      throws StartRefusedException {
-    try {
-      leaf.verify(ca.getPublicKey());
-    } catch (GeneralSecurityException e) {
-      throw new StartRefusedException(
-          "certificate " + files.certificate() + " was not issued by " + files.ca(), e);
     }
   }
 

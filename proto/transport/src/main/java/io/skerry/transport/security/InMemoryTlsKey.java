@@ -5,7 +5,6 @@ import java.security.Principal;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
 import java.util.List;
-import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
@@ -16,10 +15,9 @@ final class InMemoryTlsKey extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
   private final PrivateKey key;
-  private final Supplier<List<X509Certificate>> chain;
+  private final List<X509Certificate> chain;
 
-  /// @param chain queried on every handshake
-  InMemoryTlsKey(PrivateKey key, Supplier<List<X509Certificate>> chain) {
+  InMemoryTlsKey(PrivateKey key, List<X509Certificate> chain) {
     this.key = key;
     this.chain = chain;
   }
@@ -74,7 +72,7 @@ final class InMemoryTlsKey extends X509ExtendedKeyManager {
 
   @Override
   public X509Certificate @Nullable [] getCertificateChain(String alias) {
-    return alias.equals(ALIAS) ? chain.get().toArray(X509Certificate[]::new) : null;
+    return alias.equals(ALIAS) ? chain.toArray(X509Certificate[]::new) : null;
   }
 
   @Override

@@ -55,9 +55,13 @@ public record JoinToken(String cluster, String caFingerprint, List<String> serve
   }
 
   /// Returns the fingerprint of a CA certificate in the format of [#caFingerprint].
-  public static String fingerprint(X509Certificate ca) throws GeneralSecurityException {
-    byte[] digest = MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
-    return HexFormat.of().formatHex(digest);
+  public static String fingerprint(X509Certificate ca) {
+    try {
+      byte[] digest = MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
+      return HexFormat.of().formatHex(digest);
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot hash the CA certificate", e);
+    }
   }
 
   /// Omits the secret, so that a token cannot leak into a log.

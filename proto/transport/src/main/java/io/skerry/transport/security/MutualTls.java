@@ -1,5 +1,6 @@
 package io.skerry.transport.security;
 
+import io.grpc.ManagedChannel;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
@@ -8,7 +9,11 @@ import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
@@ -26,59 +31,115 @@ public final class MutualTls {
   private static final List<String> CIPHERS =
       List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256");
 
-  private final PrivateKey key;
-  private final X509Certificate ca;
-  private volatile List<X509Certificate> chain;
+  private final Set<ManagedChannel> channels = Collections.newSetFromMap(new WeakHashMap<>());
+  private volatile Credentials credentials;
+
+  record Credentials(
+      PrivateKey key, List<X509Certificate> chain, TrustBundle trust, String trustId) {
+    Credentials(PrivateKey key, List<X509Certificate> chain, TrustBundle trust) {
+      this(
+          key,
+          List.copyOf(chain),
+          trust,
+          chain.get(0).getIssuerX500Principal().equals(trust.newest().getSubjectX500Principal())
+              ? trust.id()
+              : "");
+    }
+  }
 
   /// @param chain certificate chain, leaf first
   /// @param ca the only trust anchor for peer certificates
   public MutualTls(PrivateKey key, List<X509Certificate> chain, X509Certificate ca) {
-    this.key = key;
-    this.chain = List.copyOf(chain);
-    this.ca = ca;
+    this(key, chain, new TrustBundle(List.of(ca)));
+  }
+
+  /// @param chain certificate chain, leaf first
+  /// @param trust the trust anchors for peer certificates
+  public MutualTls(PrivateKey key, List<X509Certificate> chain, TrustBundle trust) {
+    this.credentials = new Credentials(key, chain, trust);
   }
 
   public PrivateKey key() {
-    return key;
+    return credentials.key();
   }
 
   /// Returns the current certificate chain, leaf first.
   public List<X509Certificate> chain() {
-    return chain;
+    return credentials.chain();
   }
 
+  /// Returns the newest trusted CA.
   public X509Certificate ca() {
-    return ca;
+    return trust().newest();
   }
 
-  /// Replaces the certificate chain for future handshakes. It must certify the same key. Open
-  /// connections are unaffected.
-  public void replaceChain(List<X509Certificate> next) {
-    chain = List.copyOf(next);
+  /// Returns all trusted CAs.
+  public TrustBundle trust() {
+    return credentials.trust();
   }
 
-  /// Builds a server context that requires a client certificate issued by the cluster CA.
+  /// Returns the [TrustBundle#id], or an empty string if the certificate is not from the newest CA.
+  /// Processes with equal IDs are at the same step of a CA rotation.
+  public String trustId() {
+    return credentials.trustId();
+  }
+
+  /// Returns whether the CA of a connected peer is still trusted.
+  public boolean trusts(PeerCertificate peer) {
+    return peer.chain().isTrustedBy(trust());
+  }
+
+  /// Replaces the credentials for future handshakes, including those of existing contexts.
+  public void replace(PrivateKey key, List<X509Certificate> chain, TrustBundle trust) {
+    credentials = new Credentials(key, chain, trust);
+    List<ManagedChannel> open;
+    synchronized (channels) {
+      open = List.copyOf(channels);
+    }
+    open.forEach(ManagedChannel::enterIdle);
+  }
+
+  /// Makes the channel use a new connection for calls that start after a [#replace], and returns
+  /// it. Calls in progress are unaffected.
+  public ManagedChannel reconnectOnChange(ManagedChannel channel) {
+    synchronized (channels) {
+      channels.add(channel);
+    }
+    return channel;
+  }
+
+  /// Builds a server context that requires a client certificate issued by a trusted CA.
   public SslContext serverContext() throws SSLException {
-    return finish(
-        SslContextBuilder.forServer(new InMemoryTlsKey(key, this::chain))
-            .trustManager(ca)
-            .clientAuth(ClientAuth.REQUIRE));
+    return context(
+        it ->
+            SslContextBuilder.forServer(new InMemoryTlsKey(it.key(), it.chain()))
+                .trustManager(it.trust().certificates())
+                .clientAuth(ClientAuth.REQUIRE));
   }
 
-  /// Builds the context for the join port, where only the server authenticates. The CA certificate
-  /// is appended to the chain, because a joining client knows only its fingerprint.
+  /// Builds the context for the join port, where only the server authenticates. The CA certificates
+  /// are appended to the chain, because a joining client knows only a fingerprint.
   public SslContext joinContext() throws SSLException {
-    InMemoryTlsKey keyManager =
-        new InMemoryTlsKey(key, () -> Stream.concat(chain.stream(), Stream.of(ca)).toList());
-    return finish(SslContextBuilder.forServer(keyManager).clientAuth(ClientAuth.NONE));
+    return context(
+        it -> {
+          List<X509Certificate> chain =
+              Stream.concat(it.chain().stream(), it.trust().certificates().stream()).toList();
+          return SslContextBuilder.forServer(new InMemoryTlsKey(it.key(), chain))
+              .clientAuth(ClientAuth.NONE);
+        });
   }
 
   /// Builds a client context for connections to the cluster's servers.
   public SslContext clientContext() throws SSLException {
-    return finish(
-        GrpcSslContexts.forClient()
-            .keyManager(new InMemoryTlsKey(key, this::chain))
-            .trustManager(ca));
+    return context(
+        it ->
+            GrpcSslContexts.forClient()
+                .keyManager(new InMemoryTlsKey(it.key(), it.chain()))
+                .trustManager(it.trust().certificates()));
+  }
+
+  private SslContext context(Function<Credentials, SslContextBuilder> builder) throws SSLException {
+    return new ReloadingSslContext(() -> credentials, it -> finish(builder.apply(it)));
   }
 
   private static SslContext finish(SslContextBuilder builder) throws SSLException {

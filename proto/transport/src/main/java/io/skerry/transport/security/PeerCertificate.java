@@ -3,10 +3,10 @@ package io.skerry.transport.security;
 import io.grpc.Attributes;
 import io.grpc.Context;
 import io.grpc.Grpc;
-import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.Nullable;
 /// @param notBefore start of the validity period
 /// @param notAfter end of the validity period
 /// @param token the access token for which the certificate was issued, if any
-/// @param key the public key, whose possession the handshake proved
+/// @param chain the certificates themselves
 public record PeerCertificate(
     Optional<PeerIdentity> identity,
     Instant notBefore,
     Instant notAfter,
     Optional<PresentedToken> token,
-    PublicKey key) {
+    PeerChain chain) {
   /// The caller's certificate. Set in every server call that passed {@link
   /// AuthorizationInterceptor}.
   public static final Context.Key<PeerCertificate> CURRENT = Context.key("skerry-certificate");
@@ -62,7 +62,10 @@ public record PeerCertificate(
                 leaf.getNotBefore().toInstant(),
                 leaf.getNotAfter().toInstant(),
                 PeerIdentity.token(leaf),
-                leaf.getPublicKey()));
+                new PeerChain(
+                    Stream.of(session.getPeerCertificates())
+                        .map(X509Certificate.class::cast)
+                        .toList())));
       }
       return Optional.empty();
     } catch (SSLPeerUnverifiedException e) {

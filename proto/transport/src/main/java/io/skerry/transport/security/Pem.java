@@ -27,6 +27,19 @@ public final class Pem {
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
+  /// Encodes certificates, in order.
+  public static String encode(List<X509Certificate> certificates) {
+    StringBuilder text = new StringBuilder();
+    try {
+      for (X509Certificate certificate : certificates) {
+        text.append(encode("CERTIFICATE", certificate.getEncoded()));
+      }
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot encode a certificate", e);
+    }
+    return text.toString();
+  }
+
   /// Parses all certificates in the text, in order.
   ///
   /// @throws GeneralSecurityException if there is none or one is malformed

@@ -1,15 +1,14 @@
 package io.skerry.transport.security;
 
-import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
-import java.security.KeyPairGenerator;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -52,7 +51,7 @@ class RevocationsTest {
         before,
         Instant.MAX,
         token.map(id -> new PresentedToken(id, TokenScope.FULL)),
-        assertDoesNotThrow(() -> KeyPairGenerator.getInstance("EC")).generateKeyPair().getPublic());
+        new PeerChain(List.of()));
   }
 
   @Test

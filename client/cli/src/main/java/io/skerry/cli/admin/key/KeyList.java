@@ -27,9 +27,20 @@ public final class KeyList extends AdminCommand {
     List<KeyStatus> keys = cluster.keys().list();
     MasterKeyStatus master = cluster.keys().master();
     MacSecretStatus mac = cluster.keys().mac();
+    CaReport ca = new CaReport(cluster.keys().ca());
     if (json) {
       List<?> objects = keys.stream().map(KeyList::json).toList();
-      terminal().json(Json.object("namespaces", objects, "master", json(master), "mac", json(mac)));
+      terminal()
+          .json(
+              Json.object(
+                  "namespaces",
+                  objects,
+                  "master",
+                  json(master),
+                  "mac",
+                  json(mac),
+                  "ca",
+                  ca.json()));
       return;
     }
     Table table = new Table("NAMESPACE", "KEY VERSION", "STATE");
@@ -38,6 +49,7 @@ public final class KeyList extends AdminCommand {
     String since = master.since().map(time -> ", since " + time).orElse("");
     printLine("master key: " + master.name() + ", version " + master.version() + since);
     printLine(summary(mac));
+    ca.print(terminal(), false);
   }
 
   static String summary(MacSecretStatus mac) {

@@ -17,13 +17,19 @@ import picocli.CommandLine.Option;
     name = "retire",
     header = "End the overlap period of a rotation, so that the old key is refused.",
     description = {
+      "With --ca, fails if a server or your own identity has no certificate from the new CA yet."
+          + " Other devices that have not connected since the rotation must join again, and earlier"
+          + " tokens are revoked. Check skerry key list first.",
       "With --mac, waits until clients have renewed the handles of their open files, about a minute"
           + " after the rotation. The retirement continues if this command is interrupted. It"
           + " revokes all join and access tokens created before the rotation."
     },
-    footer = {"  skerry --as admin key retire --mac"})
+    footer = {"  skerry --as admin key retire --ca", "  skerry --as admin key retire --mac"})
 public final class KeyRetire extends Subcommand {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  @Option(names = "--ca", description = "Retire the previous certificate authority.")
+  private boolean ca;
 
   @Option(names = "--mac", description = "Retire the previous MAC secret.")
   private boolean mac;
@@ -36,10 +42,14 @@ public final class KeyRetire extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    if (!mac) {
-      throw CommandException.usage("specify --mac");
+    if (ca == mac) {
+      throw CommandException.usage("specify either --ca or --mac");
     }
-    return AdminRunner.run(context(), this::retireMac);
+    return AdminRunner.run(context(), ca ? this::retireCa : this::retireMac);
+  }
+
+  private void retireCa(ClusterAdmin cluster) throws IOException {
+    new CaReport(cluster.keys().retireCa(force)).print(terminal(), json);
   }
 
   private void retireMac(ClusterAdmin cluster) throws IOException {

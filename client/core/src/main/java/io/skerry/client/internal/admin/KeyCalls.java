@@ -1,5 +1,7 @@
 package io.skerry.client.internal.admin;
 
+import io.grpc.Deadline;
+import io.skerry.client.admin.CaStatus;
 import io.skerry.client.admin.ErasedKeys;
 import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.Keys;
@@ -7,6 +9,8 @@ import io.skerry.client.admin.MacSecretStatus;
 import io.skerry.client.admin.MasterKeyStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.rpc.CaInfo;
+import io.skerry.proto.rpc.DescribeCaRequest;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
 import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
 import io.skerry.proto.rpc.KeyServiceGrpc;
@@ -15,7 +19,9 @@ import io.skerry.proto.rpc.ListKeysRequest;
 import io.skerry.proto.rpc.MacSecretInfo;
 import io.skerry.proto.rpc.MasterKeyInfo;
 import io.skerry.proto.rpc.NamespaceKeyInfo;
+import io.skerry.proto.rpc.RetireCaRequest;
 import io.skerry.proto.rpc.RetireMacSecretRequest;
+import io.skerry.proto.rpc.RotateCaRequest;
 import io.skerry.proto.rpc.RotateMacSecretRequest;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
@@ -23,9 +29,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /// Implements [Keys] with requests to the leader of the root group.
 final class KeyCalls implements Keys {
+  private static final long CA_WAIT_SECONDS = 20;
+  private static final long CA_POLL_MILLIS = 200;
+
   private final MetadataCalls calls;
 
   public KeyCalls(MetadataCalls calls) {
@@ -83,6 +94,67 @@ final class KeyCalls implements Keys {
         calls.administer(
             KeyServiceGrpc.getRotateNamespaceKeyMethod(), id -> request.setId(id).build());
     return status(reply.getKey());
+  }
+
+  @Override
+  public CaStatus ca() throws SkerryException {
+    return caStatus(describeCa());
+  }
+
+  @Override
+  public CaStatus rotateCa(Duration overlap) throws SkerryException {
+    var request = RotateCaRequest.newBuilder().setOverlapSeconds(overlap.toSeconds());
+    awaitServers(
+        calls.administer(KeyServiceGrpc.getRotateCaMethod(), id -> request.setId(id).build()));
+    return ca();
+  }
+
+  @Override
+  public CaStatus retireCa(boolean force) throws SkerryException {
+    awaitServers(describeCa());
+    var request = RetireCaRequest.newBuilder().setForce(force);
+    return caStatus(
+        awaitServers(
+            calls.administer(KeyServiceGrpc.getRetireCaMethod(), id -> request.setId(id).build())));
+  }
+
+  private CaInfo describeCa() throws SkerryException {
+    return calls.queryCluster(
+        KeyServiceGrpc.getDescribeCaMethod(), DescribeCaRequest.getDefaultInstance());
+  }
+
+  /// Waits until the running servers, and then this client, have the cluster's current CAs.
+  private CaInfo awaitServers(CaInfo initial) {
+    Deadline deadline = Deadline.after(CA_WAIT_SECONDS, TimeUnit.SECONDS);
+    CaInfo ca = initial;
+    try {
+      while (ca.getDistributing() && !deadline.isExpired()) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CA_POLL_MILLIS));
+        ca = describeCa();
+      }
+    } catch (SkerryException e) {
+      return ca; // the change is committed, even if it has locked out the caller
+    }
+    calls.refreshCredentials();
+    return ca;
+  }
+
+  private static CaStatus caStatus(CaInfo ca) {
+    return new CaStatus(
+        ca.getVersion(),
+        ca.getFingerprint(),
+        Optional.of(ca.getRetiresAtMillis()).filter(at -> at != 0).map(Instant::ofEpochMilli),
+        ca.getPendingServersList(),
+        ca.getPendingUsersList(),
+        ca.getIssuedList().stream()
+            .map(
+                it ->
+                    new CaStatus.Issued(
+                        it.getPrincipal(),
+                        it.getCertificates(),
+                        it.getTokens(),
+                        it.getSourcesList()))
+            .toList());
   }
 
   @Override

@@ -311,6 +311,11 @@ public final class MetadataCalls {
     return sessions;
   }
 
+  /// Switches to new credentials now instead of at the next poll.
+  public void refreshCredentials() {
+    router.tryRenewCertificate(router.deadline());
+  }
+
   /// Returns the metadata cache, if there is one and this caller may use it.
   public Optional<Delegations> cache() {
     return readCache;

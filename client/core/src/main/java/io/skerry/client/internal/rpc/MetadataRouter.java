@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.Lock;
@@ -203,7 +204,7 @@ public final class MetadataRouter {
       mayHaveRun |= decision.mayHaveRun();
       if (decision.code() == ErrorCode.UNAUTHENTICATED
           && authFailures++ == 0
-          && tryRenewCertificate(call)) {
+          && tryRenewCertificate(call.deadline())) {
         continue;
       }
       servers.update(decision.servers());
@@ -262,8 +263,9 @@ public final class MetadataRouter {
     standby.onResponse();
   }
 
-  private boolean tryRenewCertificate(RoutedCall<?, ?> call) {
-    return renewal.isPresent() && renewal.get().renewNow(call.deadline());
+  /// Polls for new credentials now, and returns whether the poll completed.
+  public boolean tryRenewCertificate(Deadline deadline) {
+    return renewal.isPresent() && renewal.get().renewNow(deadline);
   }
 
   /// @param notDeduplicated whether the server rejected a mutation without checking for an earlier
@@ -306,6 +308,12 @@ public final class MetadataRouter {
   /// Updates the known metadata servers from a response.
   public void updateServers(ServerList list) {
     servers.update(list);
+  }
+
+  /// Contacts a random server in the background.
+  void refreshFromAnyServer() {
+    List<String> all = servers.all();
+    refresh(all.get(ThreadLocalRandom.current().nextInt(all.size())));
   }
 
   /// Refreshes the server list in the background, so that even a read-only client survives the

@@ -11,6 +11,7 @@ import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.Optional;
@@ -84,8 +85,8 @@ public record RetryDecision(
         .filter(message -> !message.isEmpty())
         .or(
             () ->
-                cause(failure, UnknownHostException.class)
-                    .map(e -> "cannot resolve the host name"));
+                cause(failure, UnknownHostException.class).map(e -> "cannot resolve the host name"))
+        .or(() -> cause(failure, CertificateException.class).map(ErrorTrailer::reason));
   }
 
   private static RetryDecision ofDetail(ErrorDetail detail) {
@@ -112,7 +113,7 @@ public record RetryDecision(
       return new RetryDecision(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, noLeader, false);
     }
     if (tls.isPresent()) {
-      String description = "TLS connection failed: " + tls.get().getMessage();
+      String description = "TLS connection failed: " + ErrorTrailer.reason(tls.get());
       return new RetryDecision(
           Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, description, noLeader, true);
     }

@@ -68,6 +68,7 @@ public final class ChannelPool implements AutoCloseable {
 
   private Optional<SslContext> context = Optional.empty();
   private boolean closed;
+  private final TrustObserver trust = new TrustObserver();
 
   public ChannelPool(MutualTls tls) {
     this.tls = tls;
@@ -104,8 +105,13 @@ public final class ChannelPool implements AutoCloseable {
     return tls;
   }
 
+  /// Returns what metadata servers have announced about the CA.
+  public TrustObserver trust() {
+    return trust;
+  }
+
   /// Switches to new credentials.
-  synchronized void setCredentials(MutualTls next) {
+  public synchronized void setCredentials(MutualTls next) {
     if (closed || next.equals(tls)) {
       return;
     }
@@ -140,9 +146,13 @@ public final class ChannelPool implements AutoCloseable {
             .channelFactory(() -> Sockets.client(congestion))
             .withOption(ChannelOption.ALLOCATOR, Sockets.allocator())
             .eventLoopGroup(loop)
+            .intercept(
+                target.serverName().equals(ServerNames.ofRole(Role.METADATA))
+                    ? List.of(trust)
+                    : List.of())
             .sslContext(tlsContext())
             .build();
-    return new Connection(channel, new MetadataCaller(channel, loop));
+    return new Connection(tls.reconnectOnChange(channel), new MetadataCaller(channel, loop));
   }
 
   private SslContext tlsContext() {

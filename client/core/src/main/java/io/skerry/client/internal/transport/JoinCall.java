@@ -22,6 +22,7 @@ import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.ServerNames;
+import io.skerry.transport.security.TrustBundle;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
@@ -33,11 +34,9 @@ import java.util.ArrayDeque;
 import java.util.Base64;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
@@ -104,7 +103,8 @@ public final class JoinCall {
     Deque<String> servers = new ArrayDeque<>(token.servers());
     String lastError = "no server was contacted";
     Map<String, Integer> attempts = new HashMap<>();
-    Set<String> untrusted = new HashSet<>();
+    Map<String, String> untrusted = new HashMap<>();
+    boolean anyTrusted = false;
     while (true) {
       String server = servers.remove();
       servers.addLast(server);
@@ -123,11 +123,18 @@ public final class JoinCall {
         }
         throwIfNotRetryable(detail);
         if (certificateError(e).isPresent()) {
-          untrusted.add(server);
+          untrusted.put(server, lastError);
         }
+        anyTrusted |= detail.isPresent();
       }
-      if (untrusted.containsAll(servers)) {
-        throw new SkerryException(ErrorCode.UNAUTHENTICATED, "", "could not join: " + lastError);
+      // Do not wait for a minority that is down.
+      if (!anyTrusted
+          && attempts.keySet().containsAll(servers)
+          && 2 * untrusted.size() > attempts.size()) {
+        throw new SkerryException(
+            ErrorCode.UNAUTHENTICATED,
+            "",
+            "could not join: " + untrusted.values().iterator().next());
       }
       sleepBeforeRetry();
       if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
@@ -206,13 +213,15 @@ public final class JoinCall {
   /// Checks that the issued certificate matches the token's CA and this call's key.
   private JoinReply verify(JoinReply reply) throws SkerryException {
     try {
-      X509Certificate ca = Pem.certificates(reply.getCaCertificate()).get(0);
+      TrustBundle trust = TrustBundle.parse(reply.getCaCertificate());
       X509Certificate issued = Pem.certificates(reply.getCertificateChain()).get(0);
-      if (!JoinToken.fingerprint(ca).equals(token.caFingerprint())
+      if (trust.certificates().stream()
+              .map(JoinToken::fingerprint)
+              .noneMatch(token.caFingerprint()::equals)
           || !issued.getPublicKey().equals(key.getPublic())) {
         throw new GeneralSecurityException("the certificate or CA does not match the request");
       }
-      issued.verify(ca.getPublicKey());
+      issued.verify(trust.newest().getPublicKey());
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
           ErrorCode.TOKEN_REFUSED, "", "invalid response from the server: " + e.getMessage(), e);

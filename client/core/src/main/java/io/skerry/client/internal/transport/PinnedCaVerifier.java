@@ -3,13 +3,14 @@ package io.skerry.client.internal.transport;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.ServerNames;
+import io.skerry.transport.security.TrustBundle;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
@@ -31,18 +32,17 @@ final class PinnedCaVerifier extends X509ExtendedTrustManager {
       throw new CertificateException("the server did not present the cluster's CA certificate");
     }
     X509Certificate leaf = chain[0];
-    X509Certificate ca = chain[chain.length - 1];
-    try {
-      if (!JoinToken.fingerprint(ca).equals(fingerprint)) {
-        throw new CertificateException(
-            "the server belongs to another cluster: its CA does not match the token");
-      }
-      leaf.verify(ca.getPublicKey());
-    } catch (CertificateException e) {
-      throw e;
-    } catch (GeneralSecurityException e) {
-      throw new CertificateException(
-          "the server's certificate is not signed by the cluster's CA", e);
+    X509Certificate ca =
+        Stream.of(chain)
+            .filter(it -> JoinToken.fingerprint(it).equals(fingerprint))
+            .findFirst()
+            .orElseThrow(
+                () ->
+                    new CertificateException(
+                        "the server belongs to another cluster, or the token predates"
+                            + " a CA rotation: its CA does not match the token"));
+    if (!new TrustBundle(List.of(ca)).trusts(List.of(chain))) {
+      throw new CertificateException("the server's certificate is not signed by the cluster's CA");
     }
     leaf.checkValidity();
     ca.checkValidity();

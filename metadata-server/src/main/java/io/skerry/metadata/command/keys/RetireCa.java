@@ -1,0 +1,54 @@
+package io.skerry.metadata.command.keys;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.IssuedCredential;
+import io.skerry.metadata.model.RevokedToken;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Ends the overlap: drops the previous CA and every token that was not recorded during the
+/// overlap. Does nothing if the rotation is already complete.
+///
+/// @param certificate the [Secret.Kind#CA_CERTIFICATE] row with only the newest certificate
+public record RetireCa(Secret certificate, long nowMillis) implements Command {
+  @Override
+  public Outcome execute(Overlay state) {
+    if (state.get(certificate.key()).filter(row -> !row.equals(certificate)).isEmpty()) {
+      return Outcome.done();
+    }
+    state.put(certificate);
+    state.delete(Counter.key(Counter.Kind.CA_RETIREMENT, 0));
+    Set<String> recorded = new TreeSet<>();
+    state.scanAll(IssuedCredential.all()).forEach(row -> recorded.add(row.id()));
+    HexFormat hex = HexFormat.of();
+    for (Token token : state.scanAll(Token.all())) {
+      if (recorded.contains(hex.formatHex(token.hash()))) {
+        continue;
+      }
+      if (token.use().filter(use -> recorded.contains(hex.formatHex(use.key()))).isPresent()) {
+        // The row is needed to revoke a server that has a new certificate but has not registered.
+        state.put(token.expiringAt(0));
+      } else {
+        state.delete(token.key());
+      }
+    }
+    for (AccessToken token : state.scanAll(RowRange.<AccessToken>all(Table.ACCESS_TOKEN))) {
+      if (!recorded.contains(token.hash())) {
+        state.delete(token.key());
+        if (token.isValidAt(nowMillis)) {
+          state.put(new RevokedToken(nowMillis, token.id()));
+        }
+      }
+    }
+    return Outcome.done();
+  }
+}
