@@ -41,8 +41,10 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.PendingReencryption;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RetainedChunk;
@@ -135,6 +137,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
       case IssuedCredential _, FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
+      case Reencryption _, PendingReencryption _ -> Optional.of(row);
       case FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _ -> Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);

@@ -5,13 +5,18 @@ import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.MacRotation;
+import io.skerry.metadata.model.PendingReencryption;
+import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.proto.stored.ActiveMasterKeyRow;
 import io.skerry.proto.stored.FileKeyRow;
 import io.skerry.proto.stored.MacRotationRow;
+import io.skerry.proto.stored.PendingReencryptionRow;
+import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RetiredKeyRow;
+import io.skerry.proto.types.InodeId;
 
 /// Converts key rows to and from protobuf.
 final class KeyRows {
@@ -26,6 +31,30 @@ final class KeyRows {
         .setChunks(r.chunks())
         .setFileExists(r.usedByFile())
         .setKeyVersion(r.wrapped().version())
+        .setPrevious(r.previous())
+        .build();
+  }
+
+  static MessageLite message(Reencryption r) {
+    return ReencryptionRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setLastOldKey(r.lastOldKey())
+        .setStartedMillis(r.startedMillis())
+        .setScannedInode(r.unscanned().after())
+        .setLastInode(r.unscanned().last())
+        .setTotalBytes(r.totalBytes())
+        .setRewrittenBytes(r.rewrittenBytes())
+        .setPendingFiles(r.pendingFiles())
+        .setLastBackup(r.lastBackup())
+        .build();
+  }
+
+  static MessageLite message(PendingReencryption r) {
+    return PendingReencryptionRow.newBuilder()
+        .setNamespace(r.namespace())
+        .setInode(r.inode().value())
+        .setOffset(r.offset())
+        .setFailure(r.failure())
         .build();
   }
 
@@ -60,7 +89,25 @@ final class KeyRows {
         r.getId(),
         new WrappedKey(r.getKeyVersion(), r.getWrapped().toByteArray()),
         r.getChunks(),
-        r.getFileExists());
+        r.getFileExists(),
+        r.getPrevious());
+  }
+
+  static Row reencryption(ReencryptionRow r) {
+    return new Reencryption(
+        r.getNamespace(),
+        r.getLastOldKey(),
+        r.getStartedMillis(),
+        new Reencryption.Unscanned(r.getScannedInode(), r.getLastInode()),
+        r.getTotalBytes(),
+        r.getRewrittenBytes(),
+        r.getPendingFiles(),
+        r.getLastBackup());
+  }
+
+  static Row pendingReencryption(PendingReencryptionRow r) {
+    return new PendingReencryption(
+        r.getNamespace(), new InodeId(r.getInode()), r.getOffset(), r.getFailure());
   }
 
   static Row macRotation(MacRotationRow r) {

@@ -76,8 +76,10 @@ import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
+import io.skerry.proto.stored.PendingReencryptionRow;
 import io.skerry.proto.stored.PlacementGroupRow;
 import io.skerry.proto.stored.QuotaScanRow;
+import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
 import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.stored.RetiredKeyRow;
@@ -119,6 +121,9 @@ final class RowDecoder {
       case ALLOCATION -> allocation(AllocationRow.parseFrom(body));
       case MISSING_REPLICA -> missingReplica(MissingReplicaRow.parseFrom(body));
       case GARBAGE -> garbage(GarbageRow.parseFrom(body));
+      case REENCRYPTION -> KeyRows.reencryption(ReencryptionRow.parseFrom(body));
+      case PENDING_REENCRYPTION ->
+          KeyRows.pendingReencryption(PendingReencryptionRow.parseFrom(body));
       case FILE_KEY -> KeyRows.fileKey(FileKeyRow.parseFrom(body));
       case SESSION -> session(SessionRow.parseFrom(body));
       case OUTCOME -> outcome(OutcomeRow.parseFrom(body));

@@ -7,8 +7,10 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -24,11 +26,16 @@ public final class OpenFileTable implements OpenFileLeases {
 
   static final int MAX_CHUNKS = 2_000_000;
 
+  /// How long re-encryption waits for a client that stopped responding with a file open.
+  private static final Duration MAX_LAPSE = Duration.ofMinutes(10);
+
   private final Duration ttl;
   private final LongSupplier nanoClock;
   private final Map<File, Map<Long, Lease>> files = new ConcurrentHashMap<>();
   private final AtomicInteger leaseCount = new AtomicInteger();
   private final Map<ChunkId, Long> chunks = new ConcurrentHashMap<>();
+  private final Map<File, Long> oldKeyWriters = new ConcurrentHashMap<>();
+  private final Map<File, Lapse> lapsed = new ConcurrentHashMap<>();
 
   /// End of the grace period in which clients may not yet have reported to a new leader.
   private volatile long graceUntilNanos;
@@ -39,7 +46,17 @@ public final class OpenFileTable implements OpenFileLeases {
 
   /// @param reopened whether the session opened the file again while it had a lease. A close
   ///   notification may predate that open, so such a lease ends only by expiry.
-  private record Lease(long untilNanos, boolean reopened) {}
+  /// @param closed whether such a notification is the latest event
+  private record Lease(long untilNanos, boolean reopened, boolean closed) {
+    boolean hasLapsed(long nowNanos) {
+      return !closed && untilNanos - nowNanos <= 0;
+    }
+  }
+
+  /// A lease that expired while its client was silent, as during a suspend.
+  ///
+  /// @param resumedNanos when the client was heard from again
+  private record Lapse(long session, long sinceNanos, OptionalLong resumedNanos) {}
 
   /// @param ttl how long a lease lasts without renewal
   public OpenFileTable(Duration ttl, LongSupplier nanoClock) {
@@ -58,6 +75,8 @@ public final class OpenFileTable implements OpenFileLeases {
     fullUntilNanos = now;
     files.keySet().forEach(file -> updateHolders(file, holders -> Map.of()));
     chunks.clear();
+    oldKeyWriters.clear();
+    lapsed.clear();
   }
 
   /// Returns whether the table may be incomplete, so that everything must be treated as leased.
@@ -110,6 +129,24 @@ public final class OpenFileTable implements OpenFileLeases {
     return holders.size() > 1 || holders.values().stream().anyMatch(Lease::reopened);
   }
 
+  @Override
+  public void recordOldKeyWriter(int namespace, InodeId inode) {
+    File file = new File(namespace, inode);
+    if (files.containsKey(file)) {
+      oldKeyWriters.put(file, newExpiryNanos());
+    }
+  }
+
+  @Override
+  public boolean hasOldKeyWriter(int namespace, InodeId inode) {
+    File file = new File(namespace, inode);
+    long now = nanoClock.getAsLong();
+    return isInGracePeriod()
+        || (oldKeyWriters.getOrDefault(file, now) - now > 0 && isLeased(namespace, inode))
+        || files.getOrDefault(file, Map.of()).values().stream().anyMatch(it -> it.hasLapsed(now))
+        || lapsed.containsKey(file);
+  }
+
   /// Renews a session's lease on an open file.
   public void renew(int namespace, InodeId inode, long session) {
     putLease(new File(namespace, inode), session, /* opens= */ false);
@@ -124,7 +161,11 @@ public final class OpenFileTable implements OpenFileLeases {
         file,
         holders -> {
           Lease before = holders.get(session);
-          Lease lease = new Lease(newExpiryNanos(), before != null && (opens || before.reopened()));
+          Lease lease =
+              new Lease(
+                  newExpiryNanos(),
+                  before != null && (opens || before.reopened()),
+                  /* closed= */ false);
           if (holders.isEmpty() || (holders.size() == 1 && holders.containsKey(session))) {
             return Map.of(session, lease); // compact map for the common case
           }
@@ -136,9 +177,17 @@ public final class OpenFileTable implements OpenFileLeases {
 
   /// Releases a session's lease on a file that it has closed.
   public void closed(int namespace, InodeId inode, long session) {
-    removeLeases(
+    updateHolders(
         new File(namespace, inode),
-        holder -> holder.getKey() == session && !holder.getValue().reopened());
+        holders -> {
+          Map<Long, Lease> remaining = new HashMap<>(holders);
+          Lease lease = remaining.remove(session);
+          if (lease != null && lease.reopened()) {
+            remaining.put(
+                session, new Lease(lease.untilNanos(), /* reopened= */ true, /* closed= */ true));
+          }
+          return remaining;
+        });
   }
 
   private void removeLeases(File file, Predicate<Map.Entry<Long, Lease>> filter) {
@@ -180,13 +229,34 @@ public final class OpenFileTable implements OpenFileLeases {
   }
 
   /// Removes expired leases.
-  public void sweep() {
+  ///
+  /// @param isSilent whether a session exists but its client has not been heard from lately
+  public void sweep(LongPredicate isSilent) {
     long now = nanoClock.getAsLong();
+    lapsed.replaceAll(
+        (_, it) ->
+            it.resumedNanos().isPresent() || isSilent.test(it.session())
+                ? it
+                : new Lapse(it.session(), it.sinceNanos(), OptionalLong.of(now)));
+    // A client that has resumed gets one TTL to renew its files.
+    lapsed
+        .values()
+        .removeIf(
+            it ->
+                now - it.sinceNanos() >= MAX_LAPSE.toNanos()
+                    || now - it.resumedNanos().orElse(now) >= ttl.toNanos());
+    oldKeyWriters.values().removeIf(until -> until - now <= 0);
     chunks.values().removeIf(until -> until - now <= 0);
     Predicate<Map.Entry<Long, Lease>> expired = holder -> holder.getValue().untilNanos() - now <= 0;
     files.forEach(
         (file, holders) -> {
           if (holders.entrySet().stream().anyMatch(expired)) {
+            holders.forEach(
+                (session, lease) -> {
+                  if (lease.hasLapsed(now) && isSilent.test(session) && lapsed.size() < MAX_FILES) {
+                    lapsed.put(file, new Lapse(session, now, OptionalLong.empty()));
+                  }
+                });
             removeLeases(file, expired);
           }
         });

@@ -155,6 +155,9 @@ final class ContentChecks {
     reconciler.addRecorded(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.id()), row.chunks());
     reconciler.addRecorded(
         CheckedCount.KEY_FILES.of(row.namespace(), row.id()), row.usedByFile() ? 1 : 0);
+    if (row.previous() != 0) {
+      reconciler.addActual(CheckedCount.KEY_FILES.of(row.namespace(), row.previous()), 1);
+    }
     context.require(
         row.chunks() > 0 || row.usedByFile(),
         "file key " + row.id() + " of namespace " + row.namespace(),

@@ -264,4 +264,10 @@ public final class SessionLeases {
         first,
         (old, fresh) -> old.state() == State.IDLE && fresh.state() == State.ACTIVE ? fresh : old);
   }
+
+  /// Returns whether a known session has not been renewed for a normal lease. It may only be idle.
+  public boolean isSilent(long session) {
+    Renewal last = renewals.get(session);
+    return last != null && nanoClock.getAsLong() - last.nanos() > lease.toNanos();
+  }
 }

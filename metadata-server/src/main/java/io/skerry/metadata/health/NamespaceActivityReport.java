@@ -6,8 +6,10 @@ import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
+import io.skerry.metadata.query.OldKeyUsage;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.rules.quota.TrashEviction;
@@ -58,6 +60,10 @@ public final class NamespaceActivityReport {
               + " completes");
     }
     addTranscode(state, namespace);
+    state
+        .get(Reencryption.key(namespace.id()))
+        .filter(row -> !row.isComplete())
+        .ifPresent(row -> addReencryption(state, namespace, row));
     new MaintainSnapshots(EpochNanos.now(InstantSource.fixed(now)), namespace.id())
         .refusal(state, namespace)
         .ifPresent(reason -> addLine(namespace, "is skipping scheduled snapshots. " + reason));
@@ -78,6 +84,17 @@ public final class NamespaceActivityReport {
       line += "; waiting for storage nodes that are up and have 10% free space: skerry node list";
     }
     addLine(namespace, line);
+  }
+
+  private void addReencryption(StateReader state, Namespace namespace, Reencryption row) {
+    String next =
+        new OldKeyUsage(state, row)
+            .obstacle()
+            .map(it -> "waiting for " + it)
+            .orElse("see: skerry key reencrypt /" + namespace.name() + " --status");
+    addLine(
+        namespace,
+        "is being re-encrypted, with %d file(s) queued; %s".formatted(row.pendingFiles(), next));
   }
 
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {

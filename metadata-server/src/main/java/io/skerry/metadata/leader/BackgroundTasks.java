@@ -17,6 +17,7 @@ import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
 import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
+import io.skerry.metadata.maintenance.rekey.FileKeyReplacer;
 import io.skerry.metadata.maintenance.rekey.FileKeyRewrapper;
 import io.skerry.metadata.maintenance.rekey.MacRotationMonitor;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
@@ -139,6 +140,12 @@ public final class BackgroundTasks {
                 HALF_SECOND,
                 "file keys of group " + replica.group(),
                 new FileKeyRewrapper(replica, rootCache, keys)::run));
+    groups.addDataGroupInitializer(
+        replica ->
+            runner.every(
+                HALF_SECOND,
+                "re-encryption of group " + replica.group(),
+                unlessPaused(Job.REENCRYPTION, new FileKeyReplacer(replica, keys)::run)));
   }
 
   /// Starts the task that completes rotations of the MAC secret.
@@ -216,7 +223,10 @@ public final class BackgroundTasks {
           unlessPaused(Job.GC, new StagedFileExpiry(replica, clock)::run));
       runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
       runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
-      runner.every(TEN_SECONDS, "open-file leases" + name, replica.openFiles()::sweep);
+      runner.every(
+          TEN_SECONDS,
+          "open-file leases" + name,
+          () -> replica.openFiles().sweep(leases::isSilent));
       runner.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
       runner.every(
           TEN_SECONDS, "change feeds" + name, new FeedTrimmer(replica, retention, clock)::run);

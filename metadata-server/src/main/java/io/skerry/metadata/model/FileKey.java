@@ -4,8 +4,14 @@ package io.skerry.metadata.model;
 /// while the file or any chunk references it.
 ///
 /// @param chunks number of committed chunks encrypted with this key
-public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, boolean usedByFile)
+/// @param previous the key that re-encryption replaced while the file was open, and under which its
+///   writers may still commit; 0 if none. It counts as used by the file.
+public record FileKey(
+    int namespace, long id, WrappedKey wrapped, long chunks, boolean usedByFile, long previous)
     implements Row {
+  public FileKey(int namespace, long id, WrappedKey wrapped, long chunks, boolean usedByFile) {
+    this(namespace, id, wrapped, chunks, usedByFile, 0);
+  }
 
   public static RowKey<FileKey> key(int namespace, long id) {
     return new KeyBytes().int32(namespace).int64(id).key(Table.FILE_KEY);
@@ -21,11 +27,15 @@ public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, b
   }
 
   public FileKey withReferences(long changedChunks, boolean stillUsedByFile) {
-    return new FileKey(namespace, id, wrapped, changedChunks, stillUsedByFile);
+    return new FileKey(namespace, id, wrapped, changedChunks, stillUsedByFile, previous);
   }
 
   public FileKey withWrapped(WrappedKey rewrapped) {
-    return new FileKey(namespace, id, rewrapped, chunks, usedByFile);
+    return new FileKey(namespace, id, rewrapped, chunks, usedByFile, previous);
+  }
+
+  public FileKey withPrevious(long changed) {
+    return new FileKey(namespace, id, wrapped, chunks, usedByFile, changed);
   }
 
   @Override

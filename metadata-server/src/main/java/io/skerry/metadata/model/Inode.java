@@ -81,6 +81,14 @@ public record Inode(
     return key(namespace, id);
   }
 
+  /// Returns the range of a namespace's inodes with a higher number than `number`.
+  public static RowRange<Inode> after(int namespace, long number) {
+    return new RowRange<>(
+        Table.INODE,
+        new KeyBytes().int32(namespace).build(),
+        key(namespace, new InodeId(number + 1)).bytes());
+  }
+
   public boolean isDirectory() {
     return type == FileType.DIRECTORY;
   }

@@ -13,7 +13,8 @@ public enum Job {
   GC(6, "gc", "frees the space of deleted data"),
   QUOTA_SCAN(7, "quota-scan", "computes the initial usage of new directory quotas"),
   ANTI_ENTROPY(
-      8, "anti-entropy", "checks storage nodes against the metadata and fixes differences");
+      8, "anti-entropy", "checks storage nodes against the metadata and fixes differences"),
+  REENCRYPTION(9, "reencryption", "rewrites data under new file keys after skerry key reencrypt");
 
   private final int number;
   private final String label;

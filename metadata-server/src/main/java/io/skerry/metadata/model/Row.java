@@ -22,6 +22,8 @@ public sealed interface Row
         FeedBatch,
         FeedTimeline,
         FileKey,
+        Reencryption,
+        PendingReencryption,
         RetiredKey,
         CompactionCandidate,
         Garbage,

@@ -64,7 +64,9 @@ public enum Table {
   MIRROR(62),
   FEED_TIMELINE(63),
   ISSUED_CREDENTIAL(64),
-  MAC_ROTATION(66);
+  MAC_ROTATION(66),
+  REENCRYPTION(67),
+  PENDING_REENCRYPTION(68);
 
   private static final List<Table> ALL = List.of(values());
 

@@ -42,4 +42,13 @@ public interface OpenFileLeases {
   default boolean isShared(int namespace, InodeId inode) {
     return false;
   }
+
+  /// Records that a client that has the file open may write under a key that re-encryption
+  /// replaces. Lasts as long as a lease.
+  default void recordOldKeyWriter(int namespace, InodeId inode) {}
+
+  /// Returns whether a client may still write the file under such a key.
+  default boolean hasOldKeyWriter(int namespace, InodeId inode) {
+    return isLeased(namespace, inode);
+  }
 }

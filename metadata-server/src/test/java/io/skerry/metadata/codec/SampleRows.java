@@ -48,8 +48,10 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.PendingReencryption;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RetiredKey;
@@ -244,6 +246,9 @@ public final class SampleRows {
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
           new FeedTimeline(3, 77, 5),
+          new Reencryption(3, 12, 1, new Reencryption.Unscanned(4, 5), 6, 7, 8, 9),
+          new PendingReencryption(3, new InodeId(17), 5, "x"),
+          new FileKey(3, 14, new WrappedKey(7, new byte[] {2}), 0, true, 12),
           new LinkName(3, new InodeId(17), new InodeId(4), new Name("again")),
           FEED,
           TRASHED,

@@ -92,7 +92,7 @@ class OpenFileTableTest {
       table.recordOpen(1, new InodeId(1_000 + i), 4);
     }
     advanceSeconds(5);
-    table.sweep();
+    table.sweep(_ -> false);
     table.recordOpen(1, FILE, 5);
 
     assertFalse(table.isInGracePeriod());
@@ -105,12 +105,12 @@ class OpenFileTableTest {
     table.renewChunks(List.of(CHUNK));
     advanceSeconds(9);
     assertTrue(table.isChunkLeased(CHUNK));
-    table.sweep();
+    table.sweep(_ -> false);
     assertTrue(table.isChunkLeased(CHUNK));
 
     advanceSeconds(1);
     assertFalse(table.isChunkLeased(CHUNK));
-    table.sweep();
+    table.sweep(_ -> false);
     assertFalse(table.isChunkLeased(CHUNK));
   }
 
@@ -147,7 +147,7 @@ class OpenFileTableTest {
     assertTrue(table.isInGracePeriod() && table.isLeased(2, FILE));
 
     advanceSeconds(10);
-    table.sweep();
+    table.sweep(_ -> false);
     assertFalse(table.isInGracePeriod());
     table.recordOpen(1, FILE, 77);
     assertTrue(table.isLeased(1, FILE));

@@ -44,6 +44,8 @@ class FsckScanTest {
           Table.CLUSTER,
           Table.FEED,
           Table.FEED_TIMELINE,
+          Table.REENCRYPTION,
+          Table.PENDING_REENCRYPTION,
           Table.GARBAGE,
           Table.MAP_VERSION,
           Table.NAMESPACE,

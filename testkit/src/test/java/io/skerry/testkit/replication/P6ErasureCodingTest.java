@@ -26,6 +26,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -131,7 +132,7 @@ class P6ErasureCodingTest {
   /// Returns once the previous key is destroyed.
   private static void rotateKey(Skerry admin) throws IOException {
     admin.cluster().keys().rotate("demo");
-    KeyStatus rotated = new KeyStatus("demo", 2, 0, 100, /* erased= */ false);
+    KeyStatus rotated = new KeyStatus("demo", 2, 0, 100, /* erased= */ false, Optional.empty());
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)

@@ -124,7 +124,10 @@ class P4KeyRotationTest {
         .atMost(TIMEOUT)
         .pollInterval(POLL)
         .ignoreExceptions()
-        .until(() -> demoKeyStatus(admin).equals(new KeyStatus("demo", 2, 0, 100, false)));
+        .until(
+            () ->
+                demoKeyStatus(admin)
+                    .equals(new KeyStatus("demo", 2, 0, 100, false, Optional.empty())));
     cluster.restart(leader);
   }
 

@@ -3,6 +3,7 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /// Manages the master key and namespace keys; key material is never returned. Requires the admin
 /// role. Thread-safe. See [ClusterAdmin] for common errors.
@@ -34,6 +35,19 @@ public interface Keys {
   ///   metadata server
   /// @throws SkerryException NOT_PERMITTED, naming those who would be locked out
   CaStatus retireCa(boolean force) throws SkerryException;
+
+  /// Rotates a namespace key and starts rewriting all file data under new file keys, in the
+  /// background. Supersedes a re-encryption in progress.
+  ///
+  /// @throws SkerryException KEY_DESTROYED if the namespace was erased
+  void reencrypt(String namespace) throws SkerryException;
+
+  /// Returns the progress of a namespace's latest re-encryption, or empty if there was none.
+  Optional<ReencryptionStatus> reencryption(String namespace) throws SkerryException;
+
+  /// Returns the snapshots, file versions and backups that use the keys that the latest
+  /// re-encryption replaces. Takes time proportional to the namespace's history.
+  OldKeyReport oldKeys(String namespace) throws SkerryException;
 
   /// Returns the status of the master key and which servers have it.
   MasterKeyStatus master() throws SkerryException;

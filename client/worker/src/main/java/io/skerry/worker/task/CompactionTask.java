@@ -110,7 +110,7 @@ final class CompactionTask {
 
   private void copyTo(PendingChunk chunk) throws SkerryException, InterruptedException {
     ExtentPage page = ExtentPage.of(path, task.getSource(), start);
-    byte[] buffer = new byte[FileRange.MAX_BYTES];
+    byte[] buffer = new byte[(int) Math.min(bytes(), FileRange.MAX_BYTES)];
     Deque<RangeFetch> fetches = new ArrayDeque<>();
     try {
       long planned = start;

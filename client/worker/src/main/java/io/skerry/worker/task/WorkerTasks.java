@@ -10,9 +10,16 @@ import io.skerry.proto.rpc.ClaimTaskReply;
 import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.EncodeTask;
+import io.skerry.proto.rpc.ReencryptTask;
+import io.skerry.proto.rpc.ReportRewriteFailureRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /// Claims and runs background tasks from the metadata service. Requires a worker certificate. A
 /// session is open only while there is work, so an idle worker holds no allocations.
@@ -31,7 +38,7 @@ public final class WorkerTasks {
   public enum Result {
     /// No task was pending.
     IDLE,
-    /// A file range was rewritten as one chunk.
+    /// File ranges were rewritten as one chunk each.
     COMPACTED,
     /// A chunk was erasure-coded.
     ENCODED,
@@ -50,6 +57,9 @@ public final class WorkerTasks {
   /// @throws SkerryException if the task fails; it is reassigned when its one-minute lease expires
   public Step runNext(int group) throws SkerryException {
     ClaimTaskReply claimed = claim(group);
+    if (claimed.hasReencrypt()) {
+      return reencrypt(group, claimed.getReencrypt());
+    }
     if (!claimed.hasCompact() && !claimed.hasEncode()) {
       calls.sessions().end(Sessions.scope(group));
       return new Step(Result.IDLE, 0, Duration.ofMillis(claimed.getNextPollMillis()));
@@ -66,7 +76,7 @@ public final class WorkerTasks {
       Thread.currentThread().interrupt();
       throw new SkerryException(ErrorCode.UNAVAILABLE, "", "the task was interrupted", e);
     } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.VERSION_CONFLICT || e.errorCode() == ErrorCode.STALE) {
+      if (isConflict(e)) {
         return new Step(Result.CONFLICT, 0, Duration.ZERO);
       }
       throw e;
@@ -74,6 +84,60 @@ public final class WorkerTasks {
       if (!committed) {
         calls.sessions().end(Sessions.scope(group)); // releases the task's uncommitted chunks
       }
+    }
+  }
+
+  private static boolean isConflict(SkerryException e) {
+    return e.errorCode() == ErrorCode.VERSION_CONFLICT || e.errorCode() == ErrorCode.STALE;
+  }
+
+  /// Rewrites the ranges concurrently, so that their commits share log entries.
+  private Step reencrypt(int group, ReencryptTask task) throws SkerryException {
+    List<Future<Long>> results = new ArrayList<>();
+    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+      task.getRangesList()
+          .forEach(range -> results.add(threads.submit(() -> rewriteOrReport(group, range))));
+    }
+    if (results.stream()
+        .anyMatch(it -> it.state() != Future.State.SUCCESS || it.resultNow() == 0)) {
+      calls.sessions().end(Sessions.scope(group)); // releases the uncommitted chunks
+    }
+    long bytes = 0;
+    for (Future<Long> result : results) {
+      if (result.state() == Future.State.FAILED) {
+        Throwable cause = result.exceptionNow();
+        throw cause instanceof SkerryException e
+            ? e
+            : new SkerryException(ErrorCode.INTERNAL, "", "re-encryption failed: " + cause, cause);
+      }
+      bytes += result.resultNow();
+    }
+    return new Step(bytes > 0 ? Result.COMPACTED : Result.CONFLICT, bytes, Duration.ZERO);
+  }
+
+  /// Returns the number of bytes rewritten, which is 0 after a concurrent change.
+  private long rewriteOrReport(int group, CompactTask range)
+      throws SkerryException, InterruptedException {
+    try {
+      return compact(group, range).bytes();
+    } catch (SkerryException e) {
+      if (isConflict(e)) {
+        return 0;
+      }
+      var report =
+          ReportRewriteFailureRequest.newBuilder()
+              .setGroup(group)
+              .setNamespace(range.getNamespace())
+              .setInode(range.getSource().getAttributes().getInode())
+              .addAllExtents(range.getSource().getExtentsList())
+              .setError(String.valueOf(e.getMessage()));
+      try {
+        calls.queryGroup(
+            Sessions.scope(group), TaskServiceGrpc.getReportRewriteFailureMethod(), report.build());
+      } catch (SkerryException unreported) {
+        e.addSuppressed(unreported);
+      }
+      throw e;
     }
   }
 

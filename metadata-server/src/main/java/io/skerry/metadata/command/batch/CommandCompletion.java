@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
 import io.skerry.metadata.rules.history.SuccessorTracker;
@@ -12,8 +13,8 @@ import io.skerry.metadata.state.StateReader;
 final class CommandCompletion {
   private CommandCompletion() {}
 
-  /// Updates back references, creates the version that a write calls for, captures history, then
-  /// deletes unreferenced chunks and ACLs.
+  /// Updates back references, creates the version that a write calls for, captures history, queues
+  /// data under old keys for re-encryption, then deletes unreferenced chunks and ACLs.
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
@@ -22,6 +23,7 @@ final class CommandCompletion {
     SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());
+    ReencryptionQueue.track(overlay);
     overlay.runDeferred();
     return entries;
   }

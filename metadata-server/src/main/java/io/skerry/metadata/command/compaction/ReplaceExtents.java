@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.NewChunk;
+import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.chunk.RewriteRedundancy;
 import io.skerry.metadata.rules.extent.ChunkCommitter;
 import io.skerry.metadata.rules.extent.CompactionRange;
@@ -84,6 +85,7 @@ public record ReplaceExtents(
     new FileContent(state, file, nowNanos).removeRange(start, end);
     state.put(new Extent(namespace, inode, start, chunk.chunk(), 0, chunk.length()));
     state.put(file.withNextLayout());
+    ReencryptionQueue.of(state, namespace).ifPresent(queue -> queue.recordRewritten(file, extents));
     return Outcome.done(inode.value());
   }
 

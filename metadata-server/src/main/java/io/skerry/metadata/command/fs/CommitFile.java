@@ -16,6 +16,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
@@ -104,9 +105,13 @@ public record CommitFile(
 
   /// The owner may always write. Other users need the write handle created when they opened the
   /// file.
+  public static boolean isWriter(StateReader state, Caller caller, long session, Inode file) {
+    return Permissions.isOwnerOrSuperuser(caller, file)
+        || state.get(Allocation.handle(session, file.namespace(), file.id()).key()).isPresent();
+  }
+
   private void requireWriter(Overlay state, Inode file) throws RejectedException {
-    Allocation handle = Allocation.handle(session, namespace, inode);
-    if (!Permissions.isOwnerOrSuperuser(caller, file) && state.get(handle.key()).isEmpty()) {
+    if (!isWriter(state, caller, session, file)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
           "The session has not opened the file for writing, or the file's owner has changed since");
@@ -120,7 +125,7 @@ public record CommitFile(
     if (count > MAX_CHUNKS) {
       throw invalid(count + " chunks and extent mappings exceed the limit of " + MAX_CHUNKS);
     }
-    if (!chunks.isEmpty() && fileKey != file.fileKey()) {
+    if (!chunks.isEmpty() && !FileKeys.accepts(state, file, fileKey)) {
       throw new RejectedException(
           ErrorCode.VERSION_CONFLICT, "its data or key was replaced while it was open; reopen it");
     }

@@ -38,10 +38,17 @@ public record CreateFile(
   /// Chunks encrypted with a key that the session preallocated through `AllocateChunks`.
   ///
   /// @param mtimeNanos empty uses the current time
-  public record Content(long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos)
+  /// @param keepOpen whether the writer continues and needs an open-file lease
+  public record Content(
+      long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos, boolean keepOpen)
       implements InitialData {
     public Content {
       chunks = List.copyOf(chunks);
+    }
+
+    /// Creates the complete data of a file.
+    public Content(long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos) {
+      this(session, fileKey, chunks, mtimeNanos, /* keepOpen= */ false);
     }
   }
 
@@ -68,7 +75,12 @@ public record CreateFile(
 
   private Outcome createWithContent(Overlay state, PathWalk.Slot slot, Content content)
       throws RejectedException {
-    return commit(state, nowNanos, caller, create(state, slot, content.fileKey()), content);
+    Inode file = create(state, slot, content.fileKey());
+    Outcome outcome = commit(state, nowNanos, caller, file, content);
+    if (content.keepOpen()) {
+      state.leases().recordCreate(file.namespace(), file.id(), content.session());
+    }
+    return outcome;
   }
 
   /// Makes uploaded chunks the data of a file that already has their key.

@@ -22,7 +22,7 @@ import java.util.List;
 /// Opens an existing regular file for writing. Outcome: inode ID, file key ID, 1 if a {@link
 /// CloseForWrite} must follow or 0 if not; allocated chunks.
 ///
-/// @param wrappedKey a new key, used if the file's key is missing, destroyed or exposed
+/// @param wrappedKey a new key, used if the file's key is missing, destroyed, exposed or old
 public record OpenForWrite(
     long nowNanos,
     Caller caller,
@@ -48,6 +48,8 @@ public record OpenForWrite(
     if (key == 0) {
       key = FileKeys.add(state, file.namespace(), wrappedKey);
       state.put(file.withFileKey(key));
+    } else if (FileKeys.isOld(state, file.namespace(), key)) {
+      key = FileKeys.replace(state, file, wrappedKey);
     }
     endSave(state, state.get(file.key()).orElseThrow());
     state.whenMerged(

@@ -37,6 +37,7 @@ public final class KeyHandlers implements BindableService {
   private final GroupCalls calls;
   private final MacSecretCalls mac;
   private final CaCalls ca;
+  private final ReencryptionCalls reencryption;
   private final NamespaceAdministration namespaces;
   private final MasterKeyRotation master;
 
@@ -45,6 +46,7 @@ public final class KeyHandlers implements BindableService {
     this.calls = shared.calls();
     this.mac = new MacSecretCalls(shared);
     this.ca = new CaCalls(shared, status.heartbeats());
+    this.reencryption = new ReencryptionCalls(shared);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
     this.master = new MasterKeyRotation(shared, status.heartbeats()::voters);
   }
@@ -61,6 +63,9 @@ public final class KeyHandlers implements BindableService {
         .unary(KeyServiceGrpc.getRetireMacSecretMethod(), mac::retire)
         .unary(KeyServiceGrpc.getRotateNamespaceKeyMethod(), this::rotateNamespaceKey)
         .unary(KeyServiceGrpc.getEraseNamespaceKeysMethod(), this::eraseNamespaceKeys)
+        .unary(KeyServiceGrpc.getStartReencryptionMethod(), reencryption::start)
+        .unary(KeyServiceGrpc.getGetReencryptionMethod(), reencryption::get)
+        .unary(KeyServiceGrpc.getListOldKeyUsageMethod(), reencryption::listUsage)
         .build();
   }
 
@@ -131,8 +136,9 @@ public final class KeyHandlers implements BindableService {
         rows.retiredKeys().stream()
             .filter(key -> key.namespace() == namespace.id() && !key.isDestroyed())
             .count();
-    return NamespaceKeyInfo.newBuilder()
-        .setNamespace(namespace.name())
+    NamespaceKeyInfo.Builder info = NamespaceKeyInfo.newBuilder();
+    reencryption.summary(namespace).ifPresent(info::setReencryption);
+    return info.setNamespace(namespace.name())
         .setVersion(namespace.keyVersion())
         .setErased(namespace.isErased())
         .setRetiredVersions((int) retiredKeys)

@@ -100,11 +100,20 @@ public final class ReadHandles {
 
   /// Returns whether a handle claims to be signed with a secret that a rotation has retired.
   public boolean isRetired(ByteString handle, List<Secret> macs) {
-    return ReadHandle.parse(
-            handle.substring(0, Math.max(0, handle.size() - MAC_BYTES)).toByteArray())
+    return unverified(handle)
         .filter(claim -> claim.incarnation() == incarnation)
         .filter(claim -> macs.stream().allMatch(mac -> mac.version() > claim.keyVersion()))
         .isPresent();
+  }
+
+  /// Returns the inode that a handle names, without checking its signature.
+  public static Optional<InodeId> claimedInode(ByteString handle) {
+    return unverified(handle).map(ReadHandle::inode);
+  }
+
+  private static Optional<ReadHandle> unverified(ByteString handle) {
+    return ReadHandle.parse(
+        handle.substring(0, Math.max(0, handle.size() - MAC_BYTES)).toByteArray());
   }
 
   private ByteString sign(ReadHandle handle, Secret secret) {

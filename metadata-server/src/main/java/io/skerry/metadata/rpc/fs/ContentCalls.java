@@ -115,7 +115,8 @@ public final class ContentCalls {
         id.getSession(),
         content.getKey(),
         newChunks(content.getChunksList(), location),
-        content.hasMtimeNanos() ? OptionalLong.of(content.getMtimeNanos()) : OptionalLong.empty());
+        content.hasMtimeNanos() ? OptionalLong.of(content.getMtimeNanos()) : OptionalLong.empty(),
+        content.getKeepOpen());
   }
 
   void openForWrite(OpenForWriteRequest request, Responses.PendingCall<WriteHandleReply> call) {

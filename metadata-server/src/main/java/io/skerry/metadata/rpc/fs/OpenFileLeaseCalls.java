@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
+import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Secret;
@@ -13,6 +14,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -89,9 +91,43 @@ final class OpenFileLeaseCalls {
                                 .setHandleRetired(handles.isRetired(handle, macs)))
                     .setProofPrefix(ReadHandles.proofPrefix(KeyRing.signing(macs))));
           }
+          renewWriters(view, request, location, caller, opened);
 
           return reply.build();
         });
+  }
+
+  /// Keeps the keys of open writers valid during a re-encryption. The right to commit can replace
+  /// the handle's signature, whose secret may have been retired after the same leak.
+  private static void renewWriters(
+      View view,
+      LeaseFilesRequest request,
+      RequestResolver.Location location,
+      Caller caller,
+      List<Optional<ReadHandles.VerifiedHandle>> opened) {
+    int namespace = location.namespace().id();
+    OpenFileTable openFiles = location.replica().openFiles();
+    for (int i = 0; i < Math.min(request.getHandlesCount(), request.getWriteKeysCount()); i++) {
+      long key = request.getWriteKeys(i);
+      boolean signed = opened.get(i).filter(ReadHandles.VerifiedHandle::writable).isPresent();
+      Optional<Inode> file =
+          Optional.of(request.getHandles(i))
+              .filter(_ -> key != 0)
+              .flatMap(ReadHandles::claimedInode)
+              .flatMap(inode -> view.get(Inode.key(namespace, inode)))
+              .filter(it -> FileKeys.accepts(view, it, key))
+              .filter(it -> signed || CommitFile.isWriter(view, caller, request.getSession(), it))
+              .filter(
+                  it ->
+                      openFiles.isLeased(namespace, it.id())
+                          || new PathWalk(view, caller).hasReachableLink(it));
+      if (file.isPresent()) {
+        openFiles.renew(namespace, file.get().id(), request.getSession());
+        if (FileKeys.isOld(view, namespace, key)) {
+          openFiles.recordOldKeyWriter(namespace, file.get().id());
+        }
+      }
+    }
   }
 
   record LeaseHolder(Caller caller, long session) {}

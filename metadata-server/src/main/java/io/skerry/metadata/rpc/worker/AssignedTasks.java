@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.worker;
 
+import io.skerry.metadata.maintenance.rekey.ReencryptionScheduler;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.permission.Caller;
 import java.util.ArrayDeque;
@@ -12,8 +13,8 @@ import java.util.Map;
 ///
 /// @param <T> identifies the data that a task may replace
 final class AssignedTasks<T> {
-  /// A worker runs one task at a time, but several processes may share its name.
-  private static final int MAX_TASKS_PER_WORKER = 16;
+  /// A worker runs one task or batch at a time, but several processes may share its name.
+  private static final int MAX_TASKS_PER_WORKER = 4 * ReencryptionScheduler.MAX_RANGES;
 
   private final Map<String, Deque<T>> byWorker = new HashMap<>();
 

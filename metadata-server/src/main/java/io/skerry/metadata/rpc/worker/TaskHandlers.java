@@ -36,7 +36,9 @@ import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ReplaceExtentsRequest;
+import io.skerry.proto.rpc.ReportRewriteFailureRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.security.SecureRandom;
@@ -68,6 +70,7 @@ public final class TaskHandlers implements BindableService {
   private final AssignedTasks<List<Extent>> assigned = new AssignedTasks<>();
   private final ErasureCodingTasks erasureCoding;
   private final TranscodeTasks transcode;
+  private final ReencryptionTasks reencryption;
 
   public TaskHandlers(HandlerDependencies shared) {
     this.resolver = shared.resolver();
@@ -78,6 +81,7 @@ public final class TaskHandlers implements BindableService {
     this.contentCalls = new ContentCalls(shared);
     this.erasureCoding = new ErasureCodingTasks(shared, replies);
     this.transcode = new TranscodeTasks(shared);
+    this.reencryption = new ReencryptionTasks(shared);
   }
 
   @Override
@@ -86,6 +90,7 @@ public final class TaskHandlers implements BindableService {
         .unary(TaskServiceGrpc.getClaimTaskMethod(), this::assign)
         .unary(TaskServiceGrpc.getCommitShardsMethod(), erasureCoding::commit)
         .unary(TaskServiceGrpc.getReplaceExtentsMethod(), this::replace)
+        .unary(TaskServiceGrpc.getReportRewriteFailureMethod(), this::reportFailure)
         .build();
   }
 
@@ -100,12 +105,28 @@ public final class TaskHandlers implements BindableService {
                   && calls.readApplied(
                       replica, view -> scheduler.hasWork(view, mutations.nowMillis())))
               || erasureCoding.hasPending(replica)
-              || transcode.hasPending(replica);
+              || transcode.hasPending(replica)
+              || reencryption.hasPending(replica);
       return ClaimTaskReply.newBuilder()
           .setPending(pending)
           .setNextPollMillis(POLL_INTERVAL_MILLIS)
           .build();
     }
+    // Re-encryption goes first in half of the calls, so that neither it nor other work starves.
+    boolean reencrypting = reencryption.hasPending(replica);
+    if (!reencrypting || random.nextBoolean()) {
+      ClaimTaskReply reply = assignMaintenance(replica, caller, request);
+      if (!reencrypting || reply.getPending()) {
+        return reply;
+      }
+    }
+    return assignReencryption(
+        new TaskContext(replica, caller, transcode.avoidingFullNodes(replica, request)));
+  }
+
+  private ClaimTaskReply assignMaintenance(
+      GroupReplica replica, Caller caller, ClaimTaskRequest request) {
+    CompactionScheduler scheduler = scheduler(replica);
     if (random.nextInt(CODING_FIRST_ONE_IN) == 0
         && (erasureCoding.hasPending(replica) || transcode.hasPending(replica))) {
       Optional<ClaimTaskReply> task = assignErasureTask(replica, caller, request);
@@ -179,19 +200,9 @@ public final class TaskHandlers implements BindableService {
   private record TaskContext(GroupReplica replica, Caller caller, ClaimTaskRequest request) {}
 
   private ClaimTaskReply assignCompaction(TaskContext context, CompactionRange range) {
-    ClaimTaskRequest request = context.request();
-    AllocationRequest allocationRequest =
-        new AllocationRequest(
-            request.getId().getSession(),
-            1,
-            random.nextLong(),
-            request.getAvoidNodesList(),
-            resolver.snapshot().mapVersion());
     Optional<ErasureCodingTasks.Stripe> stripe;
     try {
-      stripe =
-          erasureCoding.allocateForRewrite(
-              context.replica(), context.caller(), range.extents(), allocationRequest);
+      stripe = allocateStripe(context, range);
     } catch (RpcException e) {
       if (e.code() != ErrorCode.NO_SPACE) {
         throw e;
@@ -199,11 +210,66 @@ public final class TaskHandlers implements BindableService {
       // The health check reports the shortage of nodes.
       return ClaimTaskReply.newBuilder().setNextPollMillis(POLL_INTERVAL_MILLIS).build();
     }
-    int namespace = range.extents().get(0).namespace();
+    return describe(context, range, allocateChunks(context, List.of(range)).getFirst(), stripe);
+  }
+
+  private ClaimTaskReply assignReencryption(TaskContext context) {
+    List<CompactionRange> ranges = reencryption.take(context.replica());
+    List<ChunkId> chunks = ranges.isEmpty() ? List.of() : allocateChunks(context, ranges);
+    ClaimTaskReply.Builder reply = ClaimTaskReply.newBuilder().setPending(true);
+    // A retried request receives the chunks of its first attempt, which may be fewer.
+    for (int i = 0; i < Math.min(ranges.size(), chunks.size()); i++) {
+      CompactionRange range = ranges.get(i);
+      try {
+        ClaimTaskReply task =
+            describe(context, range, chunks.get(i), allocateStripe(context, range));
+        if (task.hasCompact()) {
+          reply
+              .setLeaseMillis(task.getLeaseMillis())
+              .getReencryptBuilder()
+              .addRanges(task.getCompact());
+        }
+      } catch (RpcException e) {
+        reencryption.recordFailure(
+            context.replica(), range.extents().getFirst(), String.valueOf(e.getMessage()));
+      }
+    }
+    return reply.build();
+  }
+
+  private AllocationRequest allocationRequest(TaskContext context, int count) {
+    ClaimTaskRequest request = context.request();
+    return new AllocationRequest(
+        request.getId().getSession(),
+        count,
+        random.nextLong(),
+        request.getAvoidNodesList(),
+        resolver.snapshot().mapVersion());
+  }
+
+  private Optional<ErasureCodingTasks.Stripe> allocateStripe(
+      TaskContext context, CompactionRange range) {
+    return erasureCoding.allocateForRewrite(
+        context.replica(), context.caller(), range.extents(), allocationRequest(context, 1));
+  }
+
+  /// Allocates one chunk for each range. They must belong to one namespace.
+  private List<ChunkId> allocateChunks(TaskContext context, List<CompactionRange> ranges) {
+    int namespace = ranges.getFirst().extents().getFirst().namespace();
     AllocateChunks allocation =
-        new AllocateChunks(context.caller(), namespace, allocationRequest, List.of());
-    GroupCalls.Applied applied =
-        mutations.submit(context.replica(), context.caller(), request.getId(), allocation);
+        new AllocateChunks(
+            context.caller(), namespace, allocationRequest(context, ranges.size()), List.of());
+    return mutations
+        .submit(context.replica(), context.caller(), context.request().getId(), allocation)
+        .outcome()
+        .chunks();
+  }
+
+  private ClaimTaskReply describe(
+      TaskContext context,
+      CompactionRange range,
+      ChunkId chunk,
+      Optional<ErasureCodingTasks.Stripe> stripe) {
     return inline.read(
         context.replica(),
         source ->
@@ -211,14 +277,14 @@ public final class TaskHandlers implements BindableService {
                 context.replica(),
                 view ->
                     erasureCoding.withEncoding(
-                        view, buildCompactionTask(view, context, range, applied, source), stripe)));
+                        view, buildCompactionTask(view, context, range, chunk, source), stripe)));
   }
 
   private ClaimTaskReply buildCompactionTask(
       View view,
       TaskContext context,
       CompactionRange range,
-      GroupCalls.Applied applied,
+      ChunkId chunk,
       OpenForRead.InlineSource source)
       throws RejectedException {
     Extent first = range.extents().get(0);
@@ -241,8 +307,7 @@ public final class TaskHandlers implements BindableService {
     Namespace namespace = content.namespace();
     Replies.Writer writer =
         new Replies.Writer(context.request().getId().getSession(), resolver.snapshot());
-    Replies.ChunkGrants allocated =
-        replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
+    Replies.ChunkGrants allocated = replies.allocationGrants(view, List.of(chunk), caller, writer);
     var location = new RequestResolver.Location(namespace, context.replica());
     AllocateChunksReply.Builder target =
         replies
@@ -262,25 +327,9 @@ public final class TaskHandlers implements BindableService {
   private MutationReply replace(ReplaceExtentsRequest request) {
     BlockingPolicy.requireBlockingThread();
     RequestResolver.Location location = resolver.locate(request.getNamespace());
-    if (request.getExtentsCount() == 0 || request.getExtentsCount() > CompactionRange.MAX_EXTENTS) {
-      throw RpcException.invalid(
-          "a request must replace between 1 and " + CompactionRange.MAX_EXTENTS + " extents");
-    }
     InodeId inode = RequestMapper.inode(request.getInode());
-    List<Extent> extents =
-        request.getExtentsList().stream()
-            .map(
-                extent ->
-                    new Extent(
-                        location.namespace().id(),
-                        inode,
-                        RequestMapper.size(extent.getOffset()),
-                        RequestMapper.chunk(extent.getChunk()),
-                        extent.getChunkOffset(),
-                        extent.getLength()))
-            .toList();
+    List<Extent> extents = requireAssigned(location, inode, request.getExtentsList());
     Caller caller = resolver.caller();
-    assigned.requireAssigned(caller, extents);
     ReplaceExtents command =
         new ReplaceExtents(
             mutations.nowNanos(),
@@ -307,5 +356,37 @@ public final class TaskHandlers implements BindableService {
       }
       throw e; // after other errors, the range is not retried until the task's lease expires
     }
+  }
+
+  private MutationReply reportFailure(ReportRewriteFailureRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    List<Extent> extents =
+        requireAssigned(
+            location, RequestMapper.inode(request.getInode()), request.getExtentsList());
+    return reencryption.recordFailure(location.replica(), extents.getFirst(), request.getError());
+  }
+
+  /// Decodes the extents of a task and verifies that they were assigned to the caller.
+  private List<Extent> requireAssigned(
+      RequestResolver.Location location, InodeId inode, List<io.skerry.proto.rpc.Extent> messages) {
+    if (messages.isEmpty() || messages.size() > CompactionRange.MAX_EXTENTS) {
+      throw RpcException.invalid(
+          "a request must replace between 1 and " + CompactionRange.MAX_EXTENTS + " extents");
+    }
+    List<Extent> extents =
+        messages.stream()
+            .map(
+                extent ->
+                    new Extent(
+                        location.namespace().id(),
+                        inode,
+                        RequestMapper.size(extent.getOffset()),
+                        RequestMapper.chunk(extent.getChunk()),
+                        extent.getChunkOffset(),
+                        extent.getLength()))
+            .toList();
+    assigned.requireAssigned(resolver.caller(), extents);
+    return extents;
   }
 }

@@ -83,6 +83,7 @@ public final class ChunkReferences {
       ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
     }
     adjustKeyReferences(state, chunk.namespace(), chunk.fileKey(), -1);
+    ReencryptionQueue.of(state, chunk.namespace()).ifPresent(queue -> queue.recordDeleted(chunk));
   }
 
   /// Adjusts a key's chunk count and deletes the key if no chunk or file references it.
@@ -91,11 +92,15 @@ public final class ChunkReferences {
     storeOrDelete(state, key.withReferences(key.chunks() + delta, key.usedByFile()));
   }
 
-  /// Drops a file's reference to its key.
+  /// Drops a file's reference to its key and to the previous keys that it retains.
   public static void releaseFileKey(Overlay state, int namespace, long id) {
-    state
-        .get(FileKey.key(namespace, id))
-        .ifPresent(key -> storeOrDelete(state, key.withReferences(key.chunks(), false)));
+    Optional<FileKey> key = state.get(FileKey.key(namespace, id));
+    if (key.isPresent()) {
+      storeOrDelete(state, key.get().withReferences(key.get().chunks(), false).withPrevious(0));
+      if (key.get().previous() != 0) {
+        releaseFileKey(state, namespace, key.get().previous());
+      }
+    }
   }
 
   private static void storeOrDelete(Overlay state, FileKey key) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -74,5 +75,49 @@ public final class FileKeys {
   public static int oldestKeyVersion(StateReader state, int namespace) {
     long version = state.counter(Counter.Kind.OLDEST_KEY_VERSION, namespace);
     return Math.max(1, (int) version);
+  }
+
+  /// Returns whether a re-encryption of the namespace replaces this key.
+  public static boolean isOld(StateReader state, int namespace, long id) {
+    return state.get(Reencryption.key(namespace)).filter(it -> it.isOld(id)).isPresent();
+  }
+
+  /// Returns whether a writer may commit chunks to the file under this key.
+  public static boolean accepts(StateReader state, Inode file, long id) {
+    for (long key = file.fileKey(); key != 0; key = previous(state, file.namespace(), key)) {
+      if (key == id) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns the [FileKey#previous] of a key, or 0 if there is no such key.
+  public static long previous(StateReader state, int namespace, long id) {
+    return state.get(FileKey.key(namespace, id)).map(FileKey::previous).orElse(0L);
+  }
+
+  /// Gives the file a new key without fencing the writers that have it open.
+  ///
+  /// @return the ID of the new key
+  public static long replace(Overlay state, Inode file, WrappedKey wrapped)
+      throws RejectedException {
+    long id = add(state, file.namespace(), wrapped);
+    state.put(new FileKey(file.namespace(), id, wrapped, 0, true, file.fileKey()));
+    Inode rekeyed = file.withFileKey(id);
+    state.put(rekeyed);
+    state.leases().recordOldKeyWriter(file.namespace(), file.id());
+    releasePrevious(state, rekeyed);
+    return id;
+  }
+
+  /// Releases the file's previous keys unless a writer may still use one.
+  static void releasePrevious(Overlay state, Inode file) {
+    long previous = previous(state, file.namespace(), file.fileKey());
+    if (previous != 0 && !state.leases().hasOldKeyWriter(file.namespace(), file.id())) {
+      ChunkReferences.releaseFileKey(state, file.namespace(), previous);
+      state.put(
+          state.get(FileKey.key(file.namespace(), file.fileKey())).orElseThrow().withPrevious(0));
+    }
   }
 }

@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
       KeyRetire.class,
       KeyAdd.class,
       KeyDrop.class,
+      KeyReencrypt.class,
       KeyErase.class
     },
     footerHeading = "%nExamples:%n",

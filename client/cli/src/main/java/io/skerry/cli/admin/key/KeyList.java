@@ -66,6 +66,11 @@ public final class KeyList extends AdminCommand {
   }
 
   private static String state(KeyStatus key) {
+    return wrappingState(key)
+        + key.reencryption().map(it -> "; " + ReencryptionOutput.summary(it)).orElse("");
+  }
+
+  private static String wrappingState(KeyStatus key) {
     return key.erased()
         ? "erased"
         : key.retiredVersions() == 0
@@ -100,10 +105,17 @@ public final class KeyList extends AdminCommand {
 
   static Object json(KeyStatus key) {
     return Json.object(
-        "namespace", key.namespace(),
-        "version", key.version(),
-        "retiredVersions", key.retiredVersions(),
-        "percent", key.percent(),
-        "erased", key.erased());
+        "namespace",
+        key.namespace(),
+        "version",
+        key.version(),
+        "retiredVersions",
+        key.retiredVersions(),
+        "percent",
+        key.percent(),
+        "erased",
+        key.erased(),
+        "reencryption",
+        key.reencryption().map(ReencryptionOutput::json).orElse(Json.object("state", "none")));
   }
 }

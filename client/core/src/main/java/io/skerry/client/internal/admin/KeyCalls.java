@@ -7,28 +7,38 @@ import io.skerry.client.admin.KeyStatus;
 import io.skerry.client.admin.Keys;
 import io.skerry.client.admin.MacSecretStatus;
 import io.skerry.client.admin.MasterKeyStatus;
+import io.skerry.client.admin.OldKeyReport;
+import io.skerry.client.admin.ReencryptionStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.proto.rpc.CaInfo;
 import io.skerry.proto.rpc.DescribeCaRequest;
 import io.skerry.proto.rpc.EraseNamespaceKeysReply;
 import io.skerry.proto.rpc.EraseNamespaceKeysRequest;
+import io.skerry.proto.rpc.GetReencryptionRequest;
 import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListKeysReply;
 import io.skerry.proto.rpc.ListKeysRequest;
+import io.skerry.proto.rpc.ListOldKeyUsageReply;
+import io.skerry.proto.rpc.ListOldKeyUsageRequest;
 import io.skerry.proto.rpc.MacSecretInfo;
 import io.skerry.proto.rpc.MasterKeyInfo;
 import io.skerry.proto.rpc.NamespaceKeyInfo;
+import io.skerry.proto.rpc.ReencryptionInfo;
 import io.skerry.proto.rpc.RetireCaRequest;
 import io.skerry.proto.rpc.RetireMacSecretRequest;
 import io.skerry.proto.rpc.RotateCaRequest;
 import io.skerry.proto.rpc.RotateMacSecretRequest;
 import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
+import io.skerry.proto.rpc.StartReencryptionRequest;
+import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -84,7 +94,21 @@ final class KeyCalls implements Keys {
         key.getVersion(),
         key.getRetiredVersions(),
         key.getRewrappedPercent(),
-        key.getErased());
+        key.getErased(),
+        key.hasReencryption() ? Optional.of(status(key.getReencryption())) : Optional.empty());
+  }
+
+  private static ReencryptionStatus status(ReencryptionInfo info) {
+    return new ReencryptionStatus(
+        Instant.ofEpochMilli(info.getStartedMillis()),
+        info.getScanning(),
+        info.getPendingFiles(),
+        info.getRewrittenBytes(),
+        info.getTotalBytes(),
+        Optional.of(info.getWaitingFor()).filter(it -> !it.isEmpty()),
+        info.getBlockedFilesList().stream()
+            .map(it -> new ReencryptionStatus.BlockedFile(it.getPath(), it.getReason()))
+            .toList());
   }
 
   @Override
@@ -155,6 +179,51 @@ final class KeyCalls implements Keys {
                         it.getTokens(),
                         it.getSourcesList()))
             .toList());
+  }
+
+  @Override
+  public void reencrypt(String namespace) throws SkerryException {
+    if (list().stream().anyMatch(key -> key.namespace().equals(namespace) && key.erased())) {
+      // A rotation would make the namespace writable again.
+      throw SkerryException.of(ErrorCode.KEY_DESTROYED, "/" + namespace);
+    }
+    var request =
+        StartReencryptionRequest.newBuilder()
+            .setNamespace(namespace)
+            .setKeyVersion(rotate(namespace).version());
+    calls.administer(
+        namespace, KeyServiceGrpc.getStartReencryptionMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public Optional<ReencryptionStatus> reencryption(String namespace) throws SkerryException {
+    var request = GetReencryptionRequest.newBuilder().setNamespace(namespace).build();
+    var reply = calls.queryGroup(namespace, KeyServiceGrpc.getGetReencryptionMethod(), request);
+    return reply.hasReencryption()
+        ? Optional.of(status(reply.getReencryption()))
+        : Optional.empty();
+  }
+
+  @Override
+  public OldKeyReport oldKeys(String namespace) throws SkerryException {
+    Set<String> snapshots = new TreeSet<>();
+    Set<String> versions = new TreeSet<>();
+    Set<Long> backups = new TreeSet<>();
+    var request = ListOldKeyUsageRequest.newBuilder().setNamespace(namespace);
+    ListOldKeyUsageReply page;
+    do {
+      page =
+          calls.queryGroup(namespace, KeyServiceGrpc.getListOldKeyUsageMethod(), request.build());
+      snapshots.addAll(page.getSnapshotsList());
+      versions.addAll(page.getVersionPathsList());
+      backups.addAll(page.getBackupsList());
+      request.setAfter(page.getNext());
+    } while (page.hasNext());
+    return new OldKeyReport(
+        List.copyOf(snapshots),
+        List.copyOf(versions),
+        List.copyOf(backups),
+        page.getReservedKeys());
   }
 
   @Override

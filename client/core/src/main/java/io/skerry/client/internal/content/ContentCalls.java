@@ -7,6 +7,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.Timestamps;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.cache.CacheableQuery;
+import io.skerry.client.internal.content.OpenFileLeaseRenewer.OpenFile;
 import io.skerry.client.internal.layout.ExtentPage;
 import io.skerry.client.internal.layout.ExtentPageRequest;
 import io.skerry.client.internal.layout.LocatedChunk;
@@ -49,6 +50,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /// The metadata requests of the read and write paths.
 public final class ContentCalls {
@@ -121,7 +123,13 @@ public final class ContentCalls {
   }
 
   /// Creates a file together with its initial data.
-  public Committed create(RemotePath path, CreateOptions options, InitialFileData content)
+  ///
+  /// @param opened receives the response if the file stays open
+  public Committed create(
+      RemotePath path,
+      CreateOptions options,
+      InitialFileData content,
+      Consumer<WriteHandleReply> opened)
       throws SkerryException {
     var request =
         CreateFileRequest.newBuilder()
@@ -132,6 +140,9 @@ public final class ContentCalls {
     WriteHandleReply reply =
         calls.mutate(
             path, NamespaceServiceGrpc.getCreateFileMethod(), id -> request.setId(id).build());
+    if (content.getKeepOpen()) {
+      opened.accept(reply);
+    }
     long versionIncrement = content.getChunksCount() > 0 ? 1 : 0;
     return new Committed(
         FileStatusMapper.status(path, reply.getAttributes()),
@@ -250,7 +261,7 @@ public final class ContentCalls {
   /// Renews open-file leases.
   ///
   /// @param closed inodes whose leases to release
-  LeaseFilesReply renewFileLeases(String namespace, List<ByteString> handles, List<Long> closed)
+  LeaseFilesReply renewFileLeases(String namespace, List<OpenFile> files, List<Long> closed)
       throws SkerryException {
     return calls.callInSession(
         namespace,
@@ -259,7 +270,8 @@ public final class ContentCalls {
             LeaseFilesRequest.newBuilder()
                 .setNamespace(namespace)
                 .setSession(session)
-                .addAllHandles(handles)
+                .addAllHandles(files.stream().map(OpenFile::handle).toList())
+                .addAllWriteKeys(files.stream().map(OpenFile::writeKey).toList())
                 .addAllClosed(closed)
                 .build());
   }

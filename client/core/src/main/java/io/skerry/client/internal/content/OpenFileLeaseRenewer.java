@@ -97,6 +97,11 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     /// Returns the handle issued on open, even if it has expired.
     ByteString handle();
 
+    /// Returns the ID of the key that a writer encrypts with, or 0 for a reader.
+    default long writeKey() {
+      return 0;
+    }
+
     /// Receives the file's state after a renewal. Calls are serialized, so blocking delays other
     /// files.
     void onRenewed(FileLeaseInfo state);
@@ -294,8 +299,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
 
   private void renew(String namespace, List<OpenFile> files, List<Long> released)
       throws SkerryException {
-    List<ByteString> handles = files.stream().map(OpenFile::handle).toList();
-    LeaseFilesReply reply = calls.renewFileLeases(namespace, handles, released);
+    LeaseFilesReply reply = calls.renewFileLeases(namespace, files, released);
     for (int i = 0; i < Math.min(files.size(), reply.getFilesCount()); i++) {
       synchronized (this) {
         registered.add(files.get(i));
@@ -356,7 +360,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   /// Renews one file's lease synchronously.
   public FileLeaseInfo renew(OpenFile file) throws SkerryException {
     LeaseFilesReply reply =
-        calls.renewFileLeases(file.path().namespace(), List.of(file.handle()), List.of());
+        calls.renewFileLeases(file.path().namespace(), List.of(file), List.of());
     return reply.getFilesCount() == 1 ? reply.getFiles(0) : FileLeaseInfo.getDefaultInstance();
   }
 

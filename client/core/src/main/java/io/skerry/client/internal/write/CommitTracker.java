@@ -261,7 +261,7 @@ final class CommitTracker {
             chunks,
             signed ->
                 status.isEmpty()
-                    ? create(signed, attributes)
+                    ? create(signed, attributes, closes)
                     : commitExisting(signed, attributes, closes));
     allocator.recordCommitted(chunks);
     return result;
@@ -302,13 +302,19 @@ final class CommitTracker {
     }
   }
 
-  private ContentCalls.Committed create(List<NewChunk> chunks, CommitAttributes attributes)
-      throws SkerryException {
+  private ContentCalls.Committed create(
+      List<NewChunk> chunks, CommitAttributes attributes, boolean closes) throws SkerryException {
     InitialFileData.Builder content =
-        InitialFileData.newBuilder().setKey(handle.keyId()).addAllChunks(chunks);
+        InitialFileData.newBuilder()
+            .setKey(handle.keyId())
+            .addAllChunks(chunks)
+            .setKeepOpen(!closes);
     Timestamps.toNanos(path.toString(), attributes.mtime()).ifPresent(content::setMtimeNanos);
     try {
-      return context.calls().resumable(unresolved).create(path, options, content.build());
+      return context
+          .calls()
+          .resumable(unresolved)
+          .create(path, options, content.build(), lease::beginCreated);
     } catch (SkerryException e) {
       if (INVALID_KEY_ERRORS.contains(e.errorCode())) {
         context.preallocated().invalidate(path);

@@ -2,6 +2,7 @@ package io.skerry.client.internal.write;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.CreateOptions;
+import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.OpenFileLeaseRenewer;
@@ -9,6 +10,7 @@ import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
 import io.skerry.proto.rpc.FileLeaseInfo;
+import io.skerry.proto.rpc.WriteHandleReply;
 
 /// A writer's open-file lease, which keeps the file alive even if it is unlinked.
 final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
@@ -16,6 +18,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
   private final RemotePath path;
   private final WriteHandle handle;
   private volatile ByteString leaseHandle;
+  private volatile long inode;
   private boolean released;
 
   /// The session that counted this writer; 0 if none.
@@ -25,6 +28,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
     this.renewer = renewer;
     this.path = path;
     this.handle = handle;
+    this.inode = handle.status().map(FileStatus::inode).orElse(0L);
     this.leaseHandle = handle.leaseHandle();
     this.writerSession = handle.writerSession();
   }
@@ -34,6 +38,13 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
     WriteLease lease = new WriteLease(renewer, path, handle);
     renewer.add(lease, handle.leaseMillis(), /* alreadyLeased= */ false);
     return lease;
+  }
+
+  /// Starts renewing the lease on a file that the writer's first commit has created.
+  void beginCreated(WriteHandleReply reply) {
+    inode = reply.getAttributes().getInode();
+    leaseHandle = reply.getLeaseHandle();
+    renewer.add(this, reply.getOpenFileLeaseMillis(), /* alreadyLeased= */ true);
   }
 
   @Override
@@ -48,12 +59,17 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
 
   @Override
   public long inode() {
-    return handle.inode();
+    return inode;
   }
 
   @Override
   public ByteString handle() {
     return leaseHandle;
+  }
+
+  @Override
+  public long writeKey() {
+    return handle.keyId();
   }
 
   @Override
@@ -76,7 +92,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
         calls.openForWrite(inodePath(), CreateOptions.defaults().updating().withoutCreating());
     calls.recycleChunks(path, reopened.chunks());
     writerSession = reopened.writerSession();
-    return reopened.keyId() == handle.keyId();
+    return true; // the commit verifies that the file still accepts this writer's key
   }
 
   /// Stops renewing the lease.
@@ -84,7 +100,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
   /// @return whether this was the client's last handle on the file, so that the final commit can
   ///   release the lease
   boolean stopRenewing() {
-    return renewer.remove(this);
+    return inode == 0 || renewer.remove(this);
   }
 
   /// Releases the lease when no further commit will do so.
@@ -93,7 +109,7 @@ final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
       renewer.unregisterWriter(this, writerSession);
     }
     released = true;
-    if (stopRenewing()) {
+    if (renewer.remove(this)) {
       renewer.reportClosed(this);
     }
   }

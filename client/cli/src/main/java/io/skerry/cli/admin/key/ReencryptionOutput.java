@@ -1,0 +1,93 @@
+package io.skerry.cli.admin.key;
+
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.client.admin.OldKeyReport;
+import io.skerry.client.admin.ReencryptionStatus;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Formats the report on a re-encryption.
+record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyReport old) {
+  private static final int MAX_LISTED = 20;
+
+  static String summary(ReencryptionStatus status) {
+    String rewritten = Quantity.formatBytes(status.rewrittenBytes());
+    if (status.isComplete()) {
+      return "re-encryption complete (started %s, %s rewritten)"
+          .formatted(status.started().truncatedTo(ChronoUnit.SECONDS), rewritten);
+    }
+    return "re-encrypting: %s of about %s rewritten, %s%s"
+        .formatted(
+            rewritten,
+            Quantity.formatBytes(status.totalBytes()),
+            status.scanning() ? "scanning files" : status.pendingFiles() + " file(s) left",
+            status.waitingFor().map(it -> "; waiting for " + it).orElse(""));
+  }
+
+  static Object json(ReencryptionStatus status) {
+    return Json.object(
+        "state", status.isComplete() ? "complete" : status.scanning() ? "scanning" : "rewriting",
+        "started", status.started().toString(),
+        "pendingFiles", status.pendingFiles(),
+        "rewrittenBytes", status.rewrittenBytes(),
+        "totalBytes", status.totalBytes(),
+        "waitingFor", status.waitingFor().orElse(""));
+  }
+
+  Object json() {
+    return Json.object(
+        "namespace", namespace,
+        "reencryption", json(status),
+        "blockedFiles",
+            status.blockedFiles().stream()
+                .map(it -> Json.object("path", it.path(), "reason", it.reason()))
+                .toList(),
+        "snapshots", old.snapshots(),
+        "versionPaths", old.versionPaths(),
+        "backups", old.backups(),
+        "reservedKeys", old.reservedKeys());
+  }
+
+  List<String> lines() {
+    List<String> lines = new ArrayList<>(List.of("/" + namespace + ": " + summary(status)));
+    list(
+        lines,
+        "Files that are not finished:",
+        status.blockedFiles().stream().map(it -> it.path() + ": " + it.reason()).toList());
+    list(
+        lines,
+        "Snapshots that use old keys (skerry snapshot delete " + namespace + " NAME):",
+        old.snapshots());
+    list(lines, "File versions that use old keys (skerry version purge PATH):", old.versionPaths());
+    list(
+        lines,
+        "Backups that use old keys (last, create a new one and run skerry backup release ID):",
+        old.backups());
+    if (old.reservedKeys() > 0) {
+      lines.add(
+          "Connected clients hold %d unused old key(s); files that use them will be rewritten."
+              .formatted(old.reservedKeys()));
+    }
+    if (!status.isComplete()) {
+      lines.add(
+          "For the final report, run: skerry key reencrypt /" + namespace + " --status --wait");
+    } else if (old.snapshots().isEmpty()
+        && old.versionPaths().isEmpty()
+        && old.backups().isEmpty()) {
+      lines.add("No file, snapshot, file version or unreleased backup uses an old key.");
+    }
+    return lines;
+  }
+
+  private static void list(List<String> lines, String heading, List<?> items) {
+    if (!items.isEmpty()) {
+      lines.add(heading);
+      items.stream().limit(MAX_LISTED).forEach(item -> lines.add("  " + item));
+    }
+    if (items.size() > MAX_LISTED) {
+      lines.add("  and " + (items.size() - MAX_LISTED) + " more; use --json to list them");
+    }
+  }
+}
