@@ -17,6 +17,8 @@
   <logger name="io.grpc" level="WARN"/>
   <!-- Suppress the stack trace for every client that disconnects during a response. -->
   <logger name="io.grpc.netty.NettyServerHandler" level="ERROR"/>
+  <!-- Suppress the stack trace for every oversized or truncated request. -->
+  <logger name="io.grpc.netty.NettyServerStream" level="ERROR"/>
   <root level="INFO">
     <appender-ref ref="STDOUT"/>
   </root>

@@ -29,6 +29,11 @@ public final class OpenFileTable implements OpenFileLeases {
   /// How long re-encryption waits for a client that stopped responding with a file open.
   private static final Duration MAX_LAPSE = Duration.ofMinutes(10);
 
+  /// Heap needed for each lease, so that files take at most an eighth of it and chunks a sixteenth.
+  private static final int HEAP_BYTES_PER_LEASE = 1_536;
+
+  private final long maxFiles;
+  private final long maxChunks;
   private final Duration ttl;
   private final LongSupplier nanoClock;
   private final Map<File, Map<Long, Lease>> files = new ConcurrentHashMap<>();
@@ -59,7 +64,10 @@ public final class OpenFileTable implements OpenFileLeases {
   private record Lapse(long session, long sinceNanos, OptionalLong resumedNanos) {}
 
   /// @param ttl how long a lease lasts without renewal
-  public OpenFileTable(Duration ttl, LongSupplier nanoClock) {
+  /// @param heapBytes the server's heap size, which bounds the number of leases
+  public OpenFileTable(Duration ttl, LongSupplier nanoClock, long heapBytes) {
+    this.maxFiles = Math.min(MAX_FILES, heapBytes / HEAP_BYTES_PER_LEASE);
+    this.maxChunks = Math.min(MAX_CHUNKS, heapBytes / HEAP_BYTES_PER_LEASE);
     this.ttl = ttl;
     this.nanoClock = nanoClock;
     this.graceUntilNanos = nanoClock.getAsLong();
@@ -153,7 +161,7 @@ public final class OpenFileTable implements OpenFileLeases {
   }
 
   private void putLease(File file, long session, boolean opens) {
-    if (leaseCount.get() >= MAX_FILES && !files.getOrDefault(file, Map.of()).containsKey(session)) {
+    if (leaseCount.get() >= maxFiles && !files.getOrDefault(file, Map.of()).containsKey(session)) {
       fullUntilNanos = newExpiryNanos();
       return;
     }
@@ -214,7 +222,7 @@ public final class OpenFileTable implements OpenFileLeases {
 
   /// Renews the leases on chunks that a client is still reading.
   public void renewChunks(List<ChunkId> chunkIds) {
-    if (chunks.size() + chunkIds.size() > MAX_CHUNKS) {
+    if (chunks.size() + chunkIds.size() > maxChunks) {
       fullUntilNanos = newExpiryNanos();
       return;
     }
@@ -253,7 +261,7 @@ public final class OpenFileTable implements OpenFileLeases {
           if (holders.entrySet().stream().anyMatch(expired)) {
             holders.forEach(
                 (session, lease) -> {
-                  if (lease.hasLapsed(now) && isSilent.test(session) && lapsed.size() < MAX_FILES) {
+                  if (lease.hasLapsed(now) && isSilent.test(session) && lapsed.size() < maxFiles) {
                     lapsed.put(file, new Lapse(session, now, OptionalLong.empty()));
                   }
                 });

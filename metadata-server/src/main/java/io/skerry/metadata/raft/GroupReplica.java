@@ -69,7 +69,9 @@ public final class GroupReplica implements AutoCloseable {
     this.events = new ReplicaEvents(settings, node);
     this.openFiles =
         new OpenFileTable(
-            Duration.ofMillis(settings.openFileLeaseMillis()), PauseAwareClock::nanos);
+            Duration.ofMillis(settings.openFileLeaseMillis()),
+            PauseAwareClock::nanos,
+            HeapBudget.bytes());
     this.delegations = new DelegationTable(System::nanoTime, events.replies(), HeapBudget.bytes());
     CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaiters);
     this.loop =

@@ -145,7 +145,22 @@ public final class GroupCalls {
 
   private static <R> CompletableFuture<R> readAsync(
       GroupReplica replica, Query<R> query, Executor threads) {
-    return replica.linearizableView().thenApplyAsync(view -> execute(view, query), threads);
+    // A call that has timed out holds no permit, so its query must not keep the pool busy.
+    Deadline deadline = Deadline.after(timeoutMillis(), TimeUnit.MILLISECONDS);
+    Query<R> unlessAbandoned =
+        view -> {
+          if (deadline.isExpired()) {
+            throw timeout(replica);
+          }
+          return query.execute(view);
+        };
+    return replica
+        .linearizableView()
+        .thenApplyAsync(view -> execute(view, unlessAbandoned), threads);
+  }
+
+  private static RpcException timeout(GroupReplica replica) {
+    return RpcException.retry("metadata group " + replica.group() + " did not respond in time");
   }
 
   /// Reads the locally applied state, which includes the changes of commands that this call
@@ -192,7 +207,7 @@ public final class GroupCalls {
     try {
       return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw RpcException.retry("metadata group " + replica.group() + " did not respond in time");
+      throw timeout(replica);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw RpcException.stopping();

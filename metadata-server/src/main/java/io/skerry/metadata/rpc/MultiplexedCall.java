@@ -2,6 +2,7 @@ package io.skerry.metadata.rpc;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import io.grpc.Attributes;
 import io.grpc.Context;
@@ -11,12 +12,14 @@ import io.grpc.MethodDescriptor;
 import io.grpc.SecurityLevel;
 import io.grpc.ServerCall;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
+import io.skerry.metadata.rpc.admission.DecodedSize;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.security.Impersonation;
+import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -38,6 +41,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
   private final Runnable onCompleted;
   private final MethodDescriptor<Q, R> method;
   private final AtomicBoolean closed = new AtomicBoolean();
+  private Runnable releaseRequest = () -> {};
   private ByteString reply = ByteString.EMPTY;
 
   private MultiplexedCall(
@@ -65,12 +69,15 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     MultiplexedCall<Q, R> running = new MultiplexedCall<>(parent, queued, method.descriptor());
     Q request;
     try {
+      Optional<String> busy = running.admit(call.getRequest());
+      if (busy.isPresent()) {
+        ErrorTrailer.refuse(running, ErrorCode.BUSY, busy.get());
+        return;
+      }
       request = running.parse(call.getRequest());
-    } catch (InvalidProtocolBufferException e) {
-      StatusRuntimeException refusal =
-          ErrorTrailer.exception(
-              ErrorCode.INVALID_ARGUMENT, "cannot parse the request: " + e.getMessage());
-      running.close(refusal.getStatus(), Optional.ofNullable(refusal.getTrailers()).orElseThrow());
+    } catch (IOException e) {
+      ErrorTrailer.refuse(
+          running, ErrorCode.INVALID_ARGUMENT, "cannot parse the request: " + e.getMessage());
       return;
     }
     Metadata headers = new Metadata();
@@ -79,7 +86,9 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     }
     Deadline deadline = Deadline.after(call.getTimeoutMillis(), TimeUnit.MILLISECONDS);
     try {
-      Context.ROOT
+      parent
+          .account()
+          .filterContext(Context.ROOT)
           .withValue(DEADLINE, deadline)
           .run(
               () -> {
@@ -92,6 +101,21 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       running.close(
           Status.INTERNAL.withDescription("internal error, see the server's log"), new Metadata());
     }
+  }
+
+  /// Charges the decoded request to its user. Returns the reason if the call must be refused.
+  private Optional<String> admit(ByteString request) throws IOException {
+    CallAccount account = parent.account();
+    Optional<String> refusal = account.refusal();
+    if (refusal.isEmpty()
+        && account.holder().isPresent()
+        && method.getRequestMarshaller() instanceof MethodDescriptor.PrototypeMarshaller<Q> typed
+        && typed.getMessagePrototype() instanceof Message prototype) {
+      releaseRequest =
+          account.retain(
+              DecodedSize.estimate(prototype.getDescriptorForType(), request.newCodedInput()));
+    }
+    return account.isEvicted() ? account.refusal() : refusal;
   }
 
   @SuppressWarnings("unchecked") // the prototype of a Q parses as Q
@@ -122,6 +146,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       Optional.ofNullable(status.getDescription()).ifPresent(response::setDescription);
       ErrorTrailer.detail(trailers).ifPresent(response::setError);
     }
+    releaseRequest.run();
     onCompleted.run();
     parent.respond(response.build());
   }

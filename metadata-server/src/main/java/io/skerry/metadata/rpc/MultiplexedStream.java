@@ -4,13 +4,13 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.metadata.rpc.admission.MessageMemoryLimiter;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.limit.CallAccount;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -45,7 +45,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   private final AtomicInteger outstandingCalls = new AtomicInteger();
   private final AtomicBoolean paused = new AtomicBoolean();
-  private final Runnable onRepliesSent = MessageMemoryLimiter.chargeReplies();
+  private final CallAccount account = CallAccount.current();
   private volatile boolean cancelled;
 
   private volatile boolean halfClosed;
@@ -64,6 +64,10 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     return stream;
   }
 
+  CallAccount account() {
+    return account;
+  }
+
   boolean isCancelled() {
     return cancelled;
   }
@@ -76,7 +80,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
               ErrorCode.BUSY, "more than " + MAX_CALLS + " outstanding calls on one stream"));
       return;
     }
-    Runnable releaseMemory = MessageMemoryLimiter.retainRequest();
+    Runnable releaseMemory = account.retainRequest();
     AtomicInteger remaining = new AtomicInteger(batch.getCallsCount() + 1);
     Runnable onCompleted =
         () -> {
@@ -106,7 +110,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   @Override
   public void onReady() {
-    onRepliesSent.run();
+
     if (!waiting.isEmpty()) {
       dispatchOnPool();
     }
@@ -191,9 +195,6 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
       return;
     }
     stream.sendMessage(batch);
-    if (stream.isReady()) {
-      onRepliesSent.run();
-    }
   }
 
   /// Closes the stream once the client has half-closed it and all calls have completed.

@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.rpc.admission.DecodedSize;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
@@ -37,8 +38,11 @@ public final class RpcDemultiplexer {
   /// Returns the service definition. Its listener runs directly on the connection's event loop.
   public ServerServiceDefinition service() {
     return MalformedRequests.guard(
-        ServerServiceDefinition.builder(CallServiceGrpc.getServiceDescriptor())
-            .addMethod(CallServiceGrpc.getMultiplexMethod(), this::open)
+        ServerServiceDefinition.builder(CallServiceGrpc.SERVICE_NAME)
+            .addMethod(
+                DecodedSize.charging(
+                    ServerMethodDefinition.create(
+                        CallServiceGrpc.getMultiplexMethod(), this::open)))
             .build());
   }
 

@@ -4,6 +4,7 @@ import io.grpc.HandlerRegistry;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.metadata.rpc.admission.DecodedSize;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.transport.security.MalformedRequests;
@@ -43,7 +44,7 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
       for (ServerMethodDefinition<?, ?> method : definition.getMethods()) {
         byName.put(
             method.getMethodDescriptor().getFullMethodName(),
-            new Method(method, MalformedRequests.guard(method)));
+            new Method(method, MalformedRequests.guard(DecodedSize.charging(method))));
       }
     }
     methods = Optional.of(Map.copyOf(byName));

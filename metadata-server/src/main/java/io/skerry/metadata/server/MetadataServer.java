@@ -5,6 +5,8 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.runtime.LimitReporter;
+import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
@@ -77,6 +79,7 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.limit.ServerConnections;
+import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -89,7 +92,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
@@ -105,6 +107,9 @@ public final class MetadataServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataServer.class);
   private static final int MAX_CALLS = 4_096;
 
+  /// Larger than the largest valid request: 1,000 paths of maximum length.
+  private static final long MAX_USER_REQUEST_BYTES = 5 << 20;
+
   /// Number of threads that read the database on behalf of requests.
   private static final int READERS = 16;
 
@@ -114,7 +119,10 @@ public final class MetadataServer implements AutoCloseable {
 
   private final PeerInterceptor peerInterceptor = new PeerInterceptor();
   private final RevocationInterceptor revocations = new RevocationInterceptor();
-  private final ServerConnections connections = new ServerConnections();
+  private final ServerMetrics serverMetrics = new ServerMetrics();
+  private final ExecutorService readers = Executors.newFixedThreadPool(READERS, threads("reader-"));
+  private final ServerConnections connections;
+  private final AdmissionControl admission;
   private final MetadataConfig config;
   private final InstantSource clock;
   private final RemovalMarker removalMarker;
@@ -125,6 +133,13 @@ public final class MetadataServer implements AutoCloseable {
     this.config = config;
     this.clock = clock;
     this.removalMarker = new RemovalMarker(config);
+    LimitReporter reporter = new LimitReporter(register(serverMetrics));
+    this.connections =
+        new ServerConnections(
+            config.limits().resolve(HeapBudget.bytes() / 3, MAX_USER_REQUEST_BYTES),
+            reporter,
+            readers);
+    this.admission = new AdmissionControl(MAX_CALLS, reporter);
   }
 
   /// Starts a server. It accepts requests on return, although elections may still be in progress.
@@ -154,11 +169,11 @@ public final class MetadataServer implements AutoCloseable {
     Consumer<Throwable> onFatal = failure -> fatal.accept(disk.diagnose(failure));
     throwIfPresent(disk.checkExhausted());
     ExecutorService handlers = register(Executors.newVirtualThreadPerTaskExecutor());
-    ExecutorService readers = register(Executors.newFixedThreadPool(READERS, threads("reader-")));
+    register(readers);
     RaftTransport transport = register(new RaftTransport(tls, config.advertise().toString()));
-    AdmissionControl admission = new AdmissionControl(MAX_CALLS);
+
     Ports ports = new Ports(tls, handlers);
-    DeferredServices services = startMainPort(ports, transport, admission, readers);
+    DeferredServices services = startMainPort(ports, transport);
     transport.connect(otherInitialPeers());
     ClusterState state =
         clusterState(new Replicas(config, transport, disk, onFatal).start(clock, this::register));
@@ -177,7 +192,7 @@ public final class MetadataServer implements AutoCloseable {
         register(heartbeatSender(state, leaderClock, transport, self)),
         () -> disk.checkExhausted().ifPresent(onFatal));
     RequestResolver resolver = new RequestResolver(groups, state.rootCache(), imports);
-    GroupCalls calls = calls(readers);
+    GroupCalls calls = calls();
     Mutations mutations = new Mutations(calls, leases, clock);
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
@@ -189,14 +204,15 @@ public final class MetadataServer implements AutoCloseable {
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
     startJoinPort(ports, new JoinHandlers(shared, servers));
-    var metrics = new Metrics(groups, state.antiEntropy(), capabilities, admission, reconcilers);
-    openStatus(groups, health, register(metrics));
+    var metrics =
+        new Metrics(serverMetrics, groups, state.antiEntropy(), capabilities, reconcilers);
+    openStatus(groups, health, metrics);
     register(new StepDownOnShutdown(groups, self.address()));
   }
 
   private void startJoinPort(Ports ports, JoinHandlers join) throws StartRefusedException {
     List<ServerInterceptor> joinInterceptors =
-        List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
+        List.of(new AdmissionControl(MAX_CALLS, (_, _) -> {}), new RemoteAddressInterceptor());
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
@@ -208,11 +224,10 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   /// Opens the main port for Raft. The other services become available through the result.
-  private DeferredServices startMainPort(
-      Ports ports, RaftTransport transport, AdmissionControl admission, ExecutorService readers)
+  private DeferredServices startMainPort(Ports ports, RaftTransport transport)
       throws StartRefusedException {
     DeferredServices services = new DeferredServices();
-    List<ServerInterceptor> interceptors = interceptors(admission, ports.tls());
+    List<ServerInterceptor> interceptors = interceptors(ports.tls());
     List<ServerServiceDefinition> directServices =
         List.of(
             transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
@@ -231,12 +246,12 @@ public final class MetadataServer implements AutoCloseable {
         .toList();
   }
 
-  private GroupCalls calls(Executor readers) {
+  private GroupCalls calls() {
     return new GroupCalls(
         readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
   }
 
-  private List<ServerInterceptor> interceptors(AdmissionControl admission, MutualTls tls) {
+  private List<ServerInterceptor> interceptors(MutualTls tls) {
     AuthorizationInterceptor roles = new AuthorizationInterceptor(config.cluster());
     return List.of(
         new Audit(config.audit()),
@@ -429,6 +444,7 @@ public final class MetadataServer implements AutoCloseable {
 
   private void openStatus(LocalGroups groups, HealthCheck health, Metrics metrics)
       throws StartRefusedException {
+    metrics.bindAdmission(admission);
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
     register(new StatusPort(config.statusListen(), page::health, metrics::scrape));

@@ -27,18 +27,19 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /// Defines the metrics of a metadata server.
-final class Metrics implements AutoCloseable {
+final class Metrics {
   private static final double NANOS_PER_SECOND = 1e9;
 
-  private final ServerMetrics metrics = new ServerMetrics();
+  private final ServerMetrics metrics;
   private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
 
   Metrics(
+      ServerMetrics metrics,
       LocalGroups groups,
       AntiEntropyGroups antiEntropy,
       CapabilityIssuer capabilities,
-      AdmissionControl admission,
       PerGroup<VoterReconciler> voters) {
+    this.metrics = metrics;
     groups.addInitializer(
         replica -> {
           ServerMetrics group = metrics.withLabel("group", Integer.toString(replica.group()));
@@ -52,12 +53,16 @@ final class Metrics implements AutoCloseable {
           bindHistory(replica, group);
           antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
         });
-    metrics.gauge(
-        "skerry_metadata_requests_active", "Requests in progress.", admission::activeCalls);
+
     metrics.counter(
         "skerry_receipts_rejected_total",
         "Chunk write receipts that failed verification at commit.",
         capabilities::receiptsRejected);
+  }
+
+  void bindAdmission(AdmissionControl admission) {
+    metrics.gauge(
+        "skerry_metadata_requests_active", "Requests in progress.", admission::activeCalls);
   }
 
   void bindHealth(GroupReplica root, HealthCheck health) {
@@ -310,10 +315,5 @@ final class Metrics implements AutoCloseable {
   synchronized String scrape() {
     beforeScrape.forEach(Runnable::run);
     return metrics.scrape();
-  }
-
-  @Override
-  public void close() {
-    metrics.close();
   }
 }

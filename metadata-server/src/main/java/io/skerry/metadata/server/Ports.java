@@ -12,12 +12,10 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.handler.ssl.SslContext;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.rpc.admission.MessageMemoryLimiter;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.transport.limit.ServerConnections;
-import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.net.HostPort;
 import io.skerry.transport.net.Sockets;
 import io.skerry.transport.security.MalformedRequests;
@@ -96,7 +94,6 @@ final class Ports {
         builder(listen, context(tls))
             .channelFactory(() -> Sockets.plainServer(connections::accept))
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
-            .addStreamTracerFactory(new MessageMemoryLimiter(HeapBudget.bytes()))
             .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
             .permitKeepAliveWithoutCalls(true)
             .permitKeepAliveTime(KEEPALIVE_PERMITTED.toMillis(), TimeUnit.MILLISECONDS)
@@ -123,7 +120,7 @@ final class Ports {
     builder
         .addServices(mainServices.directServices())
         .fallbackHandlerRegistry(mainServices.services().guarded());
-    return start(builder.build(), listen);
+    return start(connections.build(builder), listen);
   }
 
   Server startJoin(

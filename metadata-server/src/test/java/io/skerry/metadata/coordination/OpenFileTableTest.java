@@ -16,7 +16,7 @@ class OpenFileTableTest {
   private static final ChunkId CHUNK = ChunkId.of(1, 1, 9);
 
   private long now = Long.MAX_VALUE - 5; // overflows during the test
-  private final OpenFileTable table = new OpenFileTable(TTL, () -> now);
+  private final OpenFileTable table = new OpenFileTable(TTL, () -> now, Long.MAX_VALUE);
 
   private void advanceSeconds(long seconds) {
     now += Duration.ofSeconds(seconds).toNanos();
@@ -97,6 +97,15 @@ class OpenFileTableTest {
 
     assertFalse(table.isInGracePeriod());
     assertTrue(table.isLeased(1, new InodeId(1_000)));
+  }
+
+  @Test
+  void smallHeapLowersTheLimit() {
+    OpenFileTable small = new OpenFileTable(TTL, () -> now, 1 << 20);
+    for (int i = 0; i < 1_000; i++) {
+      small.recordOpen(1, new InodeId(1_000 + i), 77);
+    }
+    assertTrue(small.isInGracePeriod());
   }
 
   @Test

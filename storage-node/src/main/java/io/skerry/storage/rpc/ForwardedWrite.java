@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class ForwardedWrite
     implements ClientResponseObserver<BulkMessage<WriteFrame>, Receipt>,
         StalledStreamMonitor.Stream {
-  private static final int MAX_QUEUED_BYTES = 1 << 20;
+  static final int MAX_QUEUED_BYTES = 1 << 20;
   private static final int DECODED_FACTOR = 32;
 
   /// Extra time allowed after the last frame, because the target syncs the chunk before it

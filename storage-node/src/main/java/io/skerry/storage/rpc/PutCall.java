@@ -52,7 +52,8 @@ final class PutCall {
       context.space().get().requireFreeSpace();
       String user = authorized.capability().principal();
       Runnable proceed = context.onWorker(() -> store(authorized, request));
-      permit = Optional.of(context.puts().acquire(user, proceed, this::rejectBusy));
+      permit =
+          Optional.of(context.puts().acquire(user, proceed, context.onWorker(this::rejectBusy)));
       if (closed) {
         permit.get().release();
       }

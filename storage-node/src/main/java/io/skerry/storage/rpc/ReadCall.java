@@ -67,7 +67,10 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       expiresAtMillis = authorized.capability().expiresAtMillis();
       Runnable proceed = context.onWorker(() -> onAdmitted(authorized.key(), request));
       StreamLimiter.Permit entry =
-          context.reads().acquire(authorized.capability().principal(), proceed, this::rejectBusy);
+          context
+              .reads()
+              .acquire(
+                  authorized.capability().principal(), proceed, context.onWorker(this::rejectBusy));
       permit = Optional.of(entry);
       if (closed) {
         entry.release();

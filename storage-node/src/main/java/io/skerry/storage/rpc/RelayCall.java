@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.security.PeerIdentity;
@@ -34,6 +35,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
 
   private int pendingResults = 1;
   private boolean finished;
+  private long chargedBytes;
 
   RelayCall(
       ChunkCallContext context,
@@ -58,9 +60,20 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
       return;
     }
     List<ForwardedWrite> others = replicas();
+    chargeForwarding(others.size(), message);
     others.forEach(replica -> replica.forward(message));
     context.counters().bytesForwarded().add((long) others.size() * message.payloadBytes());
     localWrite.onNext(message);
+  }
+
+  /// Charges the user for the largest frame: once for each target's transport buffer, and for the
+  /// queue that the targets share.
+  private void chargeForwarding(int targets, BulkMessage<WriteFrame> frame) {
+    long bytes = ForwardedWrite.MAX_QUEUED_BYTES + (targets + 1L) * frame.payloadBytes();
+    if (bytes > chargedBytes) {
+      CallAccount.current().charge(bytes - chargedBytes);
+      chargedBytes = bytes;
+    }
   }
 
   /// Starts forwarding only after the local write has authorized the caller.

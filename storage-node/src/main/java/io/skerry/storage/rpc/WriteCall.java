@@ -103,7 +103,10 @@ final class WriteCall
     deadlineMillis = authorized.capability().expiresAtMillis() + GRACE_MILLIS;
     Runnable proceed = () -> context.workers().execute(() -> onAdmitted(opened));
     StreamLimiter.Permit entry =
-        context.writes().acquire(authorized.capability().principal(), proceed, this::rejectBusy);
+        context
+            .writes()
+            .acquire(
+                authorized.capability().principal(), proceed, context.onWorker(this::rejectBusy));
     permit = Optional.of(entry);
     if (closed) {
       entry.release();

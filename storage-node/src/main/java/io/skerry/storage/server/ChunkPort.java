@@ -13,7 +13,7 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.CongestionInterceptor;
-import io.skerry.storage.rpc.IncompleteRequestLimiter;
+import io.skerry.storage.rpc.DecodedRequestInterceptor;
 import io.skerry.storage.rpc.RevocationInterceptor;
 import io.skerry.transport.limit.ServerConnections;
 import io.skerry.transport.net.HeapBudget;
@@ -33,7 +33,7 @@ import java.util.function.Consumer;
 final class ChunkPort implements AutoCloseable {
   /// Fits one block of maximum size. Kept small because messages are buffered before the sender is
   /// authorized.
-  private static final int MAX_MESSAGE_BYTES = BlockLayout.MAX_BLOCK_BYTES + (64 << 10);
+  static final int MAX_MESSAGE_BYTES = BlockLayout.MAX_BLOCK_BYTES + (64 << 10);
 
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
@@ -41,7 +41,7 @@ final class ChunkPort implements AutoCloseable {
   private static final long WINDOW_BUDGET_BYTES = HeapBudget.bytes() / 8;
 
   private static final int MAX_CALLS_PER_CONNECTION = 128;
-  private static final int MAX_INCOMPLETE_REQUESTS = 8 * MAX_CALLS_PER_CONNECTION;
+
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
 
@@ -81,7 +81,7 @@ final class ChunkPort implements AutoCloseable {
             new DefaultThreadFactory("chunk-io", true),
             Sockets.ioHandlerFactory());
     try {
-      Server server =
+      NettyServerBuilder builder =
           NettyServerBuilder.forAddress(listen.socketAddress())
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
@@ -94,7 +94,7 @@ final class ChunkPort implements AutoCloseable {
               .intercept(congestion)
               .intercept(
                   // interceptors run last to first
-                  new IncompleteRequestLimiter(maxIncompleteRequests()))
+                  new DecodedRequestInterceptor())
               .intercept(new RevocationInterceptor(calls.membership()))
               .intercept(new TrustInterceptor(tls))
               .intercept(new AuthorizationInterceptor(config.cluster()))
@@ -108,22 +108,14 @@ final class ChunkPort implements AutoCloseable {
               .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
-              .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
-              .build()
-              .start();
-      return new ChunkPort(server, loops);
+              .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES);
+      return new ChunkPort(connections.build(builder).start(), loops);
     } catch (IOException e) {
       var _ = loops.shutdownGracefully();
       String reason =
           Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse(e.getMessage());
       throw new StartRefusedException("cannot listen on " + listen + ": " + reason, e);
     }
-  }
-
-  /// Limits one user's incomplete requests to half of the heap, unless the heap is very small.
-  private static int maxIncompleteRequests() {
-    long fitting = HeapBudget.bytes() / 2 / MAX_MESSAGE_BYTES;
-    return Math.clamp(fitting, MAX_CALLS_PER_CONNECTION, MAX_INCOMPLETE_REQUESTS);
   }
 
   /// Binds a port briefly, to detect a conflict before any data is opened.

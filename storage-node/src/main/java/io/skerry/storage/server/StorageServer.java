@@ -7,6 +7,7 @@ import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.Daemon;
+import io.skerry.daemon.runtime.LimitReporter;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
@@ -49,6 +50,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -86,6 +88,8 @@ public final class StorageServer implements Daemon.Server {
   private final TrafficCounters counters = new TrafficCounters();
   private final CorruptReplicas corruptReplicas = new CorruptReplicas(System::nanoTime);
   private final PriorityScrubQueue suspects = new PriorityScrubQueue(System::nanoTime);
+  private final ServerMetrics metrics;
+  private final LimitReporter limitReporter;
   private final DiskSet disks;
   private final StorageMembership membership;
   private final List<Scrubber> scrubbers;
@@ -102,6 +106,8 @@ public final class StorageServer implements Daemon.Server {
     boolean started = false;
     try {
       disks = register(DiskSet.open(diskSpec(config), Clock.systemUTC()));
+      metrics = register(new ServerMetrics());
+      limitReporter = new LimitReporter(metrics);
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
       DataDirectory first = disks.directories().getFirst();
@@ -121,8 +127,9 @@ public final class StorageServer implements Daemon.Server {
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
       var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
       var service = new ChunkServiceEndpoint(calls, forwarding);
-      port = register(ChunkPort.open(config, tls, calls, service, connections(tls, timer)));
-      ServerMetrics metrics = metrics(calls, tasks, groups);
+      port =
+          register(ChunkPort.open(config, tls, calls, service, connections(tls, workers, timer)));
+      bindMetrics(calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
       scrubbers.forEach(Scrubber::start);
@@ -135,8 +142,13 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
-  private ServerConnections connections(MutualTls tls, ScheduledExecutorService timer) {
-    ServerConnections connections = new ServerConnections();
+  private ServerConnections connections(
+      MutualTls tls, Executor workers, ScheduledExecutorService timer) {
+    ServerConnections connections =
+        new ServerConnections(
+            config.limits().resolve(HeapBudget.bytes() / 2, ChunkPort.MAX_MESSAGE_BYTES),
+            limitReporter,
+            workers);
     Runnable sweep =
         () ->
             connections.sweep(
@@ -271,14 +283,27 @@ public final class StorageServer implements Daemon.Server {
         disks.store(),
         membership,
         disks::space,
-        new StreamLimiter(writes, writes, ADMISSION_TIMEOUT, timer),
-        new StreamLimiter(streams, streams, ADMISSION_TIMEOUT, timer),
-        new StreamLimiter(streams, streams, ADMISSION_TIMEOUT, timer),
+        streamLimiter("writes", writes, timer),
+        streamLimiter("puts", streams, timer),
+        streamLimiter("reads", streams, timer),
         stalls,
         counters,
         suspects,
         workers,
         System::nanoTime);
+  }
+
+  private StreamLimiter streamLimiter(String name, int streams, ScheduledExecutorService timer) {
+    StreamLimiter limiter =
+        new StreamLimiter(
+            streams,
+            streams,
+            ADMISSION_TIMEOUT,
+            timer,
+            principal ->
+                limitReporter.onExceeded(name, principal.substring(principal.indexOf('/') + 1)));
+    limitReporter.onCreated(name, streams, limiter::admitted);
+    return limiter;
   }
 
   private Scrubber scrubber(DataDirectory disk, ChunkCallContext calls) {
@@ -296,9 +321,8 @@ public final class StorageServer implements Daemon.Server {
         Clock.systemUTC());
   }
 
-  private ServerMetrics metrics(
-      ChunkCallContext calls, TaskExecutor tasks, GroupHeartbeatLoops groups) {
-    ServerMetrics metrics = register(new ServerMetrics());
+  private void bindMetrics(ChunkCallContext calls, TaskExecutor tasks, GroupHeartbeatLoops groups) {
+
     metrics.gauge(
         "skerry_storage_serving",
         "1 if the node has a valid lease and a working disk, otherwise 0.",
@@ -308,7 +332,6 @@ public final class StorageServer implements Daemon.Server {
     NodeMetrics.bindDisks(metrics, disks);
     NodeMetrics.bindQueues(metrics, calls, tasks, groups);
     NodeMetrics.bindScrub(metrics, scrubbers, corruptReplicas, this::lastScrubMillis);
-    return metrics;
   }
 
   private boolean isServing() {

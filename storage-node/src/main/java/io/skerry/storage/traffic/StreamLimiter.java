@@ -9,11 +9,14 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Limits concurrent streams. Excess streams wait briefly in a bounded queue, without blocking a
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One user may hold all regular permits but cannot starve others: an extra 25% is reserved for
 /// users with few streams, and users with fewer streams are admitted first and rejected last (ADR
-/// 0014).
+/// 0014). A stream preempts the newest one of a user with at least twice as many: immediately if it
+/// finds the reserve exhausted, otherwise when its wait ends.
 public final class StreamLimiter {
   private static final int SUSPENDED_FACTOR = 2;
 
@@ -32,7 +36,11 @@ public final class StreamLimiter {
   private final int maxWaiting;
   private final Duration timeout;
   private final ScheduledExecutorService timer;
+  private final Consumer<String> onExceeded;
   private final Deque<Permit> waiting = new ArrayDeque<>();
+
+  /// Admitted and suspended streams, oldest first.
+  private final SequencedSet<Permit> started = new LinkedHashSet<>();
 
   /// Usage of each user with admitted or suspended streams.
   private final Map<String, Usage> users = new HashMap<>();
@@ -40,8 +48,14 @@ public final class StreamLimiter {
   private int admitted;
   private int suspended;
 
+  /// @param onExceeded receives the user of each rejected or preempted stream
   public StreamLimiter(
-      int maxAdmitted, int maxWaiting, Duration timeout, ScheduledExecutorService timer) {
+      int maxAdmitted,
+      int maxWaiting,
+      Duration timeout,
+      ScheduledExecutorService timer,
+      Consumer<String> onExceeded) {
+    this.onExceeded = onExceeded;
     this.maxAdmitted = maxAdmitted;
     this.maxWaiting = maxWaiting;
     this.timeout = timeout;
@@ -49,18 +63,26 @@ public final class StreamLimiter {
   }
 
   /// Requests a permit. Exactly one callback runs, immediately on this thread or later on the timer
-  /// thread, unless the permit is released first.
+  /// thread, unless the permit is released first. `onRejected` also runs if the stream is preempted
+  /// later.
   ///
   /// @param user the principal that the stream is charged to
   public Permit acquire(String user, Runnable onAdmitted, Runnable onRejected) {
-    Permit permit = new Permit(user, onAdmitted, onRejected);
+    Permit permit =
+        new Permit(
+            user,
+            onAdmitted,
+            () -> {
+              onExceeded.accept(user);
+              onRejected.run();
+            });
     Runnable action = decide(permit);
     action.run();
     return permit;
   }
 
   private synchronized Runnable decide(Permit permit) {
-    if (canAdmit(permit)) {
+    if (canAdmit(permit) || (hasFewStreams(permit) && tryPreempt(permit))) {
       admit(permit);
       return permit.onAdmitted;
     }
@@ -76,9 +98,32 @@ public final class StreamLimiter {
   }
 
   private boolean canAdmit(Permit permit) {
-    int reserve = Math.ceilDiv(maxAdmitted, RESERVE_DIVISOR);
-    return admitted < maxAdmitted
-        || (admitted < maxAdmitted + reserve && usage(permit).streams < Math.ceilDiv(reserve, 2));
+    return admitted < maxAdmitted || (admitted < maxAdmitted + reserve() && hasFewStreams(permit));
+  }
+
+  private int reserve() {
+    return Math.ceilDiv(maxAdmitted, RESERVE_DIVISOR);
+  }
+
+  private boolean hasFewStreams(Permit permit) {
+    return usage(permit).streams < Math.ceilDiv(reserve(), 2);
+  }
+
+  /// Returns whether another user's stream was ended in favor of this one.
+  private boolean tryPreempt(Permit permit) {
+    Optional<Permit> victim =
+        started.reversed().stream()
+            .filter(it -> it.state == State.ADMITTED)
+            .max(Comparator.comparingInt(it -> usage(it).streams))
+            .filter(it -> usage(it).streams >= 2 * (usage(permit).streams + 1));
+    victim.ifPresent(
+        it -> {
+          started.remove(it);
+          updateUsage(it, -1, -1);
+          it.state = State.RELEASED;
+          timer.execute(it.onRejected);
+        });
+    return victim.isPresent();
   }
 
   private Usage usage(Permit permit) {
@@ -99,6 +144,7 @@ public final class StreamLimiter {
   }
 
   private void admit(Permit permit) {
+    started.add(permit);
     updateUsage(permit, 1, 1);
     permit.state = State.ADMITTED;
   }
@@ -172,6 +218,7 @@ public final class StreamLimiter {
         if (state == State.WAITING) {
           waiting.remove(this);
         } else if (state != State.RELEASED) {
+          started.remove(this);
           updateUsage(this, state == State.ADMITTED ? -1 : 0, -1);
           next = admitNext();
         }
@@ -204,14 +251,19 @@ public final class StreamLimiter {
     }
 
     private void timeOut() {
+      Runnable outcome = onRejected;
       synchronized (StreamLimiter.this) {
         if (state != State.WAITING) {
           return;
         }
         waiting.remove(this);
         state = State.RELEASED;
+        if (tryPreempt(this)) {
+          admit(this);
+          outcome = onAdmitted;
+        }
       }
-      onRejected.run();
+      outcome.run();
     }
   }
 }

@@ -316,13 +316,22 @@ final class StorageServerTest {
     ChunkId id = newChunk();
     List<TestChunkClient> connections = new ArrayList<>();
     try {
-      for (int i = 0; i < 9; i++) {
-        connections.add(new TestChunkClient(dir, ca.issue(Role.USER, "alice")));
-        IntStream.range(0, 128).forEach(call -> connections.getLast().startIncompleteRead());
-      }
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertRejected(ErrorCode.BUSY, () -> alice.write(write(id), chunk)));
+          .pollInterval(Duration.ofMillis(1))
+          .untilAsserted(
+              () -> {
+                connections.add(new TestChunkClient(dir, ca.issue(Role.USER, "alice")));
+                IntStream.range(0, 48).forEach(call -> connections.getLast().startIncompleteRead());
+                var refused =
+                    assertThrows(
+                        StatusRuntimeException.class,
+                        () -> connections.getLast().write(write(id), chunk));
+                assertTrue(
+                    ErrorTrailer.reason(refused)
+                        .contains("alice has reached this server's limit on memory"));
+              });
+
     } finally {
       connections.forEach(TestChunkClient::close);
     }

@@ -10,6 +10,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
+import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
 import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.PutRequest;
@@ -57,16 +58,20 @@ public final class TestChunkClient implements AutoCloseable {
     return channel;
   }
 
-  /// Starts a read but never sends its request. Uses a streaming call type, because gRPC does not
-  /// otherwise flush the headers on their own.
+  /// Sends a large read request but never half-closes. Uses a streaming call type, because gRPC
+  /// does not otherwise flush it.
+
   public void startIncompleteRead() {
     var asStream =
         ChunkServiceGrpc.getReadMethod().toBuilder()
             .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
             .build();
-    channel
-        .newCall(asStream, CallOptions.DEFAULT)
-        .start(new ClientCall.Listener<>() {}, new Metadata());
+    var call = channel.newCall(asStream, CallOptions.DEFAULT);
+    call.start(new ClientCall.Listener<>() {}, new Metadata());
+    call.sendMessage(
+        ReadRequest.newBuilder()
+            .setCapability(CapabilityProof.newBuilder().setPrincipal("x".repeat(16_000)))
+            .build());
   }
 
   /// Writes the whole chunk.

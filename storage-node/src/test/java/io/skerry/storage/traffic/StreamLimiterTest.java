@@ -13,7 +13,8 @@ import org.junit.jupiter.api.Test;
 
 final class StreamLimiterTest {
   private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-  private final StreamLimiter limiter = new StreamLimiter(1, 2, Duration.ofMinutes(1), timer);
+  private final StreamLimiter limiter =
+      new StreamLimiter(1, 2, Duration.ofMinutes(1), timer, _ -> {});
   private final List<String> admitted = new CopyOnWriteArrayList<>();
 
   @AfterEach
@@ -67,16 +68,34 @@ final class StreamLimiterTest {
 
   @Test
   void oneUserCannotStarveOthers() {
-    StreamLimiter eight = new StreamLimiter(8, 0, Duration.ofMinutes(1), timer);
+    StreamLimiter eight = new StreamLimiter(8, 0, Duration.ofMinutes(1), timer, _ -> {});
     for (int i = 0; i < 8; i++) {
       var _ = acquire(eight, "greedy", "greedy");
     }
     admitted.clear();
-    for (String user : List.of("greedy", "bob", "bob", "carol", "dave")) {
+    for (String user : List.of("greedy", "bob", "bob", "carol")) {
       var _ = acquire(eight, user, user);
     }
-    assertEquals(
-        List.of("greedy refused", "bob", "bob refused", "carol", "dave refused"), admitted);
+    assertEquals(List.of("greedy refused", "bob", "bob refused", "carol"), admitted);
+
+    admitted.clear();
+    var _ = acquire(eight, "dave", "dave");
+    await()
+        .atMost(Duration.ofSeconds(10))
+        .until(() -> admitted.containsAll(List.of("dave", "greedy refused")));
+    assertEquals(10, eight.admitted());
+  }
+
+  @Test
+  void waitingStreamPreemptsUserWithTwiceAsMany() {
+    StreamLimiter four = new StreamLimiter(4, 4, Duration.ZERO, timer, _ -> {});
+    for (String name : List.of("a1", "a2", "a3", "a4", "b1", "b2", "b3")) {
+      var _ = acquire(four, name.substring(0, 1), name);
+    }
+    await()
+        .atMost(Duration.ofSeconds(10))
+        .until(() -> admitted.containsAll(List.of("b2", "a4 refused", "b3 refused")));
+    assertEquals(5, four.admitted());
   }
 
   @Test

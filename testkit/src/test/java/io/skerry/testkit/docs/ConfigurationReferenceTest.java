@@ -41,6 +41,8 @@ final class ConfigurationReferenceTest {
           "size",
           int.class,
           "integer",
+          Integer.class,
+          "integer",
           long.class,
           "integer",
           boolean.class,

@@ -50,10 +50,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -70,7 +68,7 @@ class P5MaliciousClientTest {
           CallServiceGrpc.getMultiplexMethod(),
           SessionServiceGrpc.getDelegateMethod());
   private static final int CONNECTIONS = 4;
-  private static final int LARGE_CALLS = 8;
+  private static final int LARGE_CALLS = 20;
   private static final int CALLS_PER_CONNECTION = 1_024;
 
   private final List<ManagedChannel> channels = new ArrayList<>();
@@ -269,25 +267,26 @@ class P5MaliciousClientTest {
     String leader = leader();
     ManagedChannel channel = channel(newUser("bulky"), leader);
     ListRequest large = padded(4);
-    AtomicReference<Status.Code> last = new AtomicReference<>();
-    Semaphore ended = new Semaphore(0);
-    for (int i = 0; i < LARGE_CALLS; i++) {
-      startCall(
-              channel,
-              NamespaceServiceGrpc.getListMethod(),
-              end -> {
-                last.set(end.getStatus().getCode());
-                ended.release();
-              })
-          .sendMessage(large);
-      int sent = i;
-      await()
-          .atMost(TIMEOUT)
-          .pollInterval(Duration.ofMillis(5))
-          .until(() -> ended.availablePermits() >= sent);
-    }
-    assertEquals(Status.Code.UNAVAILABLE, last.get(), "the status must be retryable");
+    await()
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(5))
+        .until(
+            () -> {
+              startCall(channel, NamespaceServiceGrpc.getListMethod(), _ -> {}).sendMessage(large);
+              return refusal(channel, large).equals(Optional.of(ErrorCode.BUSY));
+            });
+
     assertReachesService(channel(cluster.config("alice", "a").tls(), leader), padded(1));
+  }
+
+  @Test
+  void compressedRequestsAreRejected() throws IOException {
+    var stub = sessions(cluster.config("bob", "a").tls(), leader()).withCompression("gzip");
+    var refused =
+        assertThrows(
+            StatusRuntimeException.class,
+            () -> stub.openSession(OpenSessionRequest.getDefaultInstance()));
+    assertEquals(Status.Code.UNIMPLEMENTED, refused.getStatus().getCode());
   }
 
   @Test
@@ -313,7 +312,7 @@ class P5MaliciousClientTest {
 
   /// Verifies that the request is rejected by the service, not by the transport.
   private static void assertReachesService(ManagedChannel channel, ListRequest request) {
-    assertTrue(refusal(channel, request).isPresent());
+    assertTrue(refusal(channel, request).filter(it -> it != ErrorCode.BUSY).isPresent());
   }
 
   private static Optional<ErrorCode> refusal(ManagedChannel channel, ListRequest request) {

@@ -43,6 +43,24 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
     }
   }
 
+  /// Returns a copy that reads from the named node.
+  public RawBlockRead from(String name) {
+    NodeAddress node =
+        opened.getNodesList().stream()
+            .filter(it -> it.getName().equals(name))
+            .findAny()
+            .orElseThrow();
+    OpenFileReply.Builder reply = opened.toBuilder().clearNodes().addNodes(node);
+    reply
+        .getGrantsBuilder(0)
+        .clearMembers()
+        .addAllMembers(
+            opened.getGrants(0).getMembersList().stream()
+                .filter(it -> it.getNode() == node.getNode())
+                .toList());
+    return new RawBlockRead(config, reply.build());
+  }
+
   public MemberMac member() {
     return opened.getGrants(0).getMembers(0);
   }
@@ -53,15 +71,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
     await().atMost(Duration.ofMinutes(1)).ignoreExceptions().until(this::read);
   }
 
-  /// Sends the read request and returns whether data arrived.
-  ///
-  /// @throws io.grpc.StatusRuntimeException if the node rejects the request
-  public boolean read() throws IOException {
-    return !ciphertext().isEmpty();
-  }
-
-  /// Like [#read], but returns the encrypted block.
-  public ByteString ciphertext() throws IOException {
+  public ReadRequest request() {
     ChunkGrant grant = opened.getGrants(0);
     ReadRequest.Builder request = ReadRequest.newBuilder().setBlocks(1);
     request
@@ -74,6 +84,18 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
         .setExpiresAtMillis(grant.getExpiresAtMillis())
         .setKeyVersion(member().getKeyVersion())
         .setMac(member().getMac());
+    return request.build();
+  }
+
+  /// Sends the read request and returns whether data arrived.
+  ///
+  /// @throws io.grpc.StatusRuntimeException if the node rejects the request
+  public boolean read() throws IOException {
+    return !ciphertext().isEmpty();
+  }
+
+  /// Like [#read], but returns the encrypted block.
+  public ByteString ciphertext() throws IOException {
     NodeAddress node =
         opened.getNodesList().stream()
             .filter(it -> it.getNode() == member().getNode())
@@ -83,7 +105,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
     try {
       return ChunkServiceGrpc.newBlockingStub(channel)
           .withDeadlineAfter(1, TimeUnit.MINUTES)
-          .read(request.build())
+          .read(request())
           .next()
           .getBlocks()
           .getPayload();

@@ -40,6 +40,7 @@ public final class DelegationTable {
   private final RecentChanges changes;
   private final Map<Long, Lease> leases = new HashMap<>();
   private final Map<Long, Lease> bySession = new HashMap<>();
+  private final UserShares leaseShares = new UserShares(MAX_LEASES);
   private final GrantIndex grants;
   private final Map<DelegationKey, Integer> awaited = new HashMap<>();
   private final Set<RecallWait> waits = new LinkedHashSet<>();
@@ -107,11 +108,11 @@ public final class DelegationTable {
       }
       drop(earlier);
     }
-    if (leases.size() >= MAX_LEASES) {
+    if (!leaseShares.hasCapacityFor(client, 1)) {
       sweep();
     }
     boolean ending = changes.isInFlight(DelegationKey.ofSession(client.session()));
-    if (!open || ending || leases.size() >= MAX_LEASES) {
+    if (!open || ending || !leaseShares.hasCapacityFor(client, 1)) {
       return OptionalLong.empty();
     }
     if (leases.isEmpty()) {
@@ -119,6 +120,7 @@ public final class DelegationTable {
     }
     Lease lease = new Lease(++lastLease, client, now + LEASE.toNanos());
     leases.put(lease.id, lease);
+    leaseShares.add(client, 1);
     bySession.put(client.session(), lease);
     return OptionalLong.of(lease.id);
   }
@@ -205,7 +207,7 @@ public final class DelegationTable {
         open
             && untrackedBatches == 0
             && lease.grantedKeys.size() + size <= MAX_KEYS_PER_LEASE
-            && grants.hasCapacityFor(size)
+            && grants.hasCapacityFor(lease, size)
             && changes.areStable(keys, readNanos, now)
             && keys.stream().noneMatch(awaited::containsKey)
             && keys.stream().allMatch(s -> s.namespace() == lease.client.namespace());
@@ -339,6 +341,7 @@ public final class DelegationTable {
     if (leases.remove(lease.id) == null) {
       return;
     }
+    leaseShares.add(lease.client, -1);
     bySession.remove(lease.client.session(), lease);
     List.copyOf(lease.grantedKeys.keySet()).forEach(key -> grants.release(lease, key));
     callbackExecutor.execute(lease.client.channel()::onLeaseEnded);

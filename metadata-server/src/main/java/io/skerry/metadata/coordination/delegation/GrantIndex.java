@@ -15,24 +15,22 @@ final class GrantIndex {
   /// Heap cost per key and lease in the worst case, which is exactly two holders.
   private static final int GRANT_BYTES = 192;
 
-  private final long maxTotal;
+  private final UserShares shares;
 
   /// Most keys have one holder and share that lease's singleton set.
   private final Map<DelegationKey, Set<Lease>> holders = new HashMap<>();
 
-  private int total;
-
   GrantIndex(long heapBytes) {
-    this.maxTotal = Math.min(MAX_TOTAL, heapBytes / HEAP_DIVISOR / GRANT_BYTES);
+    this.shares = new UserShares(Math.min(MAX_TOTAL, heapBytes / HEAP_DIVISOR / GRANT_BYTES));
   }
 
-  boolean hasCapacityFor(int keys) {
-    return total + keys <= maxTotal;
+  boolean hasCapacityFor(Lease lease, int keys) {
+    return shares.hasCapacityFor(lease.client, keys);
   }
 
   /// Returns the number of keys, summed over all leases.
   int total() {
-    return total;
+    return shares.total();
   }
 
   Set<Lease> holders(DelegationKey key) {
@@ -43,7 +41,7 @@ final class GrantIndex {
   void add(Lease lease, Set<DelegationKey> keys, Long grant) {
     for (DelegationKey key : keys) {
       if (lease.grantedKeys.put(key, grant) == null) {
-        total++;
+        shares.add(lease.client, 1);
         holders.merge(key, lease.singleton, GrantIndex::union);
       }
     }
@@ -65,7 +63,7 @@ final class GrantIndex {
 
   void release(Lease lease, DelegationKey key) {
     if (lease.grantedKeys.remove(key) != null) {
-      total--;
+      shares.add(lease.client, -1);
       holders.computeIfPresent(key, (_, all) -> without(all, lease));
     }
   }
@@ -82,6 +80,6 @@ final class GrantIndex {
   void clear(Collection<Lease> all) {
     all.forEach(lease -> lease.grantedKeys.clear());
     holders.clear();
-    total = 0;
+    shares.clear();
   }
 }

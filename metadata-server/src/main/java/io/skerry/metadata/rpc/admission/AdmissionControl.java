@@ -4,6 +4,7 @@ import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -15,13 +16,16 @@ import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.transport.limit.CallAccount;
+import io.skerry.transport.limit.FairShareLimit;
+import io.skerry.transport.limit.LimitListener;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.PeerIdentity;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
 /// Limits concurrent calls and long-lived streams. Excess calls are rejected with `BUSY` before
@@ -30,25 +34,49 @@ import org.jspecify.annotations.Nullable;
 public final class AdmissionControl implements ServerInterceptor {
   private static final int MAX_STREAMS = 20_000;
 
-  private final PerUserPermits calls;
-  private final PerUserPermits streams = new PerUserPermits(MAX_STREAMS);
+  private final Pool calls;
 
   /// Separate limits, by method name, for streams and long polls.
-  private final Map<String, PerUserPermits> longLivedPermits =
-      Map.of(
-          SessionServiceGrpc.getDelegateMethod().getFullMethodName(), streams,
-          CallServiceGrpc.getMultiplexMethod().getFullMethodName(), streams,
-          FeedServiceGrpc.getWatchMethod().getFullMethodName(), streams,
-          LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),
-              new PerUserPermits(LockWaiters.MAX_WAITS));
+  private final Map<String, Pool> longLived;
 
-  public AdmissionControl(int maxCalls) {
-    this.calls = new PerUserPermits(maxCalls);
+  /// Users share seven eighths of a limit. Servers and administrators each have their own permits,
+  /// so that nobody else can lock them out.
+  private record Pool(int max, FairShareLimit users, Semaphore servers, Semaphore administrators) {
+    Pool(String name, int max, LimitListener listener) {
+      this(
+          max,
+          new FairShareLimit(name, max - max / 8, listener),
+          new Semaphore(max),
+          new Semaphore(max));
+    }
+  }
+
+  /// A caller without a certificate. It needs no eviction, because the join port limits the age of
+  /// connections.
+  private record RemoteHost(String user) implements FairShareLimit.Holder {
+    @Override
+    public void evict() {}
+  }
+
+  public AdmissionControl(int maxCalls, LimitListener listener) {
+    this.calls = new Pool("requests", maxCalls, listener);
+    Pool streams = new Pool("streams", MAX_STREAMS, listener);
+    this.longLived =
+        Map.of(
+            SessionServiceGrpc.getDelegateMethod().getFullMethodName(),
+            streams,
+            CallServiceGrpc.getMultiplexMethod().getFullMethodName(),
+            streams,
+            FeedServiceGrpc.getWatchMethod().getFullMethodName(),
+            streams,
+            LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),
+            new Pool("lock-waits", LockWaiters.MAX_WAITS, listener));
   }
 
   /// Returns the number of calls in progress, excluding streams and long polls.
   public int activeCalls() {
-    return (int) calls.inUse();
+    int free = calls.servers().availablePermits() + calls.administrators().availablePermits();
+    return (int) calls.users().used() + 2 * calls.max() - free;
   }
 
   @Override
@@ -57,41 +85,64 @@ public final class AdmissionControl implements ServerInterceptor {
     if (AuthorizationInterceptor.RAFT_SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(call, headers);
     }
-    PerUserPermits permits =
-        longLivedPermits.getOrDefault(call.getMethodDescriptor().getFullMethodName(), calls);
-    Optional<String> user = user(call);
-    if (!permits.tryAcquire(user, 1)) {
-      return ErrorTrailer.refuse(
-          call, ErrorCode.BUSY, "this metadata server has too many requests in progress");
+    Pool pool = longLived.getOrDefault(call.getMethodDescriptor().getFullMethodName(), calls);
+    Optional<FairShareLimit.Holder> holder = holder(call);
+    Runnable release;
+    if (holder.isPresent()) {
+      if (!pool.users().tryAcquire(holder.get())) {
+        return ErrorTrailer.refuse(call, ErrorCode.BUSY, pool.users().refusal(holder.get().user()));
+      }
+      release = () -> pool.users().add(holder.get(), -1);
+    } else {
+      Semaphore permits =
+          PeerIdentity.CALLER.get().role().isServer() ? pool.servers() : pool.administrators();
+      if (!permits.tryAcquire()) {
+        return ErrorTrailer.refuse(
+            call, ErrorCode.BUSY, "this metadata server has too many requests in progress");
+      }
+      release = permits::release;
     }
-    ReleasingCall<A, B> admitted = new ReleasingCall<>(call, () -> permits.release(user, 1));
-    return new ReleasingListener<>(next.startCall(admitted, headers), admitted::release);
+    ReleasingCall<A, B> admitted = new ReleasingCall<>(call, release);
+    try {
+      return new ReleasingListener<>(next.startCall(admitted, headers), admitted);
+    } catch (RuntimeException e) {
+      admitted.release();
+      throw e;
+    }
   }
 
-  /// Returns the user that the call is charged to: empty for servers and administrators, and the
-  /// remote host for a caller without a certificate.
-  private static Optional<String> user(ServerCall<?, ?> call) {
-    @Nullable PeerIdentity identity = PeerIdentity.CALLER.get();
-    if (identity != null) {
-      return identity.role().isLimited() ? Optional.of(identity.name()) : Optional.empty();
+  /// Returns what the call is charged to; empty for servers and administrators.
+  private static Optional<FairShareLimit.Holder> holder(ServerCall<?, ?> call) {
+    if (PeerIdentity.CALLER.get() != null) {
+      return CallAccount.current().holder();
     }
     @Nullable SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    return Optional.of(remote instanceof InetSocketAddress address ? address.getHostString() : "");
+    return Optional.of(
+        new RemoteHost(remote instanceof InetSocketAddress address ? address.getHostString() : ""));
   }
 
   /// Releases the permit when the call is closed.
   private static final class ReleasingCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Runnable releasePermit;
-    private final AtomicBoolean open = new AtomicBoolean(true);
+    private Runnable releaseRequest = () -> {};
+    private boolean released;
 
     ReleasingCall(ServerCall<A, B> call, Runnable releasePermit) {
       super(call);
       this.releasePermit = releasePermit;
     }
 
-    void release() {
-      if (open.compareAndSet(true, false)) {
+    synchronized void retainRequest() {
+      if (!released) {
+        releaseRequest = CallAccount.current().retainRequest();
+      }
+    }
+
+    synchronized void release() {
+      if (!released) {
+        released = true;
         releasePermit.run();
+        releaseRequest.run();
       }
     }
 
@@ -102,19 +153,39 @@ public final class AdmissionControl implements ServerInterceptor {
     }
   }
 
-  /// Releases the permit when the call is cancelled.
+  /// Releases the permit when the call ends, unless a unary handler is still working for a user.
+  /// Otherwise, resetting streams would start unlimited work.
   private static final class ReleasingListener<A> extends SimpleForwardingServerCallListener<A> {
-    private final Runnable releasePermit;
+    private final ReleasingCall<A, ?> call;
+    private boolean handlerWillClose;
 
-    ReleasingListener(ServerCall.Listener<A> listener, Runnable releasePermit) {
+    ReleasingListener(ServerCall.Listener<A> listener, ReleasingCall<A, ?> call) {
       super(listener);
-      this.releasePermit = releasePermit;
+      this.call = call;
+    }
+
+    @Override
+    public void onHalfClose() {
+      super.onHalfClose();
+      handlerWillClose =
+          call.getMethodDescriptor().getType() == MethodDescriptor.MethodType.UNARY
+              && CallAccount.current().holder().isPresent();
     }
 
     @Override
     public void onCancel() {
-      releasePermit.run();
+      if (handlerWillClose) {
+        call.retainRequest();
+      } else {
+        call.release();
+      }
       super.onCancel();
+    }
+
+    @Override
+    public void onComplete() {
+      call.release();
+      super.onComplete();
     }
   }
 }

@@ -28,6 +28,7 @@ import io.skerry.proto.rpc.DelegationStart;
 import io.skerry.proto.rpc.DelegationStarted;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.transport.limit.CallAccount;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -39,6 +40,9 @@ import org.slf4j.LoggerFactory;
 /// authenticates and authorizes the caller again.
 final class DelegationStream implements StreamObserver<DelegateRequest>, RecallChannel {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationStream.class);
+
+  /// Estimated heap cost of a message that waits on a virtual thread.
+  private static final int THREAD_BYTES = 8 << 10;
 
   private final RequestResolver resolver;
   private final GroupCalls calls;
@@ -68,7 +72,16 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
       handle(message);
     } catch (BlockingPolicy.RestartException e) {
       Runnable restart = Context.current().wrap(() -> onNext(message));
-      Thread.ofVirtual().name("Delegate").start(restart);
+      Runnable releaseRequest = CallAccount.current().retainRequest();
+      Runnable releaseThread = CallAccount.current().retain(THREAD_BYTES);
+      Thread.ofVirtual()
+          .name("Delegate")
+          .start(
+              () -> {
+                restart.run();
+                releaseRequest.run();
+                releaseThread.run();
+              });
     } catch (RuntimeException e) {
       fail(e);
     }

@@ -141,5 +141,12 @@ class P2DelegationEndTest {
             .filter(inode -> tryGrant(Set.of(new DelegationKey(MetadataFixture.NAMESPACE, inode))))
             .count();
     assertTrue(grants > 100 && grants < 1_000, () -> grants + " grants");
+
+    long other =
+        table
+            .startLease(new DelegationClient(MetadataFixture.NAMESPACE, 99, "user/bob", channel))
+            .orElseThrow();
+    Set<DelegationKey> keys = Set.of(new DelegationKey(MetadataFixture.NAMESPACE, 100));
+    assertTrue(table.grant(other, "user/bob", keys, now).isPresent(), "one user took all grants");
   }
 }

@@ -55,7 +55,7 @@ class ReencryptionTest {
   private final ReencryptionScheduler scheduler = new ReencryptionScheduler();
   private long nanos;
   private long roundMillis;
-  private final OpenFileTable leases = new OpenFileTable(TTL, () -> nanos);
+  private final OpenFileTable leases = new OpenFileTable(TTL, () -> nanos, Long.MAX_VALUE);
 
   @BeforeEach
   void trackLeases() {

@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.ServerList;
 import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
+import java.util.Base64;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -19,10 +20,11 @@ import org.jspecify.annotations.Nullable;
 /// Encodes and decodes errors as a gRPC status plus an `ErrorDetail` in the binary trailer
 /// `skerry-error-bin`. Thread-safe.
 public final class ErrorTrailer {
+  /// The name of the trailer.
+  public static final String NAME = "skerry-error" + Metadata.BINARY_HEADER_SUFFIX;
+
   private static final Metadata.Key<ErrorDetail> KEY =
-      Metadata.Key.of(
-          "skerry-error" + Metadata.BINARY_HEADER_SUFFIX,
-          ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
+      Metadata.Key.of(NAME, ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
 
   /// Limits in characters. HTTP/2 peers accept 8 KiB of trailers, and one character can take 4
   /// bytes in the detail and 9 in the status description.
@@ -51,6 +53,17 @@ public final class ErrorTrailer {
     return exception(
         Status.fromCode(code.status()).withDescription(abbreviate(message, MAX_DESCRIPTION)),
         builder.setCode(code.number()).setMessage(abbreviate(message, MAX_MESSAGE)).build());
+  }
+
+  /// Returns the trailer's value as it appears in HTTP/2, for a response that bypasses gRPC.
+  public static String encode(ErrorCode code, String message) {
+    return Base64.getEncoder()
+        .encodeToString(
+            ErrorDetail.newBuilder()
+                .setCode(code.number())
+                .setMessage(message)
+                .build()
+                .toByteArray());
   }
 
   /// Fails a call from an interceptor, before it reaches its handler. Returns a no-op listener.

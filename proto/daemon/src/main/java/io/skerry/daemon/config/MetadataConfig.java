@@ -135,6 +135,7 @@ public record MetadataConfig(
     ChangeFeed changeFeed,
     Placement placement,
     Rebalance rebalance,
+    UserLimits limits,
     @Key(
             doc =
                 "What the audit log records: admin (denied requests and administrative"

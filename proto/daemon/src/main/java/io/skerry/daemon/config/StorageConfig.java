@@ -49,6 +49,7 @@ public record StorageConfig(
             min = "1MiB",
             max = "16MiB")
         ByteSize writeWindow,
+    UserLimits limits,
     Scrub scrub,
     Repair repair) {
 

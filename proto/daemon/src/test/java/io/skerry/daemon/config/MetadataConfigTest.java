@@ -75,7 +75,10 @@ final class MetadataConfigTest {
   @Test
   void templateContainsEveryKeyAndRoundTrips() {
     MetadataConfig config =
-        read(REQUIRED + "bootstrap: /a \"b\"\\c\nsite: 010\nrack: 'null'\naudit: all\n");
+        read(
+            REQUIRED
+                + "bootstrap: /a \"b\"\\c\nsite: 010\nrack: 'null'\naudit: all\n"
+                + "limits.connections: 100\nlimits.memory: 64MiB\n");
 
     String text = ConfigTemplate.render(config);
 

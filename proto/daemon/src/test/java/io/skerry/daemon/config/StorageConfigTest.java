@@ -49,6 +49,7 @@ final class StorageConfigTest {
             Duration.ofMinutes(1),
             false,
             new ByteSize(1 << 20),
+            new UserLimits(Optional.empty(), Optional.empty()),
             new StorageConfig.Scrub(Duration.ofDays(28), new ByteSize(64 << 20)),
             new StorageConfig.Repair(new ByteSize(0))),
         config);

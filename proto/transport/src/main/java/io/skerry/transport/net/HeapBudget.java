@@ -10,6 +10,11 @@ public final class HeapBudget {
 
   /// Returns the size of one share in bytes.
   public static long bytes() {
-    return Runtime.getRuntime().maxMemory() / Math.max(1, Integer.getInteger(SHARES, 1));
+    return Runtime.getRuntime().maxMemory() / shares();
+  }
+
+  /// Returns the number of shares.
+  public static int shares() {
+    return Math.max(1, Integer.getInteger(SHARES, 1));
   }
 }

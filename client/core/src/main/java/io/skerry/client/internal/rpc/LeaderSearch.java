@@ -24,6 +24,8 @@ final class LeaderSearch {
 
   private final Map<String, String> reasons = new LinkedHashMap<>();
   private int position;
+  private Optional<String> busyReason = Optional.empty();
+  private boolean lastWasBusy;
   private String next;
   private Optional<String> retryReason = Optional.empty();
 
@@ -44,6 +46,12 @@ final class LeaderSearch {
   }
 
   void recordFailure(String server, RetryDecision decision) {
+    if (decision.code() == ErrorCode.BUSY) {
+      busyReason = Optional.of(decision.message());
+    } else if (!lastWasBusy) {
+      busyReason = Optional.empty();
+    }
+    lastWasBusy = decision.code() == ErrorCode.BUSY;
     if (decision.code() == ErrorCode.UNAVAILABLE) {
       reportedLeaders.remove(server);
     } else {
@@ -104,6 +112,12 @@ final class LeaderSearch {
   /// Returns the reason in the last RETRY or BUSY response.
   Optional<String> retryReason() {
     return retryReason;
+  }
+
+  /// Returns the reason if one of the last two attempts got BUSY. The deadline usually cuts the
+  /// last one short.
+  Optional<String> busyReason() {
+    return busyReason;
   }
 
   String triedServers() {

@@ -347,23 +347,7 @@ public final class MetadataRouter {
   private CallFailedException timeoutFailure(
       RoutedCall<?, ?> call, LeaderSearch search, boolean mayHaveRun) {
     boolean interrupted = Thread.currentThread().isInterrupted();
-    String message =
-        interrupted
-            ? INTERRUPTED
-            : timeoutMessage(search.triedServers())
-                + search
-                    .unreachableLeader()
-                    .map(
-                        leader ->
-                            leader
-                                + " is the reported leader; check that it is reachable from this"
-                                + " host, and run skerry health.")
-                    .orElse(QUORUM_ADVICE)
-                + search.reasons()
-                + search
-                    .retryReason()
-                    .map(reason -> " Last server response: " + reason + '.')
-                    .orElse("");
+    String message = interrupted ? INTERRUPTED : explainTimeout(search);
     boolean outcomeUnknown = call.mutation() && mayHaveRun;
     return outcomeUnknown
         ? new CallFailedException(
@@ -373,6 +357,24 @@ public final class MetadataRouter {
             new TimeoutException(message))
         : new CallFailedException(
             ErrorCode.UNAVAILABLE, message, mayHaveRun, new TimeoutException(message));
+  }
+
+  private String explainTimeout(LeaderSearch search) {
+    Optional<String> busy = search.busyReason();
+    if (busy.isPresent()) {
+      return "the metadata server stayed busy until the request timed out: " + busy.get() + '.';
+    }
+    return timeoutMessage(search.triedServers())
+        + search
+            .unreachableLeader()
+            .map(
+                leader ->
+                    leader
+                        + " is the reported leader; check that it is reachable from this"
+                        + " host, and run skerry health.")
+            .orElse(QUORUM_ADVICE)
+        + search.reasons()
+        + search.retryReason().map(reason -> " Last server response: " + reason + '.').orElse("");
   }
 
   private void recordLeader(String scope, String server) {

@@ -168,7 +168,7 @@ final class RpcMultiplexer extends ClientCall.Listener<CallReplyBatch> {
             .isPresent();
     failAll(
         impliesNotExecuted
-            ? Status.UNAVAILABLE.withDescription(end.getDescription()).asRuntimeException()
+            ? ErrorTrailer.exception(ErrorCode.UNAVAILABLE, ErrorTrailer.reason(failure))
             : failure);
   }
 
