@@ -136,8 +136,14 @@ final class RepairReport {
   static HealthProblem describeDrain(
       Node node, String description, List<PlacementGroup> remaining, IntPredicate inService) {
     String subject = "storage node " + node.name();
-    if (remaining.isEmpty()
-        || remaining.stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty())) {
+    if (remaining.isEmpty()) {
+      return new HealthProblem(
+          subject,
+          description,
+          "verifying the new replicas, unless the gc or anti-entropy job is paused",
+          "");
+    }
+    if (remaining.stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty())) {
       return new HealthProblem(subject, description, "copying its replicas to other nodes", "");
     }
     if (remaining.stream().anyMatch(group -> isFullyReplicated(group, inService))) {

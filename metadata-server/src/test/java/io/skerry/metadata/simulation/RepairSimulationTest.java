@@ -41,6 +41,11 @@ class RepairSimulationTest {
     cluster.heal();
   }
 
+  @Test
+  void drainKeepsShardsThatAreCorruptedOnTheirNewNode() {
+    new SimulatedCluster(1).drainToNodeThatCorruptsShards();
+  }
+
   /// Returns the number of placement group moves started by rebalancing.
   private static int simulate(long seed) {
     try {

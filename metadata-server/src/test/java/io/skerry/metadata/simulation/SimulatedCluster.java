@@ -1,6 +1,7 @@
 package io.skerry.metadata.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
@@ -32,13 +33,16 @@ import io.skerry.metadata.simulation.SimulatedDisks.FaultMode;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /// An in-memory cluster with the root group, one other metadata group and storage nodes. Uses the
@@ -177,6 +181,37 @@ final class SimulatedCluster {
     }
   }
 
+  /// Drains a node while each moved shard is corrupted once on its new node. Nothing is scrubbed.
+  void drainToNodeThatCorruptsShards() {
+    for (int i = 0; i < 12; i++) {
+      files.write();
+      files.commit();
+      antiEntropy.recordPlacements();
+      files.encode();
+    }
+    heal();
+    List<ChunkId> shards =
+        disk(1).chunks.stream().filter(id -> !files.parentOrSelf(id).equals(id)).toList();
+    assertFalse(shards.isEmpty());
+    Set<ChunkId> corrupted = new TreeSet<>();
+    setAdminState(1, Node.AdminState.DRAINING);
+    for (int round = 0; shards.stream().anyMatch(disk(1).chunks::contains); round++) {
+      assertTrue(round < MAX_ROUNDS, "the shards were not moved");
+      clock++;
+      plan();
+      importClusterMap();
+      sweep();
+      disks.nodes().forEach(heartbeats::heartbeat);
+      for (ChunkId shard : shards) {
+        if (disk(4).chunks.contains(shard) && corrupted.add(shard)) {
+          disk(4).corrupt.add(shard);
+        }
+        assertTrue(heartbeats.isRecoverable(shard), () -> "lost shard " + shard);
+      }
+    }
+    assertEquals(shards.size(), corrupted.size());
+  }
+
   private int anyNode() {
     List<Integer> ids = List.copyOf(disks.nodes());
     return ids.get(random.nextInt(ids.size()));
@@ -245,7 +280,8 @@ final class SimulatedCluster {
     long lastReplicas = repairState().lastReplicasOn(node, groups);
     boolean removable =
         lost ? lastReplicas == 0 && disk(node).lost : adminState(node) != Node.AdminState.SERVING;
-    if (!removable) {
+    // Removing a node that is down discards its surplus shards without a read-back.
+    if (!removable || (!disk(node).up && !disk(node).lost && !survivesLossOf(node))) {
       return;
     }
     List<Integer> unneeded =

@@ -33,32 +33,9 @@ final class SimulatedCorruption {
       return;
     }
     ChunkId chunk = chunks.get(random.nextInt(chunks.size())).id();
-    if (disks.of(node).chunks.contains(chunk)
-        && files.survivesReplicaLoss(node, chunk)
-        && stripeSurvives(chunk)) {
+    if (disks.of(node).chunks.contains(chunk) && files.survivesReplicaLoss(node, chunk)) {
       disks.of(node).corrupt.add(chunk);
     }
-  }
-
-  /// Returns whether enough other shards are intact. A moving shard is deleted from its old node
-  /// without being reread on the new one, so it does not count if it is corrupt on either.
-  private boolean stripeSurvives(ChunkId victim) {
-    return fixture
-        .store()
-        .get(Chunk.key(files.parentOrSelf(victim)))
-        .flatMap(Chunk::shardSet)
-        .stream()
-        .allMatch(
-            shardSet ->
-                shardSet.shards().stream().filter(it -> !it.equals(victim) && isIntact(it)).count()
-                    >= shardSet.scheme().data());
-  }
-
-  private boolean isIntact(ChunkId shard) {
-    List<Disk> members =
-        files.group(shard).members().stream().map(member -> disks.of(member.node())).toList();
-    return members.stream().anyMatch(disk -> disk.hasGoodReplica(shard))
-        && members.stream().noneMatch(disk -> disk.corrupt.contains(shard));
   }
 
   /// Reports the node's corrupt replicas. A Byzantine node also reports good ones.

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.replication.ConfirmTasks;
+import io.skerry.metadata.command.replication.ReplaceCorruptReplicas;
 import io.skerry.metadata.maintenance.repair.NodeTasks;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
@@ -15,12 +16,17 @@ import io.skerry.proto.types.ChunkReceipt;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /// Executes fetch and delete tasks on the storage nodes of a [SimulatedCluster].
 final class SimulatedHeartbeats {
   private static final int NO_NODE = 0;
 
-  private final NodeTasks tasks = new NodeTasks();
+  private final AtomicLong nanos = new AtomicLong();
+  private final NodeTasks tasks = new NodeTasks(nanos::get);
   private final Random random;
   private final MetadataFixture fixture;
   private final SimulatedDisks disks;
@@ -55,6 +61,25 @@ final class SimulatedHeartbeats {
       return;
     }
     fixture.runOk(new ConfirmTasks(node, delete(node), fetch(node)));
+    readBack(node);
+    nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+  }
+
+  /// A node that faked a fetch also fakes its read-back.
+  private void readBack(int node) {
+    Disk disk = disks.of(node);
+    Set<ChunkId> intact = new TreeSet<>();
+    for (NodeTasks.Fetch task : tasks.readBacks(fixture.store(), node, Set.of())) {
+      Chunk chunk = task.chunk();
+      if (disk.hasGoodReplica(chunk.id()) || disk.faked.contains(chunk.id())) {
+        intact.add(chunk.id());
+      } else {
+        fixture.runOk(
+            new ReplaceCorruptReplicas(
+                node, List.of(new ReplaceCorruptReplicas.Replica(chunk.pg(), chunk.id()))));
+      }
+    }
+    var _ = tasks.readBacks(fixture.store(), node, intact);
   }
 
   private List<ChunkId> delete(int node) {

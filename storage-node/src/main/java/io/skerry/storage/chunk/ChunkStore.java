@@ -40,6 +40,9 @@ public interface ChunkStore extends AutoCloseable {
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if the stored data is corrupt
   EncryptedRun read(ChunkRecord chunk, int firstBlock, int blocks);
 
+  /// Discards what writing the chunk left in memory, so that [#read] returns data from the disk.
+  void evictFromCache(ChunkRecord chunk);
+
   /// Returns the buffer of a [#read] to the pool; it must not be accessed afterwards. Optional:
   /// unreleased buffers are garbage-collected.
   void release(EncryptedRun run);

@@ -100,6 +100,13 @@ final class MultiDiskStore implements ChunkStore {
   }
 
   @Override
+  public void evictFromCache(ChunkRecord chunk) {
+    inUse().stream()
+        .filter(disk -> disk.contains(chunk))
+        .forEach(disk -> disk.store().evictFromCache(chunk));
+  }
+
+  @Override
   public void release(EncryptedRun run) {
     disks.getFirst().store().release(run); // all disks share one buffer pool
   }

@@ -122,6 +122,7 @@ final class GroupHeartbeatLoop implements AutoCloseable {
     if (acceptIndex(member, reply)) {
       reply.getDeleteList().forEach(this::delete);
       reply.getFetchList().forEach(this::fetch);
+      reply.getReadBackList().forEach(this::readBack);
       progressToken.update(reply.getProgressToken());
     }
     long requestedMillis =
@@ -154,6 +155,7 @@ final class GroupHeartbeatLoop implements AutoCloseable {
         (chunk, result) -> {
           switch (result) {
             case TaskResults.Deleted _ -> request.addDeleted(ChunkMessages.chunk(chunk));
+            case TaskResults.ReadBack _ -> request.addReadBack(ChunkMessages.chunk(chunk));
             case TaskResults.Fetched(var receipt) ->
                 request.addFetched(ChunkMessages.receipt(receipt));
             case TaskResults.Failed(var reason) ->
@@ -194,6 +196,11 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private void fetch(FetchTask task) {
     checkOwnership(ChunkMessages.chunk(task.getChunk()))
         .ifPresent(id -> executor.fetch(MembershipMessages.replicationTask(task), results));
+  }
+
+  private void readBack(FetchTask task) {
+    checkOwnership(ChunkMessages.chunk(task.getChunk()))
+        .ifPresent(id -> executor.readBack(MembershipMessages.replicationTask(task), results));
   }
 
   /// Fails a task for another group's chunk: a metadata group may manage only its own.

@@ -4,8 +4,10 @@ import static java.util.Objects.requireNonNullElse;
 
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.CiphertextDigest;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
+import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.MembershipView;
@@ -27,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs delete and fetch tasks on a few threads. A task is dropped if its queue is full, because
+/// Runs the tasks from heartbeats on a few threads. A task is dropped if its queue is full, because
 /// the leader resends every task until it receives a result.
 public final class TaskExecutor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskExecutor.class);
@@ -44,7 +46,7 @@ public final class TaskExecutor implements AutoCloseable {
 
   private static final int MAX_SMALL_FETCHES = 64;
   private static final int SMALL_BYTES = 128 << 10;
-  private static final int MAX_DELETES_WAITING = 4_096;
+  private static final int MAX_WAITING = 4_096;
 
   /// Enough concurrent deletes to share an fsync, but few enough to leave the commit queue
   /// available to writers.
@@ -62,7 +64,8 @@ public final class TaskExecutor implements AutoCloseable {
   private final FetchQueue fetches;
   private final FetchQueue smallFetches =
       new FetchQueue("fetch-small", new FetchConcurrency(TARGET_SMALL_FETCHES, MAX_SMALL_FETCHES));
-  private final ThreadPoolExecutor deletes = newDeletePool();
+  private final ThreadPoolExecutor deletes = newPool("delete-", 1);
+  private final ThreadPoolExecutor readBacks;
   private final Semaphore deletePermits = new Semaphore(MAX_DELETES_IN_FLIGHT);
   private final Set<ChunkId> inProgress = ConcurrentHashMap.newKeySet();
 
@@ -86,6 +89,7 @@ public final class TaskExecutor implements AutoCloseable {
     this.fetches =
         new FetchQueue(
             "fetch", new FetchConcurrency(Math.max(TARGET_FETCHES, limits.disks()), MAX_FETCHES));
+    this.readBacks = newPool("read-back-", limits.disks());
     this.store = store;
     this.fetcher = fetcher;
     this.membership = membership;
@@ -94,15 +98,15 @@ public final class TaskExecutor implements AutoCloseable {
     this.corruptReplicas = corruptReplicas;
   }
 
-  private static ThreadPoolExecutor newDeletePool() {
+  private static ThreadPoolExecutor newPool(String name, int threads) {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
-            1,
-            1,
+            threads,
+            threads,
             10,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MAX_DELETES_WAITING),
-            Thread.ofPlatform().name("delete-", 0).factory());
+            new ArrayBlockingQueue<>(MAX_WAITING),
+            Thread.ofPlatform().name(name, 0).factory());
     pool.allowCoreThreadTimeOut(true);
     return pool;
   }
@@ -131,6 +135,38 @@ public final class TaskExecutor implements AutoCloseable {
         () -> runFetch(requireNonNullElse(queuedFetches.remove(chunk), task), results))) {
       queuedFetches.remove(chunk);
       inProgress.remove(chunk);
+    }
+  }
+
+  /// Verifies a replica on disk asynchronously. One that is absent or does not match the task is
+  /// reported as corrupt.
+  void readBack(ReplicationTask task, TaskResults results) {
+    if (!inProgress.add(task.key().chunk())) {
+      return;
+    }
+    try {
+      readBacks.execute(() -> runReadBack(task, results));
+    } catch (RejectedExecutionException e) {
+      inProgress.remove(task.key().chunk()); // full or stopping; the leader resends the task
+    }
+  }
+
+  private void runReadBack(ReplicationTask task, TaskResults results) {
+    try {
+      store.find(task.key()).ifPresent(store::evictFromCache);
+      if (store.findVerified(task).isEmpty()) {
+        throw new ChunkRefusedException(
+            ErrorCode.CHECKSUM_MISMATCH, task.key() + " is missing or corrupt");
+      }
+      results.add(task.key().chunk(), new TaskResults.ReadBack());
+    } catch (RuntimeException e) {
+      if (e instanceof ChunkRefusedException refusal
+          && refusal.code() == ErrorCode.CHECKSUM_MISMATCH) {
+        corruptReplicas.add(task.key());
+      }
+      recordFailure(task.key(), results, "read-back", e);
+    } finally {
+      inProgress.remove(task.key().chunk());
     }
   }
 
@@ -231,10 +267,12 @@ public final class TaskExecutor implements AutoCloseable {
     fetches.stop();
     smallFetches.stop();
     deletes.shutdownNow();
+    readBacks.shutdownNow();
     try {
       boolean terminated = fetches.awaitTermination(STOP_SECONDS);
       terminated &= smallFetches.awaitTermination(STOP_SECONDS);
       terminated &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      terminated &= readBacks.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       if (!terminated) {
         log.warn("tasks still running at shutdown");
       }

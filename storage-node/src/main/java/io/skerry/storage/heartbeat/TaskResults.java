@@ -64,5 +64,7 @@ final class TaskResults {
 
   record Fetched(SignedReceipt receipt) implements Result {}
 
+  record ReadBack() implements Result {}
+
   record Failed(String reason) implements Result {}
 }

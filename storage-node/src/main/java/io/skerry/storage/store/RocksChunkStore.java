@@ -54,6 +54,7 @@ public final class RocksChunkStore implements DiskStore {
   private final CommitLoop commits;
   private final BulkFileDeleter bulkDeleter;
   private final SpaceReclaimer reclaimer;
+  private final CacheEvictor evictor;
   private final Path temporary;
   private final Clock clock;
   private final Set<ChunkKey> inProgress = ConcurrentHashMap.newKeySet();
@@ -68,6 +69,7 @@ public final class RocksChunkStore implements DiskStore {
     this.commits = new CommitLoop(database, totals);
     this.bulkDeleter = new BulkFileDeleter(database, commits);
     this.reclaimer = new SpaceReclaimer(database, files);
+    this.evictor = new CacheEvictor(database, files, clock);
     this.totalsLoader = new ChunkTotalsLoader(database, totals);
     totalsLoader.start();
   }
@@ -141,6 +143,11 @@ public final class RocksChunkStore implements DiskStore {
     int encryptedBytes = encryptedBytes(chunk, firstBlock, blocks);
     byte[] bytes = READ_BUFFERS.acquire(BlockValue.HEADER_BYTES + encryptedBytes);
     return new RunReader(database, chunk, bytes).read(firstBlock, blocks);
+  }
+
+  @Override
+  public void evictFromCache(ChunkRecord chunk) {
+    evictor.evict(chunk);
   }
 
   @Override

@@ -29,8 +29,8 @@ final class ShardRebuilder {
   /// A complete shard in memory, at most half the size of a chunk.
   record RebuiltShard(int blockBytes, List<EncryptedBlock> blocks) {}
 
-  /// Rebuilds the shard and verifies it against the task. Skips unreadable source shards while
-  /// enough remain.
+  /// Rebuilds the shard and verifies it against the committed digest. Skips unreadable and forged
+  /// source shards while enough remain.
   ///
   /// @throws ChunkRefusedException if too few shards are readable
   RebuiltShard rebuild(ReplicationTask task, ReplicationTask.Rebuild plan) {
@@ -40,6 +40,7 @@ final class ShardRebuilder {
             .unresponsive()
             .prioritize(plan.shards(), it -> it.task().sources().getFirst().name());
     List<String> reasons = new ArrayList<>();
+    boolean corrupt = false;
     while (candidates.size() >= needed) {
       List<ShardReader> streams =
           candidates.stream()
@@ -51,6 +52,7 @@ final class ShardRebuilder {
       } catch (RuntimeException e) {
         ShardReader failed =
             streams.stream().filter(ShardReader::hasFailed).findFirst().orElseThrow(() -> e);
+        corrupt |= failed.isCorrupt();
         candidates.remove(failed.shard());
         failed.shard().withNextSource().ifPresent(candidates::add);
         reasons.add("shard " + failed.shard().number() + ": " + ErrorTrailer.reason(e));
@@ -59,7 +61,7 @@ final class ShardRebuilder {
       }
     }
     throw new ChunkRefusedException(
-        ErrorCode.CHUNK_NOT_FOUND,
+        corrupt ? ErrorCode.CHECKSUM_MISMATCH : ErrorCode.CHUNK_NOT_FOUND,
         "rebuilding %s requires %d shards, but only %d are readable: %s"
             .formatted(task.key(), needed, candidates.size(), reasons));
   }
@@ -71,7 +73,7 @@ final class ShardRebuilder {
     List<EncryptedBlock> blocks = new ArrayList<>();
     ByteBuffer[] parts = readRow(streams);
     while (Arrays.stream(parts).anyMatch(ByteBuffer::hasRemaining)) {
-      Optional<ByteBuffer> block = block(row, parts);
+      Optional<ByteBuffer> block = block(row, streams, parts);
       block.ifPresent(it -> blocks.add(new EncryptedBlock(blocks.size(), Checksums.of(it), it)));
       parts = readRow(streams);
     }
@@ -84,10 +86,13 @@ final class ShardRebuilder {
     return streams.stream().map(ShardReader::next).toArray(ByteBuffer[]::new);
   }
 
-  private static Optional<ByteBuffer> block(StripeRow row, ByteBuffer... parts) {
+  private static Optional<ByteBuffer> block(
+      StripeRow row, List<ShardReader> streams, ByteBuffer... parts) {
     try {
       return row.block(parts).map(ByteBuffer::wrap);
     } catch (IllegalArgumentException e) {
+      streams.forEach(ShardReader::drain); // throws for the shard that is at fault
+
       throw new ChunkRefusedException(
           ErrorCode.CHECKSUM_MISMATCH, "the shards are inconsistent", e);
     }
@@ -95,6 +100,7 @@ final class ShardRebuilder {
 
   private static void verify(ReplicationTask task, int blockBytes, List<EncryptedBlock> blocks) {
     IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
+    validator.enableDigest();
     for (EncryptedBlock block : blocks) {
       List<Integer> length = List.of(block.bytes().remaining());
       var _ =
@@ -102,5 +108,9 @@ final class ShardRebuilder {
               new EncryptedRun(block.number(), List.of(block.checksum()), length, block.bytes()));
     }
     validator.finish(task.length(), task.checksum());
+    if (!validator.digest().equals(task.digest())) {
+      throw new ChunkRefusedException(
+          ErrorCode.CHECKSUM_MISMATCH, "the rebuilt shard does not match the committed digest");
+    }
   }
 }

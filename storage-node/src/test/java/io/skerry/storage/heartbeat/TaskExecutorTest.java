@@ -12,6 +12,7 @@ import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.testing.TestCa;
+import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
@@ -21,15 +22,18 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests how a full disk and the rate limit restrict fetches.
+/// Tests how a full disk and the rate limit restrict fetches, and the results of read-backs.
 final class TaskExecutorTest {
   private static final long SECOND = Duration.ofSeconds(1).toNanos();
 
-  @Test
-  void fullDiskIsNotReportedAsFetchFailure(@TempDir Path dir) throws Exception {
+  private final TaskResults results = new TaskResults();
+  @TempDir private Path dir;
+
+  private void onFullDisk(Consumer<TaskExecutor> test) throws Exception {
     DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, false);
     TrafficCounters counters = new TrafficCounters();
     CorruptReplicas corrupt = new CorruptReplicas(System::nanoTime);
@@ -45,12 +49,46 @@ final class TaskExecutorTest {
                 counters,
                 corrupt,
                 new TaskExecutor.FetchLimits(0, 1))) {
-      TaskResults results = new TaskResults();
-      ChunkKey key = new ChunkKey(1, ChunkId.of(1, 1, 1));
-      executor.fetch(new ReplicationTask(key, 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
-      await().until(() -> executor.queued() == 0);
-      assertEquals(0, results.size());
+      test.accept(executor);
     }
+  }
+
+  private static ChunkKey key(int counter) {
+    return new ChunkKey(1, ChunkId.of(1, 1, counter));
+  }
+
+  @Test
+  void fullDiskIsNotReportedAsFetchFailure() throws Exception {
+    onFullDisk(
+        executor -> {
+          executor.fetch(
+              new ReplicationTask(key(1), 1, 9, 0, CiphertextDigest.NONE, List.of()), results);
+          await().until(() -> executor.queued() == 0);
+          assertEquals(0, results.size());
+        });
+  }
+
+  @Test
+  void p6ReadBackReportsForgedAndMissingReplicas() throws Exception {
+    TestChunk chunk = TestChunk.random(1, 10_000, 4_096);
+    onFullDisk(
+        executor -> {
+          chunk.storeIn(executor.store(), key(1));
+          chunk.forged().storeIn(executor.store(), key(2));
+          for (int i = 1; i <= 3; i++) {
+            executor.readBack(
+                new ReplicationTask(
+                    key(i), 1, chunk.length(), chunk.checksum(), chunk.digest(), List.of()),
+                results);
+          }
+          await().until(() -> executor.queued() == 0);
+          assertEquals(
+              List.of(true, false, false),
+              results.nextBatch().values().stream()
+                  .map(TaskResults.ReadBack.class::isInstance)
+                  .toList());
+          assertEquals(List.of(key(2), key(3)), executor.corruptReplicas().dueReports(1, 9));
+        });
   }
 
   @Test

@@ -1,6 +1,7 @@
 package io.skerry.storage.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.proto.types.ChunkId;
@@ -12,6 +13,8 @@ import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.lang.foreign.Arena;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -21,6 +24,7 @@ import java.util.function.LongUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
@@ -64,6 +68,31 @@ final class FlippedBytesTest {
       data.store().delete(key(1)).join();
       data.store().delete(key(0)).join();
       assertEquals(List.of(key(2)), corruptKeys(data.store()));
+    }
+  }
+
+  @Test
+  void p6EvictedChunksAreReadFromDisk() throws Exception {
+    try (DataDirectory data = open()) {
+      RocksChunkStore store = data.store();
+      store.evictFromCache(SMALL.storeIn(store, key(1)));
+      assertLargestTableIsNotCached();
+      flipInLargestTable(length -> length / 2);
+      ChunkRecord large = LARGE.storeIn(store, key(2));
+      assertEquals(List.of(key(1)), corruptKeys(store));
+
+      var _ = Files.readAllBytes(largestTable());
+      store.evictFromCache(large);
+      assertLargestTableIsNotCached();
+    }
+  }
+
+  private void assertLargestTableIsNotCached() throws IOException {
+    boolean evictable = OS.LINUX.isCurrentOs() && !Files.getFileStore(dir).type().equals("tmpfs");
+    try (FileChannel file = FileChannel.open(largestTable());
+        Arena arena = Arena.ofConfined()) {
+      assertFalse(
+          evictable && file.map(FileChannel.MapMode.READ_ONLY, 0, file.size(), arena).isLoaded());
     }
   }
 
@@ -141,16 +170,17 @@ final class FlippedBytesTest {
                 });
   }
 
-  private void flipInLargestTable(LongUnaryOperator offsetForLength) throws IOException {
-    Path table;
+  private Path largestTable() throws IOException {
     try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
-      table =
-          files
-              .filter(file -> file.toString().matches(".*(sst|blob)"))
-              .max(Comparator.comparingLong(file -> file.toFile().length()))
-              .orElseThrow();
+      return files
+          .filter(file -> file.toString().matches(".*(sst|blob)"))
+          .max(Comparator.comparingLong(file -> file.toFile().length()))
+          .orElseThrow();
     }
-    try (RandomAccessFile bytes = new RandomAccessFile(table.toFile(), "rw")) {
+  }
+
+  private void flipInLargestTable(LongUnaryOperator offsetForLength) throws IOException {
+    try (RandomAccessFile bytes = new RandomAccessFile(largestTable().toFile(), "rw")) {
       long position = offsetForLength.applyAsLong(bytes.length());
       bytes.seek(position);
       int value = bytes.read();

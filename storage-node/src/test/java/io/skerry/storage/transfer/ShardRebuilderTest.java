@@ -1,5 +1,6 @@
 package io.skerry.storage.transfer;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
@@ -17,6 +18,7 @@ import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.StripeRow;
 import io.skerry.storage.chunk.ChunkKey;
@@ -32,9 +34,12 @@ import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +57,8 @@ final class ShardRebuilderTest {
   private final Server source;
   private final PeerChannels peers;
   private volatile Set<Integer> lost = Set.of();
+  private final Set<Integer> reported = ConcurrentHashMap.newKeySet();
+  private final Map<Integer, List<byte[]>> forged = new ConcurrentHashMap<>();
 
   /// The nodes listed as sources of every shard.
   private List<String> sourceNames = List.of("s2");
@@ -88,6 +95,32 @@ final class ShardRebuilderTest {
   void triesEverySourceOfShard() {
     sourceNames = List.of("s9", "s2");
     assertEquals(shards.get(0).stream().map(ByteBuffer::wrap).toList(), rebuild(0));
+  }
+
+  @Test
+  void rebuildToleratesTwoForgedShardsButNotThree() {
+    forged.put(1, forge(1));
+    forged.put(
+        6, Collections.nCopies(3, new byte[100])); // fails decoding before its digest is known
+    assertEquals(shards.get(0).stream().map(ByteBuffer::wrap).toList(), rebuild(0));
+
+    await().until(() -> reported.equals(Set.of(1, 6)));
+
+    forged.put(8, forge(8));
+    assertEquals(
+        ErrorCode.CHECKSUM_MISMATCH,
+        assertThrows(ChunkRefusedException.class, () -> rebuild(0)).code());
+  }
+
+  @Test
+  void resultMustMatchCommittedDigest() {
+    shards.set(0, forge(0));
+    assertThrows(ChunkRefusedException.class, () -> rebuild(0));
+  }
+
+  private List<byte[]> forge(int index) {
+    return new TestChunk(0, BLOCK_BYTES, shards.get(index).stream().map(ByteBuffer::wrap).toList())
+        .forged().blocks().stream().map(ByteBuffer::array).toList();
   }
 
   private List<ByteBuffer> rebuild(int target) {
@@ -162,12 +195,15 @@ final class ShardRebuilderTest {
     @Override
     public void read(ReadRequest request, StreamObserver<ReadFrame> response) {
       int index = request.getCapability().getPg();
+      if (request.getSuspect()) {
+        reported.add(index);
+      }
       if (lost.contains(index)) {
         response.onError(Status.NOT_FOUND.asException());
         return;
       }
       EncryptedBlockBatch.Builder run = EncryptedBlockBatch.newBuilder();
-      for (byte[] block : shards.get(index)) {
+      for (byte[] block : forged.getOrDefault(index, shards.get(index))) {
         run.addChecksums(BlockLayout.checksum(block))
             .addLengths(block.length)
             .setPayload(run.getPayload().concat(ByteString.copyFrom(block)));

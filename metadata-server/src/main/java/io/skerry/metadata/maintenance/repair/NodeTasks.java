@@ -17,12 +17,13 @@ import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -69,13 +70,15 @@ public final class NodeTasks {
 
   private final LongSupplier nanos;
   private final long startNanos;
+  private final ReadBackTracker readBacks;
 
   public NodeTasks() {
     this(System::nanoTime);
   }
 
   /// @param nanos a monotonic clock
-  NodeTasks(LongSupplier nanos) {
+  public NodeTasks(LongSupplier nanos) {
+    this.readBacks = new ReadBackTracker(nanos);
     this.nanos = nanos;
     this.startNanos = nanos.getAsLong();
   }
@@ -107,7 +110,20 @@ public final class NodeTasks {
     return selectDeletes(
         state,
         node,
-        row -> isDeletionDue(row, nowMillis, inUse) && isSafeToDelete(state, row, node));
+        row ->
+            isDeletionDue(row, nowMillis, inUse)
+                && isSafeToDelete(state, row, node)
+                && liveChunk(state, row).stream()
+                    .allMatch(it -> readBacks.permitsDeletion(state, it)));
+  }
+
+  /// Returns the replicas that the node must read back before [#deletes] releases others.
+  ///
+  /// @param intact the chunks that the node reports as read back successfully
+  public List<Fetch> readBacks(StateReader state, int node, Set<ChunkId> intact) {
+    return readBacks.exchange(state, node, intact).stream()
+        .flatMap(id -> verification(state, node, id).stream())
+        .toList();
   }
 
   /// Like [#deletes], but omits deletions that rely on replicas on other nodes.
@@ -125,7 +141,12 @@ public final class NodeTasks {
   }
 
   private List<Garbage> selectDeletes(StateReader state, int node, Predicate<Garbage> deletable) {
-    List<Garbage> due = new ArrayList<>();
+    // A read-back could expire before the cursor returns to its row.
+    Set<Garbage> due = new LinkedHashSet<>();
+    readBacks.completed(state).stream()
+        .filter(row -> row.nodes().contains(node) && deletable.test(row))
+        .limit(MAX_DELETES - 1)
+        .forEach(due::add);
     List<Garbage> page =
         nextPage(state, Garbage.all(), Optional.ofNullable(garbageCursors.get(node)));
     for (Garbage row : page) {
@@ -133,7 +154,7 @@ public final class NodeTasks {
       if (row.nodes().contains(node) && deletable.test(row)) {
         due.add(row);
         if (due.size() == MAX_DELETES) {
-          return due;
+          return List.copyOf(due);
         }
       }
     }
@@ -143,7 +164,7 @@ public final class NodeTasks {
     } else if (round.step()) {
       garbageCursors.remove(node);
     }
-    return due;
+    return List.copyOf(due);
   }
 
   /// A short page ends the round. An empty page may never occur, because new rows keep being
@@ -358,8 +379,13 @@ public final class NodeTasks {
   /// site (where a miss is cheap), then confirmed holders. Ties rotate by chunk ID.
   private static List<Integer> sources(
       StateReader state, MissingReplica missingReplica, PlacementGroup group) {
+    // An unreplicated copy that fails its read-back is restored from the one that awaits deletion.
     List<Integer> deleting =
-        state.get(Garbage.key(missingReplica.chunk())).map(Garbage::nodes).orElse(List.of());
+        state
+            .get(Garbage.key(missingReplica.chunk()))
+            .filter(any -> group.replicas() > 1)
+            .map(Garbage::nodes)
+            .orElse(List.of());
     return group.members().stream()
         .filter(
             member -> member.node() != missingReplica.node() && !deleting.contains(member.node()))

@@ -206,12 +206,35 @@ public final class RepairState {
   /// to exist elsewhere.
   public boolean isUnneeded(int node, List<PlacementGroup> groupsOfNode) {
     return groupsOfNode.stream()
-        .allMatch(
-            group ->
-                group
-                    .member(node)
-                    .filter(member -> member.state() != State.SURPLUS || !isSwept(group, member))
-                    .isEmpty());
+            .allMatch(
+                group ->
+                    group
+                        .member(node)
+                        .filter(
+                            member -> member.state() != State.SURPLUS || !isSwept(group, member))
+                        .isEmpty())
+        && groups.stream().noneMatch(state -> awaitsReadBack(state, node, groupsOfNode));
+  }
+
+  /// Returns whether the node can still supply a shard or sole replica whose new copy may fail its
+  /// read-back; see [ReadBackTracker].
+  private static boolean awaitsReadBack(
+      StateReader state, int node, List<PlacementGroup> groupsOfNode) {
+    Set<Integer> unreplicated =
+        groupsOfNode.stream()
+            .filter(group -> group.replicas() == 1)
+            .map(PlacementGroup::id)
+            .collect(Collectors.toSet());
+    return !unreplicated.isEmpty()
+        && state.get(Node.key(node)).filter(Node::up).isPresent()
+        && rows(state, Garbage.all(), Garbage::key)
+            .filter(row -> unreplicated.contains(row.pg()) && row.nodes().contains(node))
+            .anyMatch(
+                row ->
+                    state
+                        .get(Chunk.key(row.chunk()))
+                        .filter(it -> it.pg() == row.pg())
+                        .isPresent());
   }
 
   /// Counts the chunks that would be lost with this node. If a group has another consistent full

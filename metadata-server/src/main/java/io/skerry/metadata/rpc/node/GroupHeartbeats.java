@@ -73,8 +73,7 @@ final class GroupHeartbeats {
             .map(it -> DigestMessages.exchange(it, node.id(), request))
             .orElse(List.of());
     GroupHeartbeatReply reply =
-        calls.readApplied(
-            replica, view -> tasks.buildReply(view, replica, node, request.getSuspectList()));
+        calls.readApplied(replica, view -> tasks.buildReply(view, replica, node, request));
     return withDigestRequests(digestRequests, reply).setProgressToken(progressToken).build();
   }
 
@@ -106,6 +105,7 @@ final class GroupHeartbeats {
   private static void checkLimits(GroupHeartbeatRequest request) {
     if (request.getDeletedCount() + request.getFetchedCount() > MAX_REPORTS
         || request.getFailedCount() > MAX_REPORTS
+        || request.getReadBackCount() > MAX_REPORTS
         || request.getRejectedCount() > MAX_REPORTS) {
       throw RpcException.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
     }

@@ -19,6 +19,7 @@ import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.ChunkRef;
 import io.skerry.proto.rpc.FetchTask;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
+import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.rpc.ShardRebuildInfo;
 import io.skerry.proto.rpc.ShardSourceInfo;
 import io.skerry.proto.types.ChunkId;
@@ -28,7 +29,9 @@ import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 
 /// Builds the tasks that a data group's leader sends to storage nodes: delete chunks, fetch
 /// replicas and rebuild shards.
@@ -58,10 +61,8 @@ final class NodeTaskMessages {
   }
 
   /// Returns a heartbeat response with the node's pending tasks.
-  ///
-  /// @param suspects replicas that the node wants to verify
   GroupHeartbeatReply buildReply(
-      View view, GroupReplica replica, Node node, List<ChunkRef> suspects) {
+      View view, GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     NodeTasks groupTasks = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
     RootGroupSnapshot rows = resolver.snapshot();
     List<Garbage> deletes =
@@ -80,7 +81,12 @@ final class NodeTaskMessages {
           ChunkRef.newBuilder().setChunk(RequestMapper.chunk(garbage.chunk())).setPg(garbage.pg()));
     }
     fetches.forEach(fetch -> reply.addFetch(task(fetch, node, rows)));
-    for (ChunkRef suspect : suspects) {
+    Set<ChunkId> intact =
+        request.getReadBackList().stream().map(RequestMapper::chunk).collect(Collectors.toSet());
+    groupTasks
+        .readBacks(view, node.id(), intact)
+        .forEach(it -> reply.addReadBack(task(it, node, rows)));
+    for (ChunkRef suspect : request.getSuspectList()) {
       NodeTasks.verification(view, node.id(), RequestMapper.chunk(suspect.getChunk()))
           .ifPresent(fetch -> reply.addFetch(task(fetch, node, rows)));
     }

@@ -37,6 +37,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -79,7 +80,17 @@ class CommitErasureCodingTest {
   }
 
   private List<Garbage> deletes(int node) {
-    return new NodeTasks().deletes(fixture.store(), node, fixture.nowMillis() + 1, id -> false);
+    NodeTasks tasks = new NodeTasks();
+    for (int holder : List.of(1, 2, 4)) {
+      assertEquals(
+          List.of(),
+          tasks.deletes(fixture.store(), node, Long.MAX_VALUE, id -> false),
+          "a shard has not been read back");
+      for (NodeTasks.Fetch task : tasks.readBacks(fixture.store(), holder, Set.of())) {
+        var _ = tasks.readBacks(fixture.store(), holder, Set.of(task.chunk().id()));
+      }
+    }
+    return tasks.deletes(fixture.store(), node, fixture.nowMillis() + 1, id -> false);
   }
 
   @Test

@@ -33,6 +33,7 @@ import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
@@ -112,7 +113,10 @@ final class P6NodeTaskMessagesTest {
   private static List<Long> deletes(NodeTaskMessages messages, GroupReplica data) {
     try (View view = data.appliedView()) {
       Node node = view.get(Node.key(NODE)).orElseThrow();
-      return messages.buildReply(view, data, node, List.of()).getDeleteList().stream()
+      return messages
+          .buildReply(view, data, node, GroupHeartbeatRequest.getDefaultInstance())
+          .getDeleteList()
+          .stream()
           .map(it -> it.getChunk().getLow())
           .toList();
     }
