@@ -18,6 +18,8 @@ import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.rpc.MemberMac;
+import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -55,6 +57,7 @@ class P5MacRotationTest {
     admin = cluster.connect("admin");
     alice =
         Skerry.connect(cluster.config("alice", "a").withoutCaches().withMemoryBytes(CLIENT_MEMORY));
+    Contents.writeToAll(alice.files(), "/demo/raw", SMALL);
   }
 
   @AfterAll
@@ -66,9 +69,8 @@ class P5MacRotationTest {
 
   @Test
   void oldCredentialsAreRefusedDespiteFailoverAndStoppedServers() throws IOException {
-    Contents.writeToAll(alice.files(), "/demo/raw", SMALL);
-    RawBlockRead read = RawBlockRead.open(cluster.config("alice", "a"), cluster, "raw");
-    assertTrue(read.read());
+    RawBlockRead read = capability();
+
     String join = admin.cluster().createJoinToken("user", "bob", "", "", HOUR);
     String access = admin.cluster().createAccessToken("alice", "", HOUR).text();
     cluster.stop("s3");
@@ -85,13 +87,8 @@ class P5MacRotationTest {
     cluster.restart("s3");
     cluster.awaitStorageNodesUp(3);
 
-    await()
-        .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              String reason = assertThrows(StatusRuntimeException.class, read::read).toString();
-              assertTrue(reason.contains("was retired"), reason);
-            });
+    awaitRefused(read);
+
     assertFails(ErrorCode.TOKEN_REFUSED, () -> TokenLogin.login(access, TIMEOUT));
     assertFails(ErrorCode.TOKEN_REFUSED, () -> JoinClient.join(join, List.of(), TIMEOUT));
     TokenLogin.login(later.text(), TIMEOUT);
@@ -115,8 +112,7 @@ class P5MacRotationTest {
       admin.files().delete("/demo/unlinked");
       Contents.overwrite(admin.files(), "/demo/before", new byte[1]);
 
-      keys().rotateMac(HOUR);
-      retire(/* force= */ false);
+      rotate(/* force= */ false);
       Contents.overwrite(admin.files(), "/demo/later", new byte[1]);
 
       for (FileReader reader : List.of(unlinked, replacedBefore, replacedAfter)) {
@@ -135,8 +131,7 @@ class P5MacRotationTest {
         FileWriter writer = alice.files().create("/demo/large", CreateOptions.defaults())) {
       writer.write(LARGE, 0, LARGE.length - SMALL.length);
       for (int i = 0; i < 2; i++) {
-        keys().rotateMac(HOUR);
-        retire(/* force= */ true);
+        rotate(/* force= */ true);
       }
       writer.write(LARGE, LARGE.length - SMALL.length, SMALL.length);
       writer.sync();
@@ -151,6 +146,37 @@ class P5MacRotationTest {
     Contents.write(admin.files(), path, SMALL);
     admin.files().setMode(path, 0666);
     return path;
+  }
+
+  private static RawBlockRead capability() throws IOException {
+    RawBlockRead read = RawBlockRead.open(cluster.config("alice", "a"), cluster, "raw");
+    read.awaitServed();
+    return read;
+  }
+
+  /// Waits until every storage node refuses the capability because of its secret.
+  private static void awaitRefused(RawBlockRead read) {
+    for (MemberMac member : read.opened().getGrants(0).getMembersList()) {
+      OpenFileReply.Builder opened = read.opened().toBuilder();
+      opened.getGrantsBuilder(0).setMembers(0, member);
+      RawBlockRead fromMember = new RawBlockRead(read.config(), opened.build());
+      await()
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofMillis(300))
+          .untilAsserted(
+              () -> {
+                String reason =
+                    assertThrows(StatusRuntimeException.class, fromMember::read).toString();
+                assertTrue(reason.contains("was retired"), reason);
+              });
+    }
+  }
+
+  private static void rotate(boolean force) throws IOException {
+    RawBlockRead read = capability();
+    keys().rotateMac(HOUR);
+    retire(force);
+    awaitRefused(read);
   }
 
   private static Keys keys() {
