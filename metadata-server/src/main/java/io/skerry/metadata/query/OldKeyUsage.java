@@ -88,12 +88,12 @@ public record OldKeyUsage(StateReader state, Reencryption progress) {
     if (!file.isAccessibleById()) {
       return Optional.of("deleted; waiting for the gc job");
     }
+    if (FileKeys.previous(state, id, file.fileKey()) != 0) {
+      return Optional.of("may be open for writing under an old key; close or reopen it");
+    }
     if (!queued.failure().isEmpty()) {
       return Optional.of(
           "cannot be rewritten; if this persists, replace or delete it: " + queued.failure());
-    }
-    if (FileKeys.previous(state, id, file.fileKey()) != 0) {
-      return Optional.of("may be open for writing under an old key; close or reopen it");
     }
     return state.scan(Extent.from(id, file.id(), queued.offset()), 1).stream()
         .filter(extent -> FileKeys.isDestroyed(state, id, keyOf(extent)))

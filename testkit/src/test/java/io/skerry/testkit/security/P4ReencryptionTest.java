@@ -110,7 +110,7 @@ class P4ReencryptionTest {
     assertTrue(paused.out().contains("skerry job resume reencryption"), paused::toString);
     cli.succeed("job", "resume", "reencryption");
     await().atMost(TIMEOUT).until(() -> status("all").rewrittenBytes() > 0);
-    cluster.stop("m1");
+    cluster.kill("m1");
     cluster.restart("m1");
     String report = finish("all");
 
