@@ -10,8 +10,9 @@ import io.skerry.transport.limit.CallAccount;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.security.MalformedRequests;
 
-/// Charges decoded requests to their user. gRPC retains a single request until the client
-/// half-closes, before any capability check or stream limit applies.
+/// Charges decoded requests to their user. A call retains its request until the client has read the
+/// response.
+
 public final class DecodedRequestInterceptor implements ServerInterceptor {
   /// Worst-case growth of protobuf fields when decoded.
   private static final long DECODED_FACTOR = 64;

@@ -36,10 +36,12 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -311,34 +313,26 @@ final class StorageServerTest {
   }
 
   @Test
-  void p5_incompleteRequestsAreLimitedPerUser() throws Exception {
-    TestChunk chunk = TestChunk.random(1, BLOCK, BLOCK);
-    ChunkId id = newChunk();
-    List<TestChunkClient> connections = new ArrayList<>();
-    try {
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .pollInterval(Duration.ofMillis(1))
-          .untilAsserted(
-              () -> {
-                connections.add(new TestChunkClient(dir, ca.issue(Role.USER, "alice")));
-                IntStream.range(0, 48).forEach(call -> connections.getLast().startIncompleteRead());
-                var refused =
-                    assertThrows(
-                        StatusRuntimeException.class,
-                        () -> connections.getLast().write(write(id), chunk));
-                assertTrue(
-                    ErrorTrailer.reason(refused)
-                        .contains("alice has reached this server's limit on memory"));
-              });
-
-    } finally {
-      connections.forEach(TestChunkClient::close);
+  void p5_incompleteRequestsAreLimitedPerUser(@TempDir Path directory) throws Exception {
+    try (FakeMembershipService leader = new FakeMembershipService(ca)) {
+      TestNodeDirectory small =
+          TestNodeDirectory.create(directory, ca, "s2", List.of(leader.address()));
+      Files.writeString(small.config(), "limits.memory: 32MiB\n", StandardOpenOption.APPEND);
+      try (StorageServer node = StorageServer.start(StorageConfig.read(small.config()));
+          TestChunkClient second = new TestChunkClient(small, ca.issue(Role.USER, "alice"))) {
+        node.awaitReady();
+        var stub = ChunkServiceGrpc.newBlockingStub(second.channel());
+        Callable<Boolean> isRefused =
+            () ->
+                errorMessage(() -> stub.put(PutRequest.getDefaultInstance()))
+                    .contains("alice has reached this server's limit on memory");
+        try (TestChunkClient first = new TestChunkClient(small, ca.issue(Role.USER, "alice"))) {
+          IntStream.range(0, 28).forEach(call -> first.startIncompleteRead());
+          await().atMost(Duration.ofMinutes(1)).until(isRefused);
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> !isRefused.call());
+      }
     }
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .ignoreExceptions()
-        .until(() -> alice.write(write(id), chunk).getLength() == BLOCK);
   }
 
   @Test

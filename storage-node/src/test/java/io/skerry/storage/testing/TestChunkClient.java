@@ -70,7 +70,7 @@ public final class TestChunkClient implements AutoCloseable {
     call.start(new ClientCall.Listener<>() {}, new Metadata());
     call.sendMessage(
         ReadRequest.newBuilder()
-            .setCapability(CapabilityProof.newBuilder().setPrincipal("x".repeat(16_000)))
+            .setCapability(CapabilityProof.newBuilder().setPrincipal("x".repeat(1_000_000)))
             .build());
   }
 

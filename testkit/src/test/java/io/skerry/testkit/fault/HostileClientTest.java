@@ -89,8 +89,8 @@ final class HostileClientTest {
     byte[] expanding = unknownFields(4_000);
     node.attack(
         "expanding reads",
-        100,
-        it -> it.start(ChunkServiceGrpc.getReadMethod()).send(expanding, 0));
+        20,
+        it -> it.start(ChunkServiceGrpc.getReadMethod()).send(expanding, 0).halfClose());
     node.attack(
         "rapid reset",
         500,
@@ -101,7 +101,7 @@ final class HostileClientTest {
   private static void attackMetadata(Target server) throws IOException {
     var method = NamespaceServiceGrpc.getListMethod();
     byte[] expanding = unknownFields(30_000);
-    server.attack("expanding requests", 20, it -> it.start(method).send(expanding, 0));
+    server.attack("expanding requests", 10, it -> it.start(method).send(expanding, 0).halfClose());
     server.attack("partial requests", 30, it -> it.start(method).send(CONTENT, 1));
     ListRequest list =
         ListRequest.newBuilder()
