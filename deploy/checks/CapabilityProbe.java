@@ -41,7 +41,8 @@ final class CapabilityProbe {
             .renewReceipt(RenewReceiptRequest.newBuilder().setCapability(member.proof()).build());
       } catch (StatusRuntimeException e) {
         boolean expired = member.proof().getExpiresAtMillis() <= System.currentTimeMillis();
-        System.out.println(member.name() + (expired ? " expired " : " unexpired ") + e.getMessage());
+        System.out.println(
+            member.name() + (expired ? " expired " : " unexpired ") + e.getMessage());
       }
     }
     System.exit(0);
@@ -51,7 +52,11 @@ final class CapabilityProbe {
       throws Exception {
     MetadataRouter router =
         new MetadataRouter(
-            channels, config.servers(), config.leaderHints(), config.callTimeout(), Optional.empty());
+            channels,
+            config.servers(),
+            config.leaderHints(),
+            config.callTimeout(),
+            Optional.empty());
     var request = AllocateChunksRequest.newBuilder().setNamespace("demo").setChunks(1);
     return new MetadataCalls(router, new Sessions(router), Optional.empty())
         .allocate(

@@ -20,7 +20,8 @@ public final class DigestBench {
   private DigestBench() {}
 
   public static void main(String[] arguments) throws Exception {
-    Provider corretto = provider("com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider");
+    Provider corretto =
+        provider("com.amazon.corretto.crypto.provider.AmazonCorrettoCryptoProvider");
     Provider bouncyCastle = provider("org.bouncycastle.jce.provider.BouncyCastleProvider");
     List<MessageDigest> digests = new ArrayList<>();
     for (Provider provider : List.of(Security.getProvider("SUN"), corretto)) {
