@@ -473,7 +473,8 @@ public final class MetadataServer implements AutoCloseable {
         () -> {
           server.shutdown();
           if (!server.awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-            server.shutdownNow();
+            // Resetting the remaining streams needs the executor, which is closed next.
+            server.shutdownNow().awaitTermination(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
           }
         });
   }
