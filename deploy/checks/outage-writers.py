@@ -153,7 +153,10 @@ def main():
     names = ["hard/a", "hard/b", "hard/c", "terminated/d", "forced/e"]
     victims = [writer(name, LINE, 0, doomed) for name in names]
     writers = [writer(*scenario) for scenario in SCENARIOS]
+    piped = start(STOPPED, "put", "-", "/demo/piped", stdin=subprocess.PIPE)
+    piped.stdin.write(DATA)
     run(STOPPED, "dev", "kill", "all", "--no-wait")
+    piped.stdin.close()
     put = start(RUNNING, "put", "-", "/demo/put", stdin=subprocess.PIPE)
     put.stdin.write(DATA)
     for process in put, mounts["suspended"]:
@@ -171,6 +174,7 @@ def main():
     print("outage ended")
     put.communicate(DATA, timeout=120)
     assert put.returncode == 0 and run(RUNNING, "cat", "/demo/put") == DATA * 2, "put failed"
+    assert piped.wait(120) == 0 and run(STOPPED, "cat", "/demo/piped") == DATA, "put did not wait for the cluster"
     for process, (path, data, _, scenario) in zip(writers, SCENARIOS):
         process.join(120)
         assert process.exitcode == 0, f"{path} failed"

@@ -116,7 +116,7 @@ public final class HealthCheck {
     boolean allHaveLeaders = addGroupProblems(problems);
     new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
-    storage.forEach(node -> addNodeProblems(node, repair, problems));
+    storage.forEach(node -> addNodeProblems(snapshot, node, repair, problems));
     problems.addAll(repair.groupProblems());
     long inconsistent = addInconsistencies(snapshot, problems);
     addWorkerProblems(snapshot, problems);
@@ -296,12 +296,21 @@ public final class HealthCheck {
                 "down, last heartbeat %d s ago"
                     .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
                 "no requests are blocked",
-                "start it on its host: skerry server worker --config FILE"));
+                "start it on its host: skerry server worker --config FILE"
+                    + rejoinAdvice(snapshot, node)));
       }
     }
   }
 
-  private void addNodeProblems(Node node, RepairReport repair, List<HealthProblem> problems) {
+  /// The advice is conditional because a new leader does not know what a node last confirmed.
+  private String rejoinAdvice(RootGroupSnapshot snapshot, Node node) {
+    return new CaRotationProgress(groups.root(), snapshot, heartbeats).mayBeLockedOut(node)
+        ? "; if it was down throughout the CA rotation, it must join again with a new token"
+        : "";
+  }
+
+  private void addNodeProblems(
+      RootGroupSnapshot snapshot, Node node, RepairReport repair, List<HealthProblem> problems) {
     String subject = "storage node " + node.name();
     if (!node.up() && !repair.isReplaced(node)) {
       problems.add(
@@ -310,7 +319,9 @@ public final class HealthCheck {
               "down, last heartbeat %d s ago"
                   .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
               repair.automaticActionFor(node),
-              "start the node, or check connectivity to " + node.address()));
+              "start the node, or check connectivity to "
+                  + node.address()
+                  + rejoinAdvice(snapshot, node)));
     }
     repair.drainProblem(node).ifPresent(problems::add);
     Node.Space space = space(node);

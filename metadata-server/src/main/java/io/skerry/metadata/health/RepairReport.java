@@ -79,7 +79,8 @@ final class RepairReport {
     String description =
         "draining: member of %d placement group(s), %d replica(s) left to move"
             .formatted(groupsOf(node).size(), countBackfillReplicas(remaining));
-    HealthProblem problem = describeDrain(node, description, remaining, this::isInService);
+    HealthProblem problem =
+        describeDrain(node, description, remaining, this::isInService, handoverWait(remaining));
     return Optional.of(
         describeBlockingWriters(remaining)
             .filter(writers -> problem.operatorAction().isEmpty())
@@ -92,6 +93,26 @@ final class RepairReport {
                         "to finish sooner, close those files, or stop the node (their writes will"
                             + " fail)"))
             .orElse(problem));
+  }
+
+  private String handoverWait(List<PlacementGroup> remaining) {
+    return RepairState.of(
+        groups.data(),
+        state -> describeHandover(remaining, snapshot::isUp, state, heartbeats.nodeOutTimeout()));
+  }
+
+  /// Explains why a node whose replicas have been copied is still a member of these groups.
+  static String describeHandover(
+      List<PlacementGroup> remaining, IntPredicate up, RepairState state, Duration outTimeout) {
+    if (remaining.stream().anyMatch(group -> !group.fullNodes().stream().allMatch(up::test))) {
+      return "waiting for the other nodes of its placement groups to be up";
+    }
+    if (state.hasOlderAllocations(remaining)) {
+      return ("waiting for uploads that began before its replicas moved, including those of"
+              + " clients that have exited, for up to %d s after the move (nodeOutTimeout)")
+          .formatted(outTimeout.toSeconds());
+    }
+    return "waiting about a minute for writes in flight, unless the repair job is paused";
   }
 
   /// Describes leaving or moving members that are blocked by open writers, if any.
@@ -134,7 +155,11 @@ final class RepairReport {
 
   /// @param remaining the placement groups in which the node has not been replaced yet
   static HealthProblem describeDrain(
-      Node node, String description, List<PlacementGroup> remaining, IntPredicate inService) {
+      Node node,
+      String description,
+      List<PlacementGroup> remaining,
+      IntPredicate inService,
+      String handoverWait) {
     String subject = "storage node " + node.name();
     if (remaining.isEmpty()) {
       return new HealthProblem(
@@ -147,11 +172,7 @@ final class RepairReport {
       return new HealthProblem(subject, description, "copying its replicas to other nodes", "");
     }
     if (remaining.stream().anyMatch(group -> isFullyReplicated(group, inService))) {
-      return new HealthProblem(
-          subject,
-          description,
-          "waiting for the replacement nodes to be up and for open writes to finish",
-          "");
+      return new HealthProblem(subject, description, handoverWait, "");
     }
     return new HealthProblem(
         subject,

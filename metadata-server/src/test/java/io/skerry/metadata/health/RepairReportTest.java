@@ -59,7 +59,7 @@ class RepairReportTest {
   private String operatorAction(PlacementGroup remaining) {
     Node drained = state.get(Node.key(3)).orElseThrow();
     return RepairReport.describeDrain(
-            drained, "", List.of(remaining), node -> node != 3 && node != 5)
+            drained, "", List.of(remaining), node -> node != 3 && node != 5, "")
         .operatorAction();
   }
 
@@ -71,6 +71,22 @@ class RepairReportTest {
     assertTrue(
         operatorAction(group(1, State.LEAVING, State.SURPLUS, State.FULL))
             .contains("add a storage node"));
+  }
+
+  @Test
+  void drainNamesWhatItWaitsFor() {
+    assertTrue(handover(0).contains("about a minute"));
+    state.put(new Allocation(7, chunk(1), MetadataFixture.NAMESPACE, 1, 1));
+    assertTrue(handover(0).contains("clients that have exited, for up to 600 s"));
+    assertTrue(handover(4).contains("to be up"));
+  }
+
+  private String handover(int downNode) {
+    return RepairReport.describeHandover(
+        List.of(group(1, State.LEAVING, State.FULL)),
+        node -> node != downNode,
+        repairState,
+        Duration.ofMinutes(10));
   }
 
   @Test

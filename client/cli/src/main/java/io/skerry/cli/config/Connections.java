@@ -52,7 +52,12 @@ public final class Connections {
 
   /// Connects to the cluster that these paths, the options and the environment select.
   public Skerry open(List<RemotePath> paths) {
-    return connect(config(clusterInUris(paths)));
+    return connect(configFor(paths));
+  }
+
+  /// Returns the configuration that [#open(List)] uses.
+  public ClientConfig configFor(List<RemotePath> paths) {
+    return config(clusterInUris(paths));
   }
 
   /// Connects with stale reads and all caches disabled regardless of the profile, except for a

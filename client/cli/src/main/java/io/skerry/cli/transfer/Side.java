@@ -73,7 +73,7 @@ sealed interface Side {
     }
 
     /// Recognizes `/dev/stdin`, `/dev/fd/63` and other links into this process's descriptor table.
-    private static OptionalInt descriptor(Path start) throws IOException {
+    static OptionalInt descriptor(Path start) throws IOException {
       Path table = Path.of("/proc/self/fd");
       Path path = start;
       for (int i = 0;

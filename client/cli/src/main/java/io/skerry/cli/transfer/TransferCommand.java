@@ -9,13 +9,17 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Profiles;
 import io.skerry.transfer.Transfer;
 import io.skerry.transfer.TransferSettings;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.local.LocalStore;
+import io.skerry.transfer.store.Location;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -70,8 +74,38 @@ abstract class TransferCommand extends Subcommand {
       // Load the native library while the client starts. A failure recurs on first use.
       var _ = CompletableFuture.supplyAsync(LocalStore::currentUid);
     }
-    try (Skerry client = new Connections(context()).open(remote)) {
+    Connections connections = new Connections(context());
+    ClientConfig config = connections.configFor(remote);
+    if (direction == Direction.UP
+        && context().globals().timeoutSeconds().isEmpty()
+        && sources.stream().anyMatch(this::isUnrepeatable)) {
+      requireReachable(config, target);
+      config = config.withHardRetries(line -> terminal().note("skerry: " + line));
+    }
+    try (Skerry client = connections.connect(config)) {
       return run(client, direction, settings, sources, target);
+    }
+  }
+
+  /// Returns whether a local source is consumed by reading it. With -r, named pipes are not read.
+  private boolean isUnrepeatable(String source) {
+    if (source.equals("-")) {
+      return true;
+    }
+    try {
+      Path path = context().localPath(source);
+      return Files.readAttributes(path, BasicFileAttributes.class).isOther()
+          && (!options.recursive || Side.Local.descriptor(path).isPresent());
+    } catch (IOException | CommandException e) {
+      return false; // reported when the source is copied
+    }
+  }
+
+  /// Looks up the target with the normal timeout, before any input is consumed.
+  private static void requireReachable(ClientConfig config, String target) throws IOException {
+    try (Skerry client = Skerry.connect(config.withoutCaches())) {
+      Side cluster = new Side.Cluster(new ClusterStore(client), client);
+      var _ = cluster.store().find(Location.of(cluster.resolve(target).path()));
     }
   }
 

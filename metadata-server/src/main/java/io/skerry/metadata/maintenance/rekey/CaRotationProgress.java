@@ -6,6 +6,7 @@ import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.IssuedCredential;
+import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.CaCertificates;
@@ -45,6 +46,15 @@ public record CaRotationProgress(
             rows.nodes().stream().map(it -> new PendingServer(it.role(), it.name(), it.up())))
         .filter(it -> id.isPresent() && !heartbeats.hasReportedTrust(it.principal(), id.get()))
         .toList();
+  }
+
+  /// Returns whether a CA was retired and the node has not confirmed that to this leader.
+  public boolean mayBeLockedOut(Node node) {
+    String principal = node.role().label() + '/' + node.name();
+    return rows.caRetirementMillis() == 0
+        && rows.trust()
+            .filter(it -> it.version() > 1 && !heartbeats.hasReportedTrust(principal, it.id()))
+            .isPresent();
   }
 
   /// Returns the users and mirror identities that have no certificate from the new CA yet.

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -128,12 +129,17 @@ public final class RepairState {
 
   /// Returns whether a chunk allocated in an earlier epoch of the group may still be committed.
   public boolean hasOlderAllocations(PlacementGroup group) {
-    return groups.stream().anyMatch(state -> hasOlderAllocations(state, group));
+    return hasOlderAllocations(List.of(group));
   }
 
-  private static boolean hasOlderAllocations(StateReader state, PlacementGroup group) {
-    return rows(state, Allocation.all(), Allocation::key)
-        .anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch());
+  /// Checks several placement groups in one scan.
+  public boolean hasOlderAllocations(List<PlacementGroup> placementGroups) {
+    Map<Integer, Integer> epochs =
+        placementGroups.stream()
+            .collect(Collectors.toMap(PlacementGroup::id, PlacementGroup::epoch));
+    return groups.stream()
+        .flatMap(state -> rows(state, Allocation.all(), Allocation::key))
+        .anyMatch(row -> row.epoch() < epochs.getOrDefault(row.pg(), 0));
   }
 
   /// Counts the node's missing replicas in a placement group, up to `limit` per data group.

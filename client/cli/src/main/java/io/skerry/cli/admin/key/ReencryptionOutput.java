@@ -21,7 +21,7 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
     return "re-encrypting: %s of about %s rewritten, %s%s"
         .formatted(
             rewritten,
-            Quantity.formatBytes(status.totalBytes()),
+            Quantity.formatBytes(Math.max(status.totalBytes(), status.rewrittenBytes())),
             status.scanning() ? "scanning files" : status.pendingFiles() + " file(s) left",
             status.waitingFor().map(it -> "; waiting for " + it).orElse(""));
   }
@@ -63,11 +63,13 @@ record ReencryptionOutput(String namespace, ReencryptionStatus status, OldKeyRep
     list(lines, "File versions that use old keys (skerry version purge PATH):", old.versionPaths());
     list(
         lines,
-        "Backups that use old keys (last, create a new one and run skerry backup release ID):",
+        "Backups that use old keys (when nothing else is listed, create a new backup, then run"
+            + " skerry backup release ID for each of these):",
         old.backups());
     if (old.reservedKeys() > 0) {
       lines.add(
-          "Connected clients hold %d unused old key(s); files that use them will be rewritten."
+          ("Clients hold %d old key(s) reserved for new files. No action is needed: such files"
+                  + " are re-encrypted automatically.")
               .formatted(old.reservedKeys()));
     }
     if (!status.isComplete()) {
