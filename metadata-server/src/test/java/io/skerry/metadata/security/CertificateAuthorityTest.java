@@ -80,8 +80,8 @@ final class CertificateAuthorityTest {
   }
 
   @Test
-  void caCanSignOnlyLeafCertificates() throws GeneralSecurityException {
-    assertEquals(0, ca.certificate().getBasicConstraints());
+  void caAllowsOneIntermediateForRotation() throws GeneralSecurityException {
+    assertEquals(1, ca.certificate().getBasicConstraints());
     ca.certificate().verify(ca.certificate().getPublicKey());
   }
 

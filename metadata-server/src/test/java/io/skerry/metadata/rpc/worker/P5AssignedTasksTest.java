@@ -12,13 +12,14 @@ final class P5AssignedTasksTest {
 
   @Test
   void onlyRecentTasksOfSameWorkerAreAccepted() {
-    for (int task = 0; task < 100; task++) {
+    int last = AssignedTasks.MAX_TASKS_PER_WORKER;
+    for (int task = 0; task <= last; task++) {
       tasks.assign(MetadataFixture.ALICE, task);
     }
-    tasks.requireAssigned(MetadataFixture.ALICE, 99);
-    tasks.requireAssigned(MetadataFixture.ALICE, 99); // a retry
-    assertThrows(RpcException.class, () -> tasks.requireAssigned(MetadataFixture.ALICE, 100));
+    tasks.requireAssigned(MetadataFixture.ALICE, last);
+    tasks.requireAssigned(MetadataFixture.ALICE, last); // a retry
+    assertThrows(RpcException.class, () -> tasks.requireAssigned(MetadataFixture.ALICE, last + 1));
     assertThrows(RpcException.class, () -> tasks.requireAssigned(MetadataFixture.ALICE, 0));
-    assertThrows(RpcException.class, () -> tasks.requireAssigned(MetadataFixture.BOB, 99));
+    assertThrows(RpcException.class, () -> tasks.requireAssigned(MetadataFixture.BOB, last));
   }
 }
