@@ -105,7 +105,16 @@ public final class MirrorHandlers implements BindableService {
                 .setLinkId(request.getLinkId())
                 .setId(RequestId.newBuilder().setMirrorFence(request.getMirrorFence()))
                 .build());
-    return calls.read(side.replica(), view -> info(view, side.access()));
+    try {
+      return calls.read(side.replica(), view -> info(view, side.access()));
+    } catch (RpcException e) {
+      if (e.code() == ErrorCode.NOT_FOUND) {
+        // The local root group may lag behind the revocation that announces a link's deletion.
+        var _ = resolver.linearizableSnapshot();
+        resolver.requireNotRevoked();
+      }
+      throw e;
+    }
   }
 
   private MirrorInfo create(CreateMirrorRequest request) {
