@@ -10,6 +10,7 @@ import io.skerry.transport.security.PeerIdentity;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -117,7 +118,9 @@ public record RetryDecision(
       return new RetryDecision(
           Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, description, noLeader, true);
     }
-    return switch (status.getCode()) {
+    // gRPC reports a connection that closed during a write as UNKNOWN or INTERNAL.
+    boolean connectionLost = cause(failure, ClosedChannelException.class).isPresent();
+    return switch (connectionLost ? Status.Code.UNAVAILABLE : status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
           new RetryDecision(
               Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, noLeader, !neverSent(failure));

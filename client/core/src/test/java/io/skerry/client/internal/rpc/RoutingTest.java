@@ -23,6 +23,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
+import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,15 @@ final class RoutingTest {
 
   private static Throwable rejection(ErrorCode code) {
     return ErrorTrailer.exception(code, code.text());
+  }
+
+  @Test
+  void connectionClosedDuringAWriteIsAnOutage() {
+    RetryDecision decision =
+        RetryDecision.of(
+            Status.UNKNOWN.withCause(new ClosedChannelException()).asRuntimeException());
+    assertEquals(ErrorCode.UNAVAILABLE, decision.code());
+    assertTrue(decision.mayHaveRun());
   }
 
   @Test
