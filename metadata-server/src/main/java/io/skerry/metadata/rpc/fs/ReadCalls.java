@@ -44,11 +44,12 @@ final class ReadCalls {
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
+
+    Optional<Duration> staleness = staleness(request);
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
     if (!request.getSaltedKeys()) {
       throw new RpcException(ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT);
     }
-    Optional<Duration> staleness = staleness(request);
-    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
     return inline.read(
         resolved.location().replica(), source -> openFile(request, resolved, staleness, source));
   }
