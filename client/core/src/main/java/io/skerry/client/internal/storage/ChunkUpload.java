@@ -259,6 +259,16 @@ public final class ChunkUpload {
     TimeUnit.NANOSECONDS.timedWait(monitor, nanos); // returns immediately for 0
   }
 
+  /// Ends the upload of a chunk. Waits for its digest only if a relay's receipts must be checked.
+  public void end(EncryptedChunk chunk) {
+    Summary direct = chunk.summary();
+    end(
+        members.stream().anyMatch(ReplicaStream::isRelayed)
+            ? new Summary(
+                direct.length(), direct.checksum(), direct.encryptedBytes(), chunk.digest())
+            : direct);
+  }
+
   /// Ends the streams after the chunk's last frame.
   public void end(Summary summary) {
     complete(summary);

@@ -280,7 +280,7 @@ public final class PendingChunk {
               handle.requirements(allocation.orElseThrow()),
               chunk));
     } else if (upload.get().canReachQuorum()) {
-      upload.get().end(chunk.summary());
+      upload.get().end(chunk);
     }
   }
 
@@ -367,7 +367,7 @@ public final class PendingChunk {
         return attempt;
       }
     }
-    attempt.end(chunk.summary());
+    attempt.end(chunk);
     return attempt;
   }
 
