@@ -1,5 +1,7 @@
 package io.skerry.client.fake;
 
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.types.Role;
@@ -11,6 +13,8 @@ import java.util.List;
 /// A fake metadata server that holds one file, three fake storage nodes, and a client connected as
 /// the user alice.
 public final class FakeCluster implements AutoCloseable {
+  private static boolean warm;
+
   private final TestAuthority ca = new TestAuthority();
   private final FakeFiles files = new FakeFiles();
   private final FakeSessions sessions;
@@ -25,6 +29,11 @@ public final class FakeCluster implements AutoCloseable {
   }
 
   public FakeCluster(FakeSessions sessions) throws Exception {
+    this(sessions, Duration.ofSeconds(3));
+    warmUp();
+  }
+
+  private FakeCluster(FakeSessions sessions, Duration callTimeout) throws Exception {
     this.sessions = sessions;
     for (int node = 1; node <= 3; node++) {
       addStorage();
@@ -35,9 +44,21 @@ public final class FakeCluster implements AutoCloseable {
     config =
         ClientConfig.of(
                 TestAuthority.CLUSTER, List.of(metadata.address()), ca.identity(Role.USER, "alice"))
-            .withCallTimeout(Duration.ofSeconds(3))
+            .withCallTimeout(callTimeout)
             .withMemoryBytes(4 << 20);
     skerry = Skerry.connect(config);
+  }
+
+  /// The first calls of a JVM load TLS and gRPC, which can take longer than the tests' timeout.
+  private static synchronized void warmUp() throws Exception {
+    if (!warm) {
+      try (FakeCluster cluster = new FakeCluster(new FakeSessions(20_000), Duration.ofMinutes(1));
+          FileWriter writer =
+              cluster.skerry.files().create("/demo/file", CreateOptions.defaults())) {
+        writer.write(new byte[100]);
+      }
+      warm = true;
+    }
   }
 
   public void addStorage() throws IOException {
