@@ -80,6 +80,7 @@
     <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
+    <version.axe>4.6.3</version.axe>
     <version.bouncycastle>1.87</version.bouncycastle>
     <version.caffeine>3.3.1</version.caffeine>
     <version.checkstyle>12.3.1</version.checkstyle>
@@ -94,7 +95,9 @@
     <version.grpc-generator>1.83.0</version.grpc-generator>
     <version.guava>33.6.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
+    <version.htm>3.1.1</version.htm>
     <version.jackson>2.22.4</version.jackson>
+    <version.jetty>12.1.15</version.jetty>
     <version.jgit>7.8.1.202611041320-r</version.jgit>
     <version.jna>5.19.1</version.jna>
     <version.jraft>1.4.1</version.jraft>
@@ -108,12 +111,15 @@
     <version.nullaway>0.14.3</version.nullaway>
     <version.parquet>1.16.0</version.parquet>
     <version.picocli>4.7.7</version.picocli>
+    <version.preact>10.28.0</version.preact>
     <version.progressbar>0.10.2</version.progressbar>
     <version.protobuf>4.36.2</version.protobuf>
     <version.rocksdb>11.8.1</version.rocksdb>
+    <version.selenium>4.53.0</version.selenium>
     <version.slf4j>2.0.20</version.slf4j>
     <version.sqlite>3.54.1.0</version.sqlite>
     <version.snakeyaml>2.5</version.snakeyaml>
+    <version.uplot>1.6.30</version.uplot>
     <version.zstd>1.6.0-1</version.zstd>
   </properties>
 
@@ -203,6 +209,11 @@
       <dependency>
         <groupId>io.skerry</groupId>
         <artifactId>skerry-fuse</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
+        <artifactId>skerry-console</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -298,6 +309,36 @@
             <artifactId>commons-codec</artifactId>
           </exclusion>
         </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.eclipse.jetty</groupId>
+        <artifactId>jetty-server</artifactId>
+        <version>${version.jetty}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>preact</artifactId>
+        <version>${version.preact}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.mvnpm</groupId>
+        <artifactId>htm</artifactId>
+        <version>${version.htm}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>uplot</artifactId>
+        <version>${version.uplot}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>axe-core</artifactId>
+        <version>${version.axe}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.seleniumhq.selenium</groupId>
+        <artifactId>selenium-chrome-driver</artifactId>
+        <version>${version.selenium}</version>
       </dependency>
       <dependency>
         <groupId>me.tongfei</groupId>

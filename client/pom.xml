@@ -23,6 +23,7 @@
     <module>sync</module>
     <module>fuse</module>
     <module>localcluster</module>
+    <module>console</module>
     <module>cli</module>
     <module>worker</module>
     <module>standalone</module>

@@ -72,6 +72,21 @@
       <artifactId>skerry-standalone</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-console</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.seleniumhq.selenium</groupId>
+      <artifactId>selenium-chrome-driver</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>axe-core</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Only orders the build: some tests run the assembled distribution. -->
     <dependency>
       <groupId>io.skerry</groupId>
