@@ -26,6 +26,11 @@ public final class BackupReport {
     return bytes;
   }
 
+  /// Returns when the last completed backup was started, in epoch milliseconds, or 0.
+  public static long lastSuccessMillis(GroupReplica root) {
+    return root.readApplied(view -> view.counter(Counter.Kind.LAST_BACKUP, 0));
+  }
+
   /// Describes the data retained for backups, if any.
   static Optional<String> describeRetention(RootGroupSnapshot snapshot, List<GroupReplica> data) {
     long bytes = retainedBytes(data);

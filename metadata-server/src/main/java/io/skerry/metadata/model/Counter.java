@@ -72,7 +72,13 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     /// ID of the current [FeedTimeline] of a namespace.
     FEED_TIMELINE(40),
     /// When the previous CA is to be retired, in epoch milliseconds. Present during a rotation.
-    CA_RETIREMENT(41);
+    CA_RETIREMENT(41),
+    /// Seconds between scheduled backups; 0 if there is no schedule.
+    BACKUP_INTERVAL(57),
+    /// Number of scheduled backups to keep.
+    BACKUP_KEEP(58),
+    /// When the last completed backup was started, in epoch milliseconds.
+    LAST_BACKUP(59);
 
     private final int number;
 

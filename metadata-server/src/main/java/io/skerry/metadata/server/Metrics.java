@@ -4,6 +4,7 @@ import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
+import io.skerry.metadata.health.BackupReport;
 import io.skerry.metadata.health.CompactionReport;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
@@ -88,6 +89,10 @@ final class Metrics {
         "skerry_health_problems",
         "Problems that skerry health reports. NaN except on the root group leader.",
         () -> gauges.value(report -> report.problems().size()));
+    metrics.gauge(
+        "skerry_backup_last_success_timestamp_seconds",
+        "Time of the last complete backup, or 0. NaN except on the root group leader.",
+        () -> root.isLeader() ? BackupReport.lastSuccessMillis(root) / 1e3 : Double.NaN);
     metrics.gauge(
         "skerry_replicas_missing",
         "Missing replicas that await repair. NaN except on the root group leader.",

@@ -18,6 +18,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -70,6 +71,8 @@ class SyncJobReportTest {
       }
 
       assertScopedTokenIsRefused(alice);
+      CliRun operator = CliRun.ofNewOperator(cluster, directory.resolve("home"), "oncall");
+      assertTrue(operator.succeed("sync", "status", "--all").contains("j59"));
       assertFails(ErrorCode.NOT_PERMITTED, () -> others.remove("alice", "j0"));
       all.remove("alice", "j0");
       own.remove("j1");

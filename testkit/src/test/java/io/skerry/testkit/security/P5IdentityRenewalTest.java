@@ -129,6 +129,17 @@ class P5IdentityRenewalTest {
   }
 
   @Test
+  void operatorKeepsItsRole() throws Exception {
+    assertTrue(IdentityRenewer.renewIfDue(identity(Role.OPERATOR, "admin", 8)));
+
+    try (Skerry operator = Skerry.connect(load())) {
+      assertTrue(operator.credentialsExpireAt().isAfter(inDays(89)));
+      assertEquals("operator", operator.cluster().whoAmI().role());
+      assertFails(ErrorCode.ROLE_REFUSED, () -> operator.files().stat("/demo"));
+    }
+  }
+
+  @Test
   void syncCommandRenews(@TempDir Path home) throws Exception {
     identity("alice", 30);
     Files.writeString(

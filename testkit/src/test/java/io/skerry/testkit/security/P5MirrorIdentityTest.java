@@ -40,6 +40,7 @@ import io.skerry.sync.mirror.MirrorPairing.Mode;
 import io.skerry.sync.mirror.MirrorPairing.Result;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.MirrorToken;
 import io.skerry.transport.security.ServerNames;
@@ -165,6 +166,15 @@ class P5MirrorIdentityTest {
   }
 
   @Test
+  void operatorSeesItsLink(LocalCluster cluster, @TempDir Path home) throws Exception {
+    CliRun operator = CliRun.ofNewOperator(cluster, home, "link-operator");
+    String link = admin.cluster().mirrors().list(NAMESPACE).getFirst().name();
+
+    assertTrue(operator.succeed("mirror", "list").contains(link));
+    assertTrue(operator.run(List.of("mirror", "status")).out().contains(link));
+  }
+
+  @Test
   void isNotAUser() throws Exception {
     String name = mirror.cluster().whoAmI().name();
     assertEquals(
@@ -216,7 +226,8 @@ class P5MirrorIdentityTest {
             .overrideAuthority(ServerNames.ofRole(Role.METADATA))
             .build();
     try {
-      for (MethodDescriptor<?, ?> method : metadataMethods()) {
+      // The join port takes no certificates, and storage nodes require capabilities.
+      for (MethodDescriptor<?, ?> method : methods("(?!Join|Chunk).*")) {
         String name = String.valueOf(method.getBareMethodName());
         ErrorDetail error = call(channel, method);
         if (error.getCode() == ErrorCode.ROLE_REFUSED.number()) {
@@ -244,14 +255,13 @@ class P5MirrorIdentityTest {
         denied::toString);
   }
 
-  /// Finds the services on the class path, so that new ones are covered. The join port takes no
-  /// certificates, and storage nodes require capabilities.
-  private static List<MethodDescriptor<?, ?>> metadataMethods() throws Exception {
+  /// Finds the services on the class path, so that new ones are covered.
+  static List<MethodDescriptor<?, ?>> methods(String services) throws Exception {
     List<MethodDescriptor<?, ?>> methods = new ArrayList<>();
     for (ClassPath.ClassInfo type :
         ClassPath.from(ErrorDetail.class.getClassLoader())
             .getTopLevelClasses(ErrorDetail.class.getPackageName())) {
-      if (type.getSimpleName().matches("(?!Join|Chunk).*Grpc")) {
+      if (type.getSimpleName().matches(services + "Grpc")) {
         methods.addAll(
             ((ServiceDescriptor) type.load().getMethod("getServiceDescriptor").invoke(null))
                 .getMethods());
@@ -260,7 +270,7 @@ class P5MirrorIdentityTest {
     return methods;
   }
 
-  private static <Q, R> ErrorDetail call(ManagedChannel channel, MethodDescriptor<Q, R> method) {
+  static <Q, R> ErrorDetail call(ManagedChannel channel, MethodDescriptor<Q, R> method) {
     Message empty = (Message) method.parseRequest(InputStream.nullInputStream());
     Q request = method.parseRequest(forOtherNamespace(empty.toBuilder()).toByteString().newInput());
     try {

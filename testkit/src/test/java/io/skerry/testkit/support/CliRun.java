@@ -53,6 +53,16 @@ public record CliRun(Path home) {
     return new CliRun(home);
   }
 
+  /// Creates a user and joins with the operator role.
+  public static CliRun ofNewOperator(LocalCluster cluster, Path home, String name)
+      throws IOException {
+    CliRun admin = of(cluster, home.resolve("admin"), List.of("admin"));
+    admin.succeed("user", "create", name);
+    CliRun operator = new CliRun(home);
+    operator.succeed("join", admin.succeed("token", "create", "operator", name));
+    return operator;
+  }
+
   public Result run(List<String> arguments) {
     return run(arguments, new ByteArrayOutputStream());
   }

@@ -1,5 +1,6 @@
 package io.skerry.cli.file;
 
+import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
@@ -7,7 +8,11 @@ import io.skerry.cli.shell.Table;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -66,8 +71,22 @@ public final class DiskFreeCommand extends PathCommand {
       addRow(files, path.names().getFirst(), table);
       return;
     }
-    for (FileStatus namespace : files.list("/")) {
-      runEntry(() -> addRow(files, namespace.name(), table));
+    for (String namespace : namespaces(files, path)) {
+      runEntry(() -> addRow(files, namespace, table));
+    }
+  }
+
+  private List<String> namespaces(FileSystem files, RemotePath root) throws IOException {
+    try {
+      return files.list("/").toList().stream().map(FileStatus::name).toList();
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ROLE_REFUSED) {
+        throw e;
+      }
+      // An operator cannot list directories, but sees the usage of every namespace.
+      try (Skerry skerry = new Connections(context()).open(List.of(root))) {
+        return skerry.cluster().namespaces().stream().map(NamespaceStatus::name).toList();
+      }
     }
   }
 

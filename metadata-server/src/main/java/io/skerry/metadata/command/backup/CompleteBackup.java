@@ -4,6 +4,7 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -24,6 +25,7 @@ public record CompleteBackup(Caller caller, long id, long untilMillis) implement
                     notFound(
                         "Backup " + id + " was released before it completed; create a new backup"));
     state.put(backup.completed(untilMillis));
+    state.put(new Counter(Counter.Kind.LAST_BACKUP, 0, backup.createdAtMillis()));
     MapVersions.bump(state);
     return Outcome.done(id);
   }

@@ -75,7 +75,9 @@ public record CaRotationProgress(
   }
 
   private static Stream<Role> roles(User user) {
-    return user.isMirror() ? Stream.of(Role.MIRROR) : Stream.of(Role.USER, Role.ADMIN);
+    return user.isMirror()
+        ? Stream.of(Role.MIRROR)
+        : Stream.of(Role.USER, Role.OPERATOR, Role.ADMIN);
   }
 
   /// Returns whether an identity was never revoked or has joined since.

@@ -48,7 +48,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// gRPC handlers for metadata backups and fsck. All calls require the admin role.
+/// gRPC handlers for metadata backups and fsck. Operators may only list.
 public final class BackupHandlers implements BindableService, AutoCloseable {
   private final RequestResolver resolver;
   private final GroupCalls calls;
@@ -136,7 +136,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
 
   private ListBackupsReply list() {
     GroupReplica root = resolver.root();
-    var _ = resolver.requireAdmin();
+    var _ = resolver.requireAdminOrOperator();
     ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
     calls
         .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))

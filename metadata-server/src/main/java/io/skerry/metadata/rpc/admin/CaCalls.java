@@ -156,7 +156,7 @@ final class CaCalls {
   }
 
   CaInfo describe() {
-    var _ = resolver.requireAdmin();
+    var _ = resolver.requireAdminOrOperator();
     CaRotationProgress progress = progress();
     TrustBundle trust = progress.rows().trust().orElseThrow();
     List<PendingServer> servers = progress.pendingServers();

@@ -31,7 +31,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.time.Instant;
 import java.util.function.Function;
 
-/// gRPC handlers for namespace keys and the master key. All calls require the admin role.
+/// gRPC handlers for namespace keys and the master key. Operators may only list.
 public final class KeyHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
@@ -70,7 +70,7 @@ public final class KeyHandlers implements BindableService {
   }
 
   private ListKeysReply listKeys() {
-    var _ = resolver.requireAdmin();
+    var _ = resolver.requireAdminOrOperator();
     var _ = calls.read(resolver.root(), view -> view.index());
     RootGroupSnapshot rows = resolver.snapshot();
     ListKeysReply.Builder reply = ListKeysReply.newBuilder().setMac(mac.info(resolver.root()));

@@ -77,7 +77,9 @@ public final class MirrorHandlers implements BindableService {
   }
 
   private ListMirrorsReply list(ListMirrorsRequest request) {
-    Caller caller = caller();
+    BlockingPolicy.requireBlockingThread();
+    boolean operator = RequestResolver.isOperator();
+    Caller caller = operator ? resolver.caller() : caller();
     String only = request.getNamespace();
     var fence = new Mirror.Fence(caller.principal(), request.getMirrorFence());
     List<MirrorInfo> links = new ArrayList<>();
@@ -88,7 +90,7 @@ public final class MirrorHandlers implements BindableService {
               replica,
               view ->
                   view.scanAll(Mirror.all()).stream()
-                      .filter(it -> MirrorAccess.mayUse(caller, it))
+                      .filter(it -> operator || MirrorAccess.mayUse(caller, it))
                       .map(it -> info(view, it, fence))
                       .filter(it -> only.isEmpty() || it.getNamespace().equals(only))
                       .toList()));

@@ -95,6 +95,9 @@ public final class RequestResolver {
       requireNotRevoked();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
     }
+    if (identity.role() == Role.OPERATOR && Impersonation.CLAIM.get() != null) {
+      throw new RpcException(ErrorCode.ROLE_REFUSED, "an operator cannot impersonate users");
+    }
     User user =
         find(rows -> rows.account(identity.role(), identity.name()))
             .orElseThrow(() -> RevocationCheck.unknownAccount(identity));
@@ -146,6 +149,16 @@ public final class RequestResolver {
     return caller();
   }
 
+  /// Returns the caller, rejecting the call unless it may read administrative state.
+  public Caller requireAdminOrOperator() {
+    return isOperator() ? caller() : requireAdmin();
+  }
+
+  /// Returns whether the caller has the read-only operator role.
+  public static boolean isOperator() {
+    return identity().role() == Role.OPERATOR;
+  }
+
   /// Locates a namespace. Verifies that the caller has a role in it, that this server leads its
   /// metadata group, and that the group has imported it.
   public Location locate(String name) {
@@ -164,7 +177,8 @@ public final class RequestResolver {
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     requireFreshSnapshot();
     Location location = new Location(namespace, replica);
-    if (!namespace.roles().defaultRole().includes(NamespaceRole.READER)) {
+    // Operators get here only for the usage and mirror links of a namespace.
+    if (!namespace.roles().defaultRole().includes(NamespaceRole.READER) && !isOperator()) {
       location.requireRole(caller(), NamespaceRole.READER);
     }
     if (!importedNamespaces.isCached(namespace.id())) {

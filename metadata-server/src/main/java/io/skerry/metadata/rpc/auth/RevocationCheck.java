@@ -65,7 +65,9 @@ final class RevocationCheck {
           ErrorCode.UNAUTHENTICATED,
           "the certificate of "
               + user.name()
-              + " was revoked; ask an administrator for a new token: skerry token create user "
+              + " was revoked; ask an administrator for a new token: skerry token create "
+              + certificate.identity().orElseThrow().role().label()
+              + ' '
               + user.name());
     }
     return Optional.empty();

@@ -46,6 +46,7 @@ import io.skerry.proto.rpc.StatFileSystemRequest;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
+import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -146,6 +147,10 @@ public final class NamespaceHandlers implements BindableService {
     int namespace = location.namespace().id();
     if (!request.hasBelow()) {
       return calls.read(location.replica(), new FileSystemSpace(namespace)::execute);
+    }
+    if (RequestResolver.isOperator()) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
     }
     FileCalls.ResolvedFile resolved = files.resolve(request.getBelow());
     DirectorySpace query =

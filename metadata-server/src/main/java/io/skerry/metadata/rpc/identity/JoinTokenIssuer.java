@@ -84,7 +84,7 @@ public final class JoinTokenIssuer {
                     RpcException.invalid(
                         "unknown role \""
                             + request.getRole()
-                            + "\"; expected metadata, storage, worker, user or admin"));
+                            + "\"; expected metadata, storage, worker, user, operator or admin"));
     if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
       throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');

@@ -32,7 +32,7 @@ public final class MirrorIdentityCalls {
   }
 
   public ListMirrorIdentitiesReply list(RootGroupSnapshot rows) {
-    var _ = resolver.requireAdmin();
+    var _ = resolver.requireAdminOrOperator();
     ListMirrorIdentitiesReply.Builder reply = ListMirrorIdentitiesReply.newBuilder();
     for (User identity : rows.mirrorIdentities()) {
       if (identity.revokedAtMillis() == 0) {

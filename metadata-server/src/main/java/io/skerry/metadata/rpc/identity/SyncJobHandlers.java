@@ -94,7 +94,7 @@ public final class SyncJobHandlers implements BindableService {
     GroupReplica root = resolver.root();
     String user = RequestResolver.identity().name();
     RowRange<SyncJob> range =
-        caller().superuser()
+        caller().superuser() || RequestResolver.isOperator()
             ? SyncJob.all().after(SyncJob.key(request.getAfterUser(), request.getAfterJobId()))
             : SyncJob.of(user).after(SyncJob.key(user, request.getAfterJobId()));
     List<SyncJob> page = calls.read(root, view -> view.scan(range, PAGE_SIZE));

@@ -16,7 +16,9 @@ public enum Role {
   /// An administrator: superuser of every namespace and allowed to change the cluster.
   ADMIN(5),
   /// A mirror service: superuser for the files of the namespace in its [MirrorAccount].
-  MIRROR(6);
+  MIRROR(6),
+  /// An operator: reads administrative state, changes nothing and has no access to files.
+  OPERATOR(7);
 
   private final int number;
 
@@ -41,7 +43,7 @@ public enum Role {
 
   /// Returns whether per-user limits on calls and memory apply to the holder.
   public boolean isLimited() {
-    return this == USER || this == MIRROR;
+    return this == USER || this == MIRROR || this == OPERATOR;
   }
 
   /// Returns the role with this [#label], if any.

@@ -78,22 +78,29 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     }
     String service = String.valueOf(call.getMethodDescriptor().getServiceName());
     Set<Role> allowed = ROLES.getOrDefault(service, Set.of());
+    String method = call.getMethodDescriptor().getFullMethodName();
     boolean permitted =
-        caller.role() == Role.MIRROR
-            ? MirrorMethods.isAllowed(call.getMethodDescriptor().getFullMethodName())
-            : allowed.contains(caller.role());
+        switch (caller.role()) {
+          case MIRROR -> RoleMethods.MIRROR.contains(method);
+          case OPERATOR -> RoleMethods.OPERATOR.contains(method);
+          default -> allowed.contains(caller.role());
+        };
     if (!permitted) {
-      String reason =
-          allowed.equals(ADMINS)
-              ? caller.principal() + " is not an administrator of this cluster"
-              : "role %s may not call %s"
-                  .formatted(caller.role().label(), call.getMethodDescriptor().getFullMethodName());
-      return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason);
+      return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, refusal(caller, allowed, method));
     }
     Context context =
         Context.current()
             .withValue(PeerIdentity.CALLER, caller)
             .withValue(PeerCertificate.CURRENT, certificate.get());
     return Contexts.interceptCall(context, call, headers, next);
+  }
+
+  private static String refusal(PeerIdentity caller, Set<Role> allowed, String method) {
+    if (caller.role() == Role.OPERATOR) {
+      return caller.name() + " is a read-only operator, who cannot make changes or access files";
+    }
+    return allowed.equals(ADMINS)
+        ? caller.principal() + " is not an administrator of this cluster"
+        : "role %s may not call %s".formatted(caller.role().label(), method);
   }
 }

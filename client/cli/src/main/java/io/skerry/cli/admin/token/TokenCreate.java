@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "  skerry --as admin token create user carol",
+      "  skerry --as admin token create operator oncall",
       "  skerry --as admin token create storage s9 --site b --rack r2",
       "  skerry --as admin token create metadata m4 --site b",
       "  skerry --as admin token create worker w2 --site b --ttl 15m",
@@ -45,7 +46,7 @@ public final class TokenCreate extends Subcommand {
   @Parameters(
       index = "0",
       paramLabel = "ROLE",
-      description = "metadata, storage, worker, user, admin or access.")
+      description = "metadata, storage, worker, user, operator (read-only), admin or access.")
   private String role = "";
 
   @Parameters(
@@ -96,7 +97,8 @@ public final class TokenCreate extends Subcommand {
             .orElseThrow(
                 () ->
                     CommandException.usage(
-                        "role must be metadata, storage, worker, user, admin or access, not "
+                        "role must be metadata, storage, worker, user, operator, admin or access,"
+                            + " not "
                             + role));
     if (name.isEmpty()) {
       throw CommandException.usage("missing server or user name");

@@ -40,7 +40,7 @@ final class SyncStatusCommand extends JobSubcommand {
       names = "--all",
       description =
           "Ask the cluster for your jobs on all devices, and mark the overdue ones."
-              + " Administrators see the jobs of all users.")
+              + " Administrators and operators see the jobs of all users.")
   private boolean all;
 
   private final List<Map<String, Object>> objects = new ArrayList<>();

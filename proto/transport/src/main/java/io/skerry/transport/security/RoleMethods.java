@@ -5,10 +5,26 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// The RPCs that a mirror identity may call. Each is listed by name, so that a new RPC is denied
-/// until it is known to stay within the caller's namespace.
-final class MirrorMethods {
-  private static final Set<String> ALLOWED =
+/// The RPCs that the restricted roles may call. Each is listed by name, so that a new RPC is denied
+/// until it is known to be safe.
+final class RoleMethods {
+  /// These change nothing and return no directory listings, file contents or secrets.
+  static final Set<String> OPERATOR =
+      Stream.of(
+              methods("Call", "Multiplex"),
+              methods("Cluster", "WhoAmI RenewCertificate Health DescribeCluster DescribeServer"),
+              methods("Cluster", "DescribeUpgrade ListServers ListJobs ListNamespaces"),
+              methods("Cluster", "ListUsers ListGroups ListMirrorIdentities"),
+              methods("Namespace", "StatFileSystem"),
+              methods("Backup", "List"),
+              methods("Key", "ListKeys DescribeCa"),
+              methods("Mirror", "ListMirrors"),
+              methods("SyncJob", "ListSyncJobs"))
+          .flatMap(Function.identity())
+          .collect(Collectors.toUnmodifiableSet());
+
+  /// These stay within the caller's namespace.
+  static final Set<String> MIRROR =
       Stream.of(
               methods("Call", "Multiplex"),
               methods("Chunk", "Write Relay Put Read RenewReceipt"),
@@ -34,13 +50,9 @@ final class MirrorMethods {
           .flatMap(Function.identity())
           .collect(Collectors.toUnmodifiableSet());
 
-  private MirrorMethods() {}
+  private RoleMethods() {}
 
   private static Stream<String> methods(String service, String names) {
     return Stream.of(names.split(" ")).map(name -> "skerry.rpc.v1." + service + "Service/" + name);
-  }
-
-  static boolean isAllowed(String fullMethodName) {
-    return ALLOWED.contains(fullMethodName);
   }
 }
