@@ -1,0 +1,59 @@
+package io.skerry.console;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.console.api.FileRoutes;
+import io.skerry.console.api.NodeRoutes;
+import io.skerry.console.api.OverviewRoutes;
+import io.skerry.console.api.SessionRoutes;
+import io.skerry.console.http.ListenAddress;
+import io.skerry.console.http.Routes;
+import io.skerry.console.http.Sessions;
+import io.skerry.console.http.WebServer;
+import java.io.IOException;
+import java.net.URI;
+import java.time.InstantSource;
+import java.util.List;
+
+/// A running web console. Every browser session acts with the identity of one client. Thread-safe.
+public final class Console implements AutoCloseable {
+  private final Sessions sessions = new Sessions(InstantSource.system());
+  private final Routes routes = new Routes();
+  private final WebServer server;
+
+  /// Starts a console without contacting the cluster.
+  ///
+  /// @param skerry the client for all calls; the caller closes it after the console
+  /// @param config the configuration of that client
+  /// @throws IOException if the address cannot be bound
+  public Console(Skerry skerry, ClientConfig config, ListenAddress address) throws IOException {
+    new SessionRoutes(config).register(routes);
+    new OverviewRoutes(skerry).register(routes);
+    new NodeRoutes(skerry).register(routes);
+
+    new FileRoutes(skerry).register(routes);
+
+    server = new WebServer(address, routes, sessions);
+  }
+
+  /// Returns the root URL, which grants no access.
+  public URI uri() {
+    return server.uri();
+  }
+
+  /// Returns a secret URL that signs in one browser within [Sessions#LOGIN_LIFETIME].
+  public URI newLoginUrl() {
+    return URI.create(uri() + "#/login?token=" + sessions.newLoginToken());
+  }
+
+  /// Returns the method and path of each API endpoint.
+  public List<String> endpoints() {
+    return routes.list();
+  }
+
+  /// Ends all sessions and aborts transfers in progress.
+  @Override
+  public void close() {
+    server.close();
+  }
+}

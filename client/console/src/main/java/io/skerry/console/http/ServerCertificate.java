@@ -1,0 +1,91 @@
+package io.skerry.console.http;
+
+import io.skerry.transport.security.Pem;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.eclipse.jetty.util.ssl.SslContextFactory;
+import org.eclipse.jetty.util.ssl.X509;
+
+/// The certificate chain and key that the console presents to browsers. Immutable.
+public final class ServerCertificate {
+  private static final Pattern PKCS8 = Pattern.compile("-----BEGIN PRIVATE KEY-----([^-]+)");
+
+  private final KeyStore keyStore;
+  private final X509 names;
+
+  private ServerCertificate(List<X509Certificate> chain, PrivateKey key)
+      throws GeneralSecurityException, IOException {
+    keyStore = KeyStore.getInstance("PKCS12");
+    keyStore.load(null, null);
+    keyStore.setKeyEntry("console", key, new char[0], chain.toArray(X509Certificate[]::new));
+    names = new X509("console", chain.getFirst());
+  }
+
+  /// Reads a PEM certificate chain and its unencrypted PKCS #8 key, RSA or EC.
+  ///
+  /// @throws IOException if a file is unreadable or invalid, or the two do not belong together
+  public static ServerCertificate read(Path certificateFile, Path keyFile) throws IOException {
+    List<X509Certificate> chain;
+    try {
+      chain = Pem.certificates(Files.readString(certificateFile, StandardCharsets.ISO_8859_1));
+    } catch (GeneralSecurityException e) {
+      throw new IOException(certificateFile + ": not a PEM certificate", e);
+    }
+    Matcher pem = PKCS8.matcher(Files.readString(keyFile, StandardCharsets.ISO_8859_1));
+    if (!pem.find()) {
+      throw new IOException(
+          keyFile + ": not an unencrypted PKCS #8 key; convert it with: openssl pkey -in FILE");
+    }
+    try {
+      return new ServerCertificate(chain, keyOf(chain.getFirst(), pem.group(1)));
+    } catch (GeneralSecurityException | IllegalArgumentException e) {
+      throw new IOException(keyFile + ": not the RSA or EC key of " + certificateFile, e);
+    }
+  }
+
+  private static PrivateKey keyOf(X509Certificate certificate, String base64)
+      throws GeneralSecurityException {
+    String algorithm = certificate.getPublicKey().getAlgorithm();
+    PrivateKey key =
+        KeyFactory.getInstance(algorithm)
+            .generatePrivate(new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(base64)));
+    Signature signature =
+        Signature.getInstance(algorithm.equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+    signature.initSign(key);
+    byte[] proof = signature.sign();
+    signature.initVerify(certificate.getPublicKey());
+    if (!signature.verify(proof)) {
+      throw new GeneralSecurityException("the public keys differ");
+    }
+    return key;
+  }
+
+  boolean covers(String host) {
+    return names.matches(host);
+  }
+
+  /// Returns `preferred` if the certificate covers it, and otherwise the first name that it covers.
+  String hostFor(String preferred) {
+    return covers(preferred) ? preferred : names.getHosts().stream().findFirst().orElse(preferred);
+  }
+
+  SslContextFactory.Server contextFactory() {
+    SslContextFactory.Server factory = new SslContextFactory.Server();
+    factory.setKeyStore(keyStore);
+    factory.setKeyStorePassword("");
+    return factory;
+  }
+}

@@ -1,0 +1,87 @@
+import { withQuery } from './router.js';
+import { createStore } from './store.js';
+
+// Not a cookie: browsers send cookies to every port of a host.
+const TOKEN_KEY = 'skerry.session';
+
+/** `{ user, role, cluster }` when signed in, `{ reason }` when signed out, and undefined at startup. */
+export const session = createStore();
+
+export class ApiError extends Error {
+  constructor(status, { code, message }) {
+    super(message);
+    this.status = status;
+    this.code = code;
+  }
+}
+
+/** Uses XMLHttpRequest because fetch cannot report upload progress. */
+function request(method, url, { body, signal, onProgress, token = localStorage.getItem(TOKEN_KEY) }) {
+  return new Promise((resolve, reject) => {
+    signal?.throwIfAborted();
+    const xhr = new XMLHttpRequest();
+    const abort = () => xhr.abort();
+    xhr.open(method, url);
+    xhr.responseType = 'json';
+    xhr.setRequestHeader('Authorization', `Bearer ${token}`);
+    if (onProgress) xhr.upload.onprogress = (event) => onProgress(event.loaded);
+    xhr.onload = () => {
+      if (xhr.status === 200) return resolve(xhr.response);
+      const error = new ApiError(xhr.status, xhr.response ?? { code: 'INTERNAL', message: xhr.statusText });
+      if (xhr.status === 401 && token === localStorage.getItem(TOKEN_KEY)) endSession(error.message);
+      reject(error);
+    };
+    xhr.onerror = () =>
+      reject(new ApiError(0, { code: 'DISCONNECTED', message: 'Check that "skerry console" is still running' }));
+    xhr.onabort = () => reject(new DOMException('Canceled', 'AbortError'));
+    xhr.onloadend = () => signal?.removeEventListener('abort', abort);
+    signal?.addEventListener('abort', abort);
+    xhr.send(body);
+  });
+}
+
+export const get = (path, params, signal) => request('GET', withQuery(path, params), { signal });
+
+export const post = (path, body = {}, signal) =>
+  request('POST', path, { body: new Blob([JSON.stringify(body)], { type: 'application/json' }), signal });
+
+/** Streams a file as the body of a POST request. `onProgress` receives the bytes sent so far. */
+export const upload = (path, params, file, { signal, onProgress } = {}) =>
+  request('POST', withQuery(path, params), { body: file, signal, onProgress });
+
+/** Obtains a single-use URL and passes it to the browser's download manager. */
+export async function download(path, params) {
+  const { url } = await post(withQuery(path, params));
+  Object.assign(document.createElement('a'), { href: url, download: '' }).click();
+}
+
+function endSession(reason) {
+  localStorage.removeItem(TOKEN_KEY);
+  session.set({ reason });
+}
+
+/** Exchanges the login token, if any, for a session. Falls back to the stored session. */
+export async function signIn(token) {
+  let reason;
+  try {
+    if (token) localStorage.setItem(TOKEN_KEY, (await request('POST', '/api/login', { token })).token);
+  } catch (error) {
+    reason = error.message;
+  }
+  try {
+    session.set(localStorage.getItem(TOKEN_KEY) ? await get('/api/session') : { reason });
+  } catch (error) {
+    session.set({ reason: reason ?? error.message });
+  }
+}
+
+export async function signOut() {
+  try {
+    await post('/api/logout');
+  } finally {
+    endSession('You have signed out');
+  }
+}
+
+// Follow sign-in and sign-out in other tabs.
+addEventListener('storage', (event) => event.key === TOKEN_KEY && signIn());
