@@ -13,6 +13,7 @@ import io.skerry.cli.admin.token.TokenCommand;
 import io.skerry.cli.admin.user.GroupCommand;
 import io.skerry.cli.admin.user.UserCommand;
 import io.skerry.cli.bench.BenchCommand;
+import io.skerry.cli.console.ConsoleCommand;
 import io.skerry.cli.dev.DevCommand;
 import io.skerry.cli.dev.WarmCommand;
 import io.skerry.cli.file.CatCommand;
@@ -129,6 +130,7 @@ final class CommandTable {
           new Group(
               "Cluster operations",
               List.of(
+                  new Entry("console", ConsoleCommand::new),
                   new Entry("health", HealthCommand::new),
                   new Entry("explain", ExplainCommand::new),
                   new Entry("node", NodeCommand::new),

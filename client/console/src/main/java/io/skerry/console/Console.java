@@ -17,6 +17,8 @@ import java.util.List;
 
 /// A running web console. Every browser session acts with the identity of one client. Thread-safe.
 public final class Console implements AutoCloseable {
+  private static final String LOGIN = "/login?token=";
+
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final Routes routes = new Routes();
   private final WebServer server;
@@ -43,7 +45,12 @@ public final class Console implements AutoCloseable {
 
   /// Returns a secret URL that signs in one browser within [Sessions#LOGIN_LIFETIME].
   public URI newLoginUrl() {
-    return URI.create(uri() + "#/login?token=" + sessions.newLoginToken());
+    return URI.create(uri() + "#" + LOGIN + sessions.newLoginToken());
+  }
+
+  /// Returns whether a URL from [#newLoginUrl] is unused and has not expired.
+  public boolean isUsable(URI loginUrl) {
+    return sessions.canLogIn(loginUrl.getFragment().substring(LOGIN.length()));
   }
 
   /// Returns the method and path of each API endpoint.

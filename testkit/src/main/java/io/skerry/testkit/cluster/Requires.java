@@ -26,6 +26,7 @@ public @interface Requires {
   enum Feature {
     ROOT,
     LOOP_DEVICES,
+    BROWSER,
     FUSE,
     FAKETIME,
     ATTRIBUTE_TOOLS
@@ -50,6 +51,7 @@ public @interface Requires {
       switch (feature) {
         case ROOT -> Prerequisites.root();
         case LOOP_DEVICES -> Prerequisites.loopDevices();
+        case BROWSER -> Prerequisites.programs("chromium", "chromedriver");
         case FUSE -> Prerequisites.fuse();
         case FAKETIME -> Prerequisites.programs("faketime");
         case ATTRIBUTE_TOOLS -> Prerequisites.programs("getfacl", "setfacl", "setfattr", "setpriv");

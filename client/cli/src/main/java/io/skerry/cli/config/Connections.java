@@ -24,8 +24,8 @@ import java.util.Optional;
 
 /// Selects the cluster and identity for a command and opens the connection.
 public final class Connections {
-  /// How early to warn of certificate expiry. Only sync and mount renew certificates, and no join
-  /// token can be created after the last administrator's has expired.
+  /// How early to warn of certificate expiry. Only long-running commands renew certificates, and no
+  /// join token can be created after the last administrator's has expired.
   private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
   private static final int CONNECT_MILLIS = 2_000;
@@ -48,6 +48,11 @@ public final class Connections {
   /// @param continuous whether a stopped local cluster can be selected, to wait for it
   public ClientConfig configForSync(RemotePath path, boolean continuous) {
     return new Connections(context, continuous).config(path.cluster()).withoutCaches();
+  }
+
+  /// Returns a configuration without caches. A stopped local cluster can be selected.
+  public ClientConfig configForConsole() {
+    return new Connections(context, true).config(Optional.empty()).withoutCaches();
   }
 
   /// Connects to the cluster that these paths, the options and the environment select.

@@ -142,6 +142,7 @@ public final class QuickstartCommand extends Subcommand {
     if (directory.isPresent()) {
       printLine("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
     }
+    suggest("--as admin console", "open the web console");
     suggest("ls -l " + TARGET, "list files as alice");
     suggest("sync --help", "keep your own folders in sync");
     suggest("health", "check the cluster");

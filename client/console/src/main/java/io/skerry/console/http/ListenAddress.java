@@ -31,6 +31,11 @@ public record ListenAddress(InetSocketAddress socket, Optional<ServerCertificate
         new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), Optional.empty());
   }
 
+  /// Returns the same address with a port that the system selects.
+  public ListenAddress withFreePort() {
+    return new ListenAddress(new InetSocketAddress(socket.getAddress(), 0), certificate);
+  }
+
   String scheme() {
     return certificate.isPresent() ? "https" : "http";
   }

@@ -29,6 +29,11 @@ public final class Sessions {
     return logins.issue(true);
   }
 
+  /// Returns whether a login token is unused and has not expired.
+  public boolean canLogIn(String loginToken) {
+    return logins.find(loginToken).isPresent();
+  }
+
   Optional<String> logIn(String loginToken) {
     return logins.take(loginToken).map(sessions::issue);
   }

@@ -47,11 +47,11 @@ public final class WebServer implements AutoCloseable {
               address.scheme(), null, address.host(), connector.getLocalPort(), "/", null, null);
     } catch (Exception e) {
       LifeCycle.stop(server);
-      String reason = Objects.requireNonNullElse(e.getCause(), e).getMessage();
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
       throw new IOException(
           "cannot listen on %s port %d: %s"
-              .formatted(connector.getHost(), connector.getPort(), reason),
-          e);
+              .formatted(connector.getHost(), connector.getPort(), cause.getMessage()),
+          cause);
     }
   }
 

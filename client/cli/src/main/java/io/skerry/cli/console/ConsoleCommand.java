@@ -1,0 +1,154 @@
+package io.skerry.cli.console;
+
+import io.skerry.cli.config.Connections;
+import io.skerry.cli.shell.CancelOnSignal;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.IdentityRenewer;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.console.Console;
+import io.skerry.console.http.ListenAddress;
+import io.skerry.console.http.ServerCertificate;
+import io.skerry.console.http.Sessions;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Serves the web console until the process is stopped.
+@Command(
+    name = "console",
+    header = "Serve the web console and print a one-time login link.",
+    description =
+        "The console acts with your identity, as other commands do. A link signs in one browser and"
+            + " expires after 10 minutes; press Enter for another.",
+    footer = {
+      "  skerry console",
+      "  skerry --as admin console",
+      "  skerry console --link-file ~/console-link &",
+      "  skerry console --listen 0.0.0.0:8443 --tls-cert cert.pem --tls-key key.pem"
+    })
+public final class ConsoleCommand extends Subcommand {
+  private static final String DEFAULT_HOST = "127.0.0.1";
+  private static final int DEFAULT_PORT = 9480;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "Address to listen on; any but loopback requires TLS (default: 127.0.0.1:9480, or a free"
+              + " port if that is in use).")
+  private Optional<String> listen = Optional.empty();
+
+  @Option(
+      names = "--tls-cert",
+      paramLabel = "FILE",
+      description = "PEM certificate chain for the host names that browsers use.")
+  private Optional<String> certificateFile = Optional.empty();
+
+  @Option(names = "--tls-key", paramLabel = "FILE", description = "PEM key of that certificate.")
+  private Optional<String> keyFile = Optional.empty();
+
+  @Option(
+      names = "--link-file",
+      paramLabel = "FILE",
+      description = "Keep a valid login link in this private file instead of printing one.")
+  private Optional<String> linkFile = Optional.empty();
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    ListenAddress address = address();
+    Optional<Path> file = linkFile.map(context()::localFile);
+    Connections connections = new Connections(context());
+    ClientConfig config = connections.configForConsole();
+    try (CancelOnSignal signal = new CancelOnSignal();
+        Skerry skerry = connections.connect(config);
+        IdentityRenewer _ = IdentityRenewer.start(config, terminal()::note);
+        Console console = start(skerry, config, address)) {
+      if (file.isPresent()) {
+        keepLinkIn(file.get(), console, signal);
+      } else {
+        printLinks(console, signal);
+      }
+    }
+    return ExitCode.DONE;
+  }
+
+  private ListenAddress address() throws IOException {
+    if (certificateFile.isPresent() != keyFile.isPresent()) {
+      throw CommandException.usage("--tls-cert and --tls-key must be used together");
+    }
+    Optional<ServerCertificate> certificate = Optional.empty();
+    if (certificateFile.isPresent()) {
+      certificate =
+          Optional.of(
+              ServerCertificate.read(
+                  context().localFile(certificateFile.get()),
+                  context().localFile(keyFile.orElseThrow())));
+    }
+    try {
+      HostPort address =
+          listen.map(HostPort::parse).orElse(new HostPort(DEFAULT_HOST, DEFAULT_PORT));
+      return new ListenAddress(address.socketAddress(), certificate);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage("--listen: " + e.getMessage());
+    }
+  }
+
+  private Console start(Skerry skerry, ClientConfig config, ListenAddress address)
+      throws IOException {
+    try {
+      return new Console(skerry, config, address);
+    } catch (IOException e) {
+      if (listen.isPresent() || !(e.getCause() instanceof BindException)) {
+        throw e;
+      }
+      return new Console(skerry, config, address.withFreePort());
+    }
+  }
+
+  private void printLinks(Console console, CancelOnSignal signal) {
+    if (!json) {
+      terminal()
+          .note(
+              "Open this link to sign in. It works once, within "
+                  + Sessions.LOGIN_LIFETIME.toMinutes()
+                  + " minutes.");
+    }
+    print(console.newLoginUrl());
+    if (!json && terminal().isInteractive()) {
+      terminal().note("Press Enter for a new link, or Ctrl-C to stop the console.");
+    }
+    while (!signal.await(POLL_INTERVAL)) {
+      if (terminal().isInteractive() && EnterKey.wasPressed()) {
+        print(console.newLoginUrl());
+      }
+    }
+  }
+
+  private void keepLinkIn(Path file, Console console, CancelOnSignal signal) throws IOException {
+    try (LinkFile link = new LinkFile(file, console)) {
+      print(console.uri());
+      while (!signal.await(POLL_INTERVAL)) {
+        link.refresh();
+      }
+    }
+  }
+
+  private void print(URI url) {
+    printLine(json ? Json.text(Json.object("url", url.toString())) : url.toString());
+    terminal().flush();
+  }
+}

@@ -1,0 +1,130 @@
+package io.skerry.testkit.console;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.client.Skerry;
+import io.skerry.client.config.ClientConfig;
+import io.skerry.console.Console;
+import io.skerry.console.http.ListenAddress;
+import io.skerry.testkit.cluster.LocalCluster;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+
+/// A console in this JVM, and an HTTP client that is signed in to it.
+final class TestConsole implements AutoCloseable {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /// A complete HTTP response.
+  record Reply(HttpResponse<byte[]> response) {
+    int status() {
+      return response.statusCode();
+    }
+
+    String header(String name) {
+      return response.headers().firstValue(name).orElse("");
+    }
+
+    String text() {
+      return new String(response.body(), StandardCharsets.UTF_8);
+    }
+
+    /// Asserts the status and parses the body.
+    JsonNode expect(int status) throws IOException {
+      assertEquals(status, status(), () -> response.request() + ": " + text());
+      return JSON.readTree(response.body());
+    }
+
+    JsonNode ok() throws IOException {
+      return expect(200);
+    }
+  }
+
+  private final HttpClient http =
+      HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+  private final Skerry skerry;
+  private final Console console;
+  private final String session;
+
+  TestConsole(LocalCluster cluster, String user) throws IOException {
+    this(cluster.config(user, ""));
+  }
+
+  TestConsole(ClientConfig config) throws IOException {
+    skerry = Skerry.connect(config);
+    console = new Console(skerry, config, ListenAddress.loopback());
+    session = logIn(console.newLoginUrl()).ok().get("token").asText();
+  }
+
+  Console console() {
+    return console;
+  }
+
+  /// Returns the client that the console uses.
+  Skerry skerry() {
+    return skerry;
+  }
+
+  Reply logIn(URI link) throws IOException {
+    String token = link.getFragment().substring(link.getFragment().indexOf('=') + 1);
+    return send(
+        HttpRequest.newBuilder(link.resolve("/api/login"))
+            .header("Authorization", "Bearer " + token)
+            .POST(HttpRequest.BodyPublishers.noBody()));
+  }
+
+  /// Sends a GET request. Here and below, `query` alternates names and values.
+  Reply get(String path, String... query) throws IOException {
+    return send(request(path, query));
+  }
+
+  /// Posts a map or record as JSON.
+  Reply post(String path, Object body) throws IOException {
+    return upload(path, JSON.writeValueAsBytes(body));
+  }
+
+  Reply upload(String path, byte[] body, String... query) throws IOException {
+    return send(request(path, query).POST(HttpRequest.BodyPublishers.ofByteArray(body)));
+  }
+
+  /// Obtains a download ticket and uses it.
+  Reply download(String path, String... query) throws IOException {
+    return send(anonymous(upload(path, new byte[0], query).ok().get("url").asText()));
+  }
+
+  HttpRequest.Builder request(String path, String... query) {
+    StringBuilder url = new StringBuilder(path);
+    for (int i = 0; i < query.length; i += 2) {
+      url.append(i == 0 ? '?' : '&').append(query[i]).append('=');
+      url.append(URLEncoder.encode(query[i + 1], StandardCharsets.UTF_8));
+    }
+    return anonymous(url.toString()).header("Authorization", "Bearer " + session);
+  }
+
+  HttpRequest.Builder anonymous(String path) {
+    return HttpRequest.newBuilder(console.uri().resolve(path)).timeout(Duration.ofMinutes(2));
+  }
+
+  Reply send(HttpRequest.Builder request) throws IOException {
+    try {
+      return new Reply(http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IOException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    http.shutdownNow();
+    console.close();
+    skerry.close();
+  }
+}
