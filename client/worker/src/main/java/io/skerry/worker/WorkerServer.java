@@ -20,6 +20,7 @@ import io.skerry.worker.task.WorkerTasks;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,9 +75,14 @@ public final class WorkerServer implements Daemon.Server {
           new WorkerMembership(new HeartbeatSource(profile, certificate, clock), servers, tls);
       TaskRunner runner = createRunner(config, tls, servers, membership);
       ServerMetrics metrics = metrics(membership, runner.tasks());
-      StatusPort status =
-          new StatusPort(config.statusListen(), () -> health(config, membership), metrics::scrape);
-
+      metrics.bindCertificates(tls);
+      StatusPort status = new StatusPort(config.statusListen());
+      var _ =
+          status.publish(
+              new StatusPort.Pages(
+                  () -> health(config, membership),
+                  () -> unreadyReason(membership),
+                  metrics::scrape));
       return new WorkerServer(config, membership, runner, status, metrics);
     } catch (SSLException e) {
       throw new StartRefusedException("the certificate cannot be used: " + e.getMessage(), e);
@@ -103,6 +109,12 @@ public final class WorkerServer implements Daemon.Server {
         () -> membership.isConnected() ? 1 : 0);
     tasks.registerMetrics(metrics);
     return metrics;
+  }
+
+  private static Optional<String> unreadyReason(WorkerMembership membership) {
+    return membership.isConnected()
+        ? Optional.empty()
+        : Optional.of("no metadata leader has confirmed this worker");
   }
 
   private static Map<String, Object> health(WorkerConfig config, WorkerMembership membership) {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft;
 
+import io.skerry.transport.metrics.LatencyHistogram;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Cumulative counters of a commit loop. Rates and means follow from the difference between two
@@ -10,7 +11,7 @@ public final class CommitLoopMetrics {
   private final LongAdder bytes = new LongAdder();
   private final LongAdder waitingNanos = new LongAdder();
   private final LongAdder executionNanos = new LongAdder();
-  private final LongAdder replicationNanos = new LongAdder();
+  private final LatencyHistogram replication = new LatencyHistogram();
 
   /// Records a committed batch, whose execution may overlap the replication of the previous one.
   ///
@@ -21,7 +22,7 @@ public final class CommitLoopMetrics {
     bytes.add(entryBytes);
     waitingNanos.add(batch.waitingNanos());
     executionNanos.add(batch.executionNanos());
-    replicationNanos.add(replicatedInNanos);
+    replication.record(replicatedInNanos);
   }
 
   public long batches() {
@@ -45,7 +46,8 @@ public final class CommitLoopMetrics {
     return executionNanos.sum();
   }
 
-  public long replicationNanos() {
-    return replicationNanos.sum();
+  /// Returns the times from proposal to local apply.
+  public LatencyHistogram replication() {
+    return replication;
   }
 }

@@ -22,6 +22,7 @@ import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.NativeLibrary;
 import io.skerry.metadata.store.StoreRefusedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.metrics.LatencyHistogram;
 import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -55,6 +56,7 @@ public final class GroupReplica implements AutoCloseable {
   private final OpenFileTable openFiles;
   private final DelegationTable delegations;
   private final LockWaiters lockWaiters = new LockWaiters();
+  private final LatencyHistogram logSyncLatency = new LatencyHistogram();
   private final CommitLoop loop;
   private final DiskReserve reserve;
   private final LeaderLeaseTracker lease;
@@ -296,6 +298,11 @@ public final class GroupReplica implements AutoCloseable {
     return !closed && barrier.canDelegate(replicaState(loop.term()));
   }
 
+  /// Returns the times to write and sync entries to the local log.
+  public LatencyHistogram logSyncLatency() {
+    return logSyncLatency;
+  }
+
   public CommitLoopMetrics commitMetrics() {
     return loop.metrics();
   }
@@ -408,7 +415,10 @@ public final class GroupReplica implements AutoCloseable {
     TransportOptions options = new TransportOptions(transport, lease, events::otherVoters);
     SingleVoterGuard voterGuard = leadership.singleVoterGuard();
     if (!ElectionTimers.initNode(
-        leadership, () -> node.init(NodeTuning.options(settings, options, machine, voterGuard)))) {
+        leadership,
+        () ->
+            node.init(
+                NodeTuning.options(settings, options, machine, voterGuard, logSyncLatency)))) {
       closed = true;
       loop.close();
       if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for components it never started

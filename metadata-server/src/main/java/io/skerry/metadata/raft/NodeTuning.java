@@ -12,6 +12,7 @@ import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Utils;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
+import io.skerry.transport.metrics.LatencyHistogram;
 import java.nio.file.Path;
 
 /// JRaft configuration: durability settings and the memory and thread limits of a metadata group.
@@ -72,9 +73,10 @@ public final class NodeTuning {
       GroupSettings settings,
       TransportOptions options,
       GroupStateMachine machine,
-      SingleVoterGuard voterGuard) {
+      SingleVoterGuard voterGuard,
+      LatencyHistogram logSyncLatency) {
     Path directory = settings.directory();
-    options.setServiceFactory(new StorageFactory(voterGuard, machine));
+    options.setServiceFactory(new StorageFactory(voterGuard, machine, logSyncLatency));
     options.setFsm(machine);
     options.setInitialConf(
         new Configuration(settings.voters().stream().map(NodeTuning::peer).toList()));
@@ -127,10 +129,13 @@ public final class NodeTuning {
   private static final class StorageFactory extends DefaultJRaftServiceFactory {
     private final SingleVoterGuard voterGuard;
     private final GroupStateMachine machine;
+    private final LatencyHistogram logSyncLatency;
 
-    StorageFactory(SingleVoterGuard voterGuard, GroupStateMachine machine) {
+    StorageFactory(
+        SingleVoterGuard voterGuard, GroupStateMachine machine, LatencyHistogram logSyncLatency) {
       this.voterGuard = voterGuard;
       this.machine = machine;
+      this.logSyncLatency = logSyncLatency;
     }
 
     @Override
@@ -140,7 +145,7 @@ public final class NodeTuning {
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-      return new RaftLogStorage(Path.of(uri), machine::fail);
+      return new RaftLogStorage(Path.of(uri), machine::fail, logSyncLatency);
     }
   }
 }

@@ -18,6 +18,7 @@ import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreRefusedException;
+import io.skerry.transport.metrics.LatencyHistogram;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -117,7 +118,7 @@ public final class RecoveredReplica implements AutoCloseable {
     LogStorageOptions options = new LogStorageOptions();
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(new DefaultJRaftServiceFactory().createLogEntryCodecFactory());
-    RaftLogStorage log = new RaftLogStorage(directory, _ -> {});
+    RaftLogStorage log = new RaftLogStorage(directory, _ -> {}, new LatencyHistogram());
     try {
       if (!Files.isDirectory(directory) || !log.init(options)) {
         throw new IOException("the Raft log is missing or corrupt");

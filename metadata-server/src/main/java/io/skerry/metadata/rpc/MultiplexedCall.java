@@ -38,6 +38,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
 
   private final MultiplexedStream parent;
   private final long number;
+  private final long arrivalNanos;
   private final Runnable onCompleted;
   private final MethodDescriptor<Q, R> method;
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -50,6 +51,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       MethodDescriptor<Q, R> method) {
     this.parent = parent;
     this.number = queued.call().getCallId();
+    this.arrivalNanos = queued.arrivalNanos();
     this.onCompleted = queued.onCompleted();
     this.method = method;
   }
@@ -146,6 +148,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       Optional.ofNullable(status.getDescription()).ifPresent(response::setDescription);
       ErrorTrailer.detail(trailers).ifPresent(response::setError);
     }
+    parent.metrics().record(method, arrivalNanos, status, trailers);
     releaseRequest.run();
     onCompleted.run();
     parent.respond(response.build());

@@ -4,6 +4,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReply;
@@ -53,7 +54,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   private boolean closed;
 
   /// @param onCompleted must run exactly once, when the call completes or is discarded
-  record QueuedCall(Call call, Runnable onCompleted) {}
+  record QueuedCall(Call call, long arrivalNanos, Runnable onCompleted) {}
 
   MultiplexedStream(ServerCall<CallBatch, CallReplyBatch> stream, RpcDemultiplexer demultiplexer) {
     this.stream = stream;
@@ -62,6 +63,10 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   ServerCall<CallBatch, CallReplyBatch> stream() {
     return stream;
+  }
+
+  RpcMetrics metrics() {
+    return demultiplexer.metrics();
   }
 
   CallAccount account() {
@@ -89,7 +94,8 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
           }
         };
     boolean queueWasEmpty = waiting.isEmpty();
-    batch.getCallsList().forEach(call -> waiting.add(new QueuedCall(call, onCompleted)));
+    long now = System.nanoTime();
+    batch.getCallsList().forEach(call -> waiting.add(new QueuedCall(call, now, onCompleted)));
     onCompleted.run(); // the batch may be empty
     if (queueWasEmpty && eventLoopStat.accepts(batch)) {
       eventLoopStat.run(this::dispatch);
@@ -234,6 +240,13 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   private void discardQueued() {
     for (QueuedCall next = waiting.poll(); next != null; next = waiting.poll()) {
       next.onCompleted().run();
+      long arrivalNanos = next.arrivalNanos();
+      demultiplexer
+          .method(next.call().getMethod())
+          .ifPresent(
+              it ->
+                  metrics()
+                      .record(it.descriptor(), arrivalNanos, Status.CANCELLED, new Metadata()));
     }
   }
 }

@@ -8,6 +8,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.metadata.rpc.admission.DecodedSize;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReplyBatch;
@@ -25,14 +26,20 @@ public final class RpcDemultiplexer {
   private final HandlerRegistry services;
   private final List<ServerInterceptor> interceptors;
   private final Executor callExecutor;
+  private final RpcMetrics metrics;
 
   /// @param interceptors outermost first
   /// @param callExecutor runs the calls, which must not block except for database reads
+  /// @param metrics receives every call, so it must not be among the interceptors
   public RpcDemultiplexer(
-      HandlerRegistry services, List<ServerInterceptor> interceptors, Executor callExecutor) {
+      HandlerRegistry services,
+      List<ServerInterceptor> interceptors,
+      Executor callExecutor,
+      RpcMetrics metrics) {
     this.services = services;
     this.interceptors = List.copyOf(interceptors);
     this.callExecutor = callExecutor;
+    this.metrics = metrics;
   }
 
   /// Returns the service definition. Its listener runs directly on the connection's event loop.
@@ -51,6 +58,10 @@ public final class RpcDemultiplexer {
     stream.sendHeaders(new Metadata());
     stream.request(1);
     return new MultiplexedStream(stream, this);
+  }
+
+  RpcMetrics metrics() {
+    return metrics;
   }
 
   Executor callExecutor() {

@@ -6,6 +6,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.LimitReporter;
+import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
@@ -97,11 +98,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Assembles a metadata server: a replica of every metadata group, the two gRPC ports, the status
-/// page and the background tasks. The main port opens first, because servers that start together
+/// page and the background tasks. The main port opens early, because servers that start together
 /// must reach each other to hold elections. Components are closed in reverse order.
 public final class MetadataServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataServer.class);
@@ -120,6 +122,7 @@ public final class MetadataServer implements AutoCloseable {
   private final PeerInterceptor peerInterceptor = new PeerInterceptor();
   private final RevocationInterceptor revocations = new RevocationInterceptor();
   private final ServerMetrics serverMetrics = new ServerMetrics();
+  private final RpcMetrics rpcMetrics = new RpcMetrics(serverMetrics);
   private final ExecutorService readers = Executors.newFixedThreadPool(READERS, threads("reader-"));
   private final ServerConnections connections;
   private final AdmissionControl admission;
@@ -164,7 +167,7 @@ public final class MetadataServer implements AutoCloseable {
     MutualTls tls = ServerCredentials.load(config.tls(), identity, clock.instant());
     KeyRing keys = new KeyRing(masterKeys());
     Optional<BootstrapMaterial> material = BootstrapFile.read(config, keys);
-    reservePortsAndData();
+    StatusPort status = reservePortsAndData();
     DiskSpaceThresholds disk = DiskSpaceThresholds.of(config);
     Consumer<Throwable> onFatal = failure -> fatal.accept(disk.diagnose(failure));
     throwIfPresent(disk.checkExhausted());
@@ -206,13 +209,16 @@ public final class MetadataServer implements AutoCloseable {
     startJoinPort(ports, new JoinHandlers(shared, servers));
     var metrics =
         new Metrics(serverMetrics, groups, state.antiEntropy(), capabilities, reconcilers);
-    openStatus(groups, health, metrics);
+    register(status.publish(statusPages(state, health, metrics, tls)));
     register(new StepDownOnShutdown(groups, self.address()));
   }
 
   private void startJoinPort(Ports ports, JoinHandlers join) throws StartRefusedException {
     List<ServerInterceptor> joinInterceptors =
-        List.of(new AdmissionControl(MAX_CALLS, (_, _) -> {}), new RemoteAddressInterceptor());
+        List.of(
+            rpcMetrics,
+            new AdmissionControl(MAX_CALLS, (_, _) -> {}),
+            new RemoteAddressInterceptor());
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
 
@@ -230,12 +236,15 @@ public final class MetadataServer implements AutoCloseable {
     List<ServerInterceptor> interceptors = interceptors(ports.tls());
     List<ServerServiceDefinition> directServices =
         List.of(
-            transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
+            transport.service(),
+            new RpcDemultiplexer(services, interceptors, readers, rpcMetrics).service());
+    List<ServerInterceptor> measured =
+        Stream.concat(Stream.of(rpcMetrics), interceptors.stream()).toList();
     registerServer(
         ports.startMain(
             config.listen(),
             connections,
-            new Ports.MainServices(readers, interceptors, directServices, services)));
+            new Ports.MainServices(readers, measured, directServices, services)));
     return services;
   }
 
@@ -291,13 +300,16 @@ public final class MetadataServer implements AutoCloseable {
   }
 
   /// Fails early if another process is using the ports or the data directory.
-  private void reservePortsAndData() throws StartRefusedException {
+  ///
+  /// @return the status port, which answers liveness probes while the stores open
+  private StatusPort reservePortsAndData() throws StartRefusedException {
     Ports.requireAvailable(config.listen());
     Ports.requireAvailable(config.joinListen());
     Ports.requireAvailable(config.statusListen());
     new BootstrapMarkers(config).requireData();
     register(DataLock.acquire(config.dataDir()));
     removalMarker.requireAbsent();
+    return register(new StatusPort(config.statusListen()));
   }
 
   private List<String> otherInitialPeers() {
@@ -442,12 +454,14 @@ public final class MetadataServer implements AutoCloseable {
     return new AdvertisedServers(config.cluster(), tls, peers, config.clusterWideSettings());
   }
 
-  private void openStatus(LocalGroups groups, HealthCheck health, Metrics metrics)
-      throws StartRefusedException {
+  private StatusPort.Pages statusPages(
+      ClusterState state, HealthCheck health, Metrics metrics, MutualTls tls) {
+    LocalGroups groups = state.groups();
+    serverMetrics.bindCertificates(tls);
     metrics.bindAdmission(admission);
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
-    register(new StatusPort(config.statusListen(), page::health, metrics::scrape));
+    return new StatusPort.Pages(page::health, page::unreadyReason, serverMetrics::scrape);
   }
 
   private KeyStore masterKeys() throws StartRefusedException {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.group.LocalGroups;
@@ -20,19 +21,15 @@ import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.types.AsyncSiteStatus;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 
 /// Defines the metrics of a metadata server.
 final class Metrics {
   private static final double NANOS_PER_SECOND = 1e9;
 
   private final ServerMetrics metrics;
-  private final List<Runnable> beforeScrape = new CopyOnWriteArrayList<>();
 
   Metrics(
       ServerMetrics metrics,
@@ -55,6 +52,8 @@ final class Metrics {
           antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
         });
 
+    bindReplication(groups);
+    bindDisk(groups.root());
     metrics.counter(
         "skerry_receipts_rejected_total",
         "Chunk write receipts that failed verification at commit.",
@@ -67,18 +66,7 @@ final class Metrics {
   }
 
   void bindHealth(GroupReplica root, HealthCheck health) {
-    Supplier<Map<String, List<AsyncSiteStatus>>> sites =
-        () -> root.isLeader() ? health.asyncSites() : Map.of();
-    bindAsyncSites(
-        "skerry_async_site_backlog_bytes",
-        "Data of which an asynchronous site has no replica. Root group leader only.",
-        sites,
-        AsyncSiteStatus::backlogBytes);
-    bindAsyncSites(
-        "skerry_async_site_backlog_seconds",
-        "Age of the oldest data that an asynchronous site lacks. Root group leader only.",
-        sites,
-        AsyncSiteStatus::backlogSeconds);
+    bindAsyncSites(() -> root.isLeader() ? health.asyncSites() : Map.of());
     HealthMetrics gauges = new HealthMetrics(root, health);
     new MirrorMetrics(metrics, gauges).bind();
     metrics.gauge(
@@ -107,26 +95,51 @@ final class Metrics {
         () -> gauges.value(report -> report.syncJobs().overdue()));
   }
 
-  /// Without any site, exports NaN with empty labels, so that the metric is always discoverable.
-  private void bindAsyncSites(
-      String name,
-      String help,
-      Supplier<Map<String, List<AsyncSiteStatus>>> sites,
-      ToDoubleFunction<AsyncSiteStatus> value) {
-    var gauge = metrics.multiGauge(name, help);
-    beforeScrape.add(
-        () -> {
-          Map<Map<String, String>, Double> series = new HashMap<>();
-          for (var namespace : sites.get().entrySet()) {
-            for (AsyncSiteStatus site : namespace.getValue()) {
-              series.put(
-                  Map.of("namespace", namespace.getKey(), "site", site.site()),
-                  value.applyAsDouble(site));
-            }
-          }
-          gauge.accept(
-              series.isEmpty() ? Map.of(Map.of("namespace", "", "site", ""), Double.NaN) : series);
-        });
+  private void bindAsyncSites(Supplier<Map<String, List<AsyncSiteStatus>>> sites) {
+    MetricTable<InNamespace<AsyncSiteStatus>> table =
+        metrics.table(
+            () -> InNamespace.flatten(sites.get()),
+            it -> Map.of("namespace", it.namespace(), "site", it.value().site()));
+    table.gauge(
+        "skerry_async_site_backlog_bytes",
+        "Data of which an asynchronous site has no replica. Root group leader only.",
+        it -> (double) it.value().backlogBytes());
+    table.gauge(
+        "skerry_async_site_backlog_seconds",
+        "Age of the oldest data that an asynchronous site lacks. Root group leader only.",
+        it -> (double) it.value().backlogSeconds());
+  }
+
+  private void bindReplication(LocalGroups groups) {
+    MetricTable<GroupReplica> table =
+        metrics.table(groups::all, it -> Map.of("group", Integer.toString(it.group())));
+    table.histogram(
+        "skerry_raft_commit_duration_seconds",
+        "Time from proposing a batch on this server to applying it.",
+        it -> it.commitMetrics().replication());
+    table.histogram(
+        "skerry_raft_log_sync_duration_seconds",
+        "Time to write and fsync entries to the local Raft log.",
+        GroupReplica::logSyncLatency);
+    table.gauge(
+        "skerry_raft_voters_reachable",
+        "Voters that respond to the leader, including itself. Leader only.",
+        it -> it.isLeader() ? it.reachableVoters().size() : Double.NaN);
+    table.gauge(
+        "skerry_raft_voters_required",
+        "Voters that form a quorum.",
+        it -> Math.floorDiv(it.voters().size(), 2) + 1);
+  }
+
+  private void bindDisk(GroupReplica root) {
+    metrics.gauge(
+        "skerry_metadata_disk_capacity_bytes",
+        "Capacity of the metadata disk.",
+        () -> (double) root.diskSpace().capacityBytes());
+    metrics.gauge(
+        "skerry_metadata_disk_free_bytes",
+        "Free space on the metadata disk beyond the reserve. Writes are rejected at 0.",
+        () -> (double) root.diskSpace().freeBytes());
   }
 
   private static double severity(HealthCheck.Report report) {
@@ -183,10 +196,6 @@ final class Metrics {
         "skerry_commit_execution_seconds_total",
         "Time spent executing batches.",
         () -> commits.executionNanos() / NANOS_PER_SECOND);
-    group.counter(
-        "skerry_commit_replication_seconds_total",
-        "Time from proposing each batch to applying it on this server.",
-        () -> commits.replicationNanos() / NANOS_PER_SECOND);
   }
 
   private void bindReads(GroupReplica replica, ServerMetrics group) {
@@ -315,10 +324,5 @@ final class Metrics {
         "skerry_anti_entropy_comparisons_total",
         "Storage node digests compared with the metadata.",
         state::compared);
-  }
-
-  synchronized String scrape() {
-    beforeScrape.forEach(Runnable::run);
-    return metrics.scrape();
   }
 }

@@ -4,14 +4,19 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.state.View;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /// Builds the `/health` response: whether each metadata group has a leader and, on the leader of
-/// the root group, the cluster's health.
+/// the root group, the cluster's health. Also decides `/readyz`.
 final class StatusPage {
   private final MetadataConfig config;
   private final LocalGroups groups;
@@ -41,6 +46,19 @@ final class StatusPage {
     page.put("cluster", config.cluster());
     page.put("groups", rows);
     return page;
+  }
+
+  /// A server is ready if a linearizable read succeeds in every group, which shows that the group
+  /// has a quorum and that this replica has applied all that was committed before the probe.
+  Optional<String> unreadyReason() {
+    try {
+      List<CompletableFuture<Void>> reads =
+          groups.all().stream().map(it -> it.linearizableView().thenAccept(View::close)).toList();
+      reads.forEach(CompletableFuture::join); // each read has its own timeout
+      return Optional.empty();
+    } catch (CompletionException | IllegalStateException e) {
+      return Optional.of(String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+    }
   }
 
   private String clusterStatus() {

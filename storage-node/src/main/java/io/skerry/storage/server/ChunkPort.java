@@ -8,6 +8,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.rpc.ChunkCallContext;
@@ -62,11 +63,13 @@ final class ChunkPort implements AutoCloseable {
     this.loops = loops;
   }
 
+  record Service(ChunkServiceEndpoint endpoint, RpcMetrics metrics) {}
+
   static ChunkPort open(
       StorageConfig config,
       MutualTls tls,
       ChunkCallContext calls,
-      ChunkServiceEndpoint service,
+      Service service,
       ServerConnections connections)
       throws StartRefusedException {
     HostPort listen = config.listen();
@@ -91,14 +94,13 @@ final class ChunkPort implements AutoCloseable {
                       Sockets.server(connections::accept, onConnect.andThen(congestion::register)))
               .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
               .executor(calls.workers())
-              .intercept(congestion)
-              .intercept(
-                  // interceptors run last to first
-                  new DecodedRequestInterceptor())
+              .intercept(congestion) // interceptors run last to first
+              .intercept(new DecodedRequestInterceptor())
               .intercept(new RevocationInterceptor(calls.membership()))
               .intercept(new TrustInterceptor(tls))
               .intercept(new AuthorizationInterceptor(config.cluster()))
-              .addService(MalformedRequests.guard(service.bindService()))
+              .intercept(service.metrics())
+              .addService(MalformedRequests.guard(service.endpoint().bindService()))
               .maxInboundMessageSize(MAX_MESSAGE_BYTES)
               .maxInboundMetadataSize(MAX_HEADER_BYTES)
               .flowControlWindow(window)

@@ -1,5 +1,6 @@
 package io.skerry.storage.server;
 
+import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.GroupHeartbeatLoops;
@@ -7,9 +8,11 @@ import io.skerry.storage.heartbeat.TaskExecutor;
 import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.scrub.Scrubber;
+import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.storage.traffic.TrafficCounters;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongSupplier;
 
 /// Defines the metrics of a storage node.
@@ -80,6 +83,23 @@ final class NodeMetrics {
         "skerry_storage_commits_queued",
         "Writes waiting to be committed to disk.",
         () -> disks.sum(RocksChunkStore::queuedCommits));
+  }
+
+  static void bindDiskLatency(ServerMetrics metrics, DiskSet disks) {
+    MetricTable<DataDirectory> table =
+        metrics.table(disks::directories, disk -> Map.of("disk", disk.directory().toString()));
+    table.histogram(
+        "skerry_storage_disk_read_duration_seconds",
+        "Time to read consecutive blocks, possibly from the page cache.",
+        disk -> disk.store().latency().read());
+    table.histogram(
+        "skerry_storage_disk_write_duration_seconds",
+        "Time to append one block to a large chunk, before the sync.",
+        disk -> disk.store().latency().write());
+    table.histogram(
+        "skerry_storage_disk_sync_duration_seconds",
+        "Time to make a large chunk or a batch of small writes durable.",
+        disk -> disk.store().latency().sync());
   }
 
   static void bindQueues(

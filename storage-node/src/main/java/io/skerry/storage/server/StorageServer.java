@@ -8,6 +8,7 @@ import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.heartbeat.PersistedServerList;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.LimitReporter;
+import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
@@ -82,6 +83,7 @@ public final class StorageServer implements Daemon.Server {
   private static final int MIN_STREAMS = 8;
   private static final int MAX_STREAMS = 128;
   private static final int MAX_LISTED_CORRUPT = 16;
+  private static final String UNCONFIRMED = "no metadata leader has confirmed this node";
 
   private final StorageConfig config;
   private final Deque<AutoCloseable> components = new ArrayDeque<>();
@@ -89,6 +91,7 @@ public final class StorageServer implements Daemon.Server {
   private final CorruptReplicas corruptReplicas = new CorruptReplicas(System::nanoTime);
   private final PriorityScrubQueue suspects = new PriorityScrubQueue(System::nanoTime);
   private final ServerMetrics metrics;
+  private final RpcMetrics rpcMetrics;
   private final LimitReporter limitReporter;
   private final DiskSet disks;
   private final StorageMembership membership;
@@ -105,8 +108,10 @@ public final class StorageServer implements Daemon.Server {
     ChunkPort.checkAvailable(config.statusListen());
     boolean started = false;
     try {
+      status = register(new StatusPort(config.statusListen()));
       disks = register(DiskSet.open(diskSpec(config), Clock.systemUTC()));
       metrics = register(new ServerMetrics());
+      rpcMetrics = new RpcMetrics(metrics);
       limitReporter = new LimitReporter(metrics);
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
@@ -125,21 +130,27 @@ public final class StorageServer implements Daemon.Server {
       ChunkCallContext calls = callContext(workers, timer);
       scrubbers =
           disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
-      var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
-      var service = new ChunkServiceEndpoint(calls, forwarding);
-      port =
-          register(ChunkPort.open(config, tls, calls, service, connections(tls, workers, timer)));
-      bindMetrics(calls, tasks, groups);
+      port = register(openPort(tls, calls, peers, timer));
+      bindMetrics(tls, calls, tasks, groups);
       membership.addListener(groups::update);
       heartbeats.start();
       scrubbers.forEach(Scrubber::start);
-      status = register(new StatusPort(config.statusListen(), this::health, metrics::scrape));
+      register(
+          status.publish(new StatusPort.Pages(this::health, this::unreadyReason, metrics::scrape)));
       started = true;
     } finally {
       if (!started) {
         closeComponents();
       }
     }
+  }
+
+  private ChunkPort openPort(
+      MutualTls tls, ChunkCallContext calls, PeerChannels peers, ScheduledExecutorService timer)
+      throws StartRefusedException {
+    var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
+    var service = new ChunkPort.Service(new ChunkServiceEndpoint(calls, forwarding), rpcMetrics);
+    return ChunkPort.open(config, tls, calls, service, connections(tls, calls.workers(), timer));
   }
 
   private ServerConnections connections(
@@ -321,21 +332,32 @@ public final class StorageServer implements Daemon.Server {
         Clock.systemUTC());
   }
 
-  private void bindMetrics(ChunkCallContext calls, TaskExecutor tasks, GroupHeartbeatLoops groups) {
+  private void bindMetrics(
+      MutualTls tls, ChunkCallContext calls, TaskExecutor tasks, GroupHeartbeatLoops groups) {
 
     metrics.gauge(
         "skerry_storage_serving",
         "1 if the node has a valid lease and a working disk, otherwise 0.",
         () -> isServing() ? 1 : 0);
+    metrics.bindCertificates(tls);
     heartbeats.registerMetrics(metrics);
     NodeMetrics.bindTraffic(metrics, counters);
     NodeMetrics.bindDisks(metrics, disks);
+    NodeMetrics.bindDiskLatency(metrics, disks);
     NodeMetrics.bindQueues(metrics, calls, tasks, groups);
     NodeMetrics.bindScrub(metrics, scrubbers, corruptReplicas, this::lastScrubMillis);
   }
 
   private boolean isServing() {
     return membership.serving().isPresent() && disks.store().failure().isEmpty();
+  }
+
+  private Optional<String> unreadyReason() {
+    return disks
+        .store()
+        .failure()
+        .or(disks::hungDisk)
+        .or(() -> isServing() ? Optional.empty() : Optional.of(UNCONFIRMED));
   }
 
   private Map<String, Object> health() {
@@ -353,7 +375,7 @@ public final class StorageServer implements Daemon.Server {
       health.put("status", "ok");
     } else {
       health.put("status", heartbeats.isStarting() ? "starting" : "degraded");
-      health.put("problem", "no metadata leader has confirmed this node");
+      health.put("problem", UNCONFIRMED);
     }
     health.put("cluster", config.cluster());
     health.put("node", config.node());

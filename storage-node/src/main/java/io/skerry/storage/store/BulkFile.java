@@ -83,9 +83,11 @@ final class BulkFile implements AutoCloseable {
         database.use(
             handles -> {
               try (var _ = database.transfers().begin()) {
+                long startNanos = System.nanoTime();
                 writer.put(
                     ChunkKeys.block(key, chunk, block.number()),
                     BlockValue.encode(SCRATCH.get(), block));
+                database.latency().write().recordSince(startNanos);
                 return true;
               }
             });
@@ -108,9 +110,11 @@ final class BulkFile implements AutoCloseable {
     return database.write(
         handles -> {
           try (var _ = database.syncs().begin()) {
+            long startNanos = System.nanoTime();
             writer.finish();
             BulkFamily family = handles.bulk().forNewFile();
             family.ingest(List.of(file));
+            database.latency().sync().recordSince(startNanos);
             return family.number();
           }
         });

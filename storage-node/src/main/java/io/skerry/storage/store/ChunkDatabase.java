@@ -32,6 +32,7 @@ final class ChunkDatabase implements AutoCloseable {
   private final List<AutoCloseable> resources;
   private final Handles handles;
   private final DiskStallDetector syncs = new DiskStallDetector(System::nanoTime);
+  private final DiskLatency latency = new DiskLatency();
   private final DiskStallDetector transfers = new DiskStallDetector(System::nanoTime);
   private final DiskCalls calls = new DiskCalls();
   private volatile Optional<String> failure = Optional.empty();
@@ -137,7 +138,10 @@ final class ChunkDatabase implements AutoCloseable {
   /// whole disk is detected by the next write.
   <T> T readBlock(Work<T> work) {
     try (var _ = transfers.begin()) {
-      return calls.call(() -> run(work, Access.BLOCK_READ));
+      long startNanos = System.nanoTime();
+      T result = calls.call(() -> run(work, Access.BLOCK_READ));
+      latency.read().recordSince(startNanos);
+      return result;
     }
   }
 
@@ -172,6 +176,10 @@ final class ChunkDatabase implements AutoCloseable {
   /// Returns the stall detector for synced writes.
   DiskStallDetector syncs() {
     return syncs;
+  }
+
+  DiskLatency latency() {
+    return latency;
   }
 
   /// Returns the stall detector for block reads and file writes. It is separate because the page

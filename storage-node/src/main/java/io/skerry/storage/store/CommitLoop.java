@@ -120,7 +120,9 @@ final class CommitLoop implements AutoCloseable {
     totals.lock();
     boolean written = false;
     try {
+      long startNanos = System.nanoTime();
       handles.db().write(synced, batch);
+      database.latency().sync().recordSince(startNanos);
       writes.forEach(pending -> pending.effect.accept(totals));
       written = true;
     } finally {

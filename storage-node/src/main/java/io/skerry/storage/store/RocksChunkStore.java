@@ -354,6 +354,10 @@ public final class RocksChunkStore implements DiskStore {
     return database.probe();
   }
 
+  public DiskLatency latency() {
+    return database.latency();
+  }
+
   ChunkDatabase database() {
     return database;
   }

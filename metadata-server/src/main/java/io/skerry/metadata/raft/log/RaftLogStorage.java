@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.codec.LogEntryEncoder;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.skerry.transport.metrics.LatencyHistogram;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,11 +28,15 @@ public final class RaftLogStorage implements LogStorage {
 
   private final Path directory;
   private final Consumer<Throwable> onCorruption;
+  private final LatencyHistogram syncLatency;
   private final EntryCache cache = new EntryCache();
   private Optional<Opened> opened = Optional.empty();
 
   /// @param onCorruption called when a stored entry is unreadable; must not block
-  public RaftLogStorage(Path directory, Consumer<Throwable> onCorruption) {
+  /// @param syncLatency receives the time to write and sync each batch of entries
+  public RaftLogStorage(
+      Path directory, Consumer<Throwable> onCorruption, LatencyHistogram syncLatency) {
+    this.syncLatency = syncLatency;
     this.onCorruption = onCorruption;
     this.directory = directory;
   }
@@ -133,10 +138,11 @@ public final class RaftLogStorage implements LogStorage {
   @Override
   public int appendEntries(List<LogEntry> entries) {
     List<LoggedEntry> encoded = entries.stream().map(this::encode).toList();
-    boolean done = entries.isEmpty() || tryMutate(log -> log.append(encoded));
-    if (!done) {
+    long startNanos = System.nanoTime();
+    if (entries.isEmpty() || !tryMutate(log -> log.append(encoded))) {
       return 0;
     }
+    syncLatency.recordSince(startNanos);
     entries.forEach(cache::add);
     return entries.size();
   }

@@ -13,6 +13,7 @@ import com.alipay.sofa.jraft.entity.codec.v2.LogEntryV2CodecFactory;
 import com.alipay.sofa.jraft.error.LogEntryCorruptedException;
 import com.alipay.sofa.jraft.option.LogStorageOptions;
 import com.alipay.sofa.jraft.storage.LogStorage;
+import io.skerry.transport.metrics.LatencyHistogram;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ final class RaftLogStorageTest {
 
   RaftLogStorageTest(@TempDir Path dir) {
     this.dir = dir;
-    log = new RaftLogStorage(dir, fatalErrors::add);
+    log = new RaftLogStorage(dir, fatalErrors::add, new LatencyHistogram());
   }
 
   @BeforeEach

@@ -2,8 +2,6 @@ package io.skerry.daemon.runtime;
 
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.MultiGauge;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.binder.jvm.ClassLoaderMetrics;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -13,13 +11,16 @@ import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
 import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
-import java.util.ArrayList;
-import java.util.List;
+import io.prometheus.metrics.model.registry.MultiCollector;
+import io.skerry.transport.security.MutualTls;
+import java.security.cert.X509Certificate;
+import java.util.Collection;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
-/// The Prometheus metrics of one server, including the standard JVM metrics. Thread-safe.
+/// The Prometheus metrics of one process, including the standard JVM metrics. Thread-safe.
 ///
 /// Names are given as exported: snake case, in base units (`_bytes`, `_seconds`), and ending in
 /// `_total` for counters. Values are read at each scrape. Register metrics at startup, because
@@ -55,21 +56,27 @@ public final class ServerMetrics implements AutoCloseable {
     Gauge.builder(name, value::getAsDouble).description(help).tags(labels).register(registry);
   }
 
-  /// Registers a gauge whose series come and go.
+  /// Starts a set of metrics whose series come and go. Labels from [#withLabel] do not apply.
   ///
-  /// @return replaces all series, given the value for each set of labels
-  public Consumer<Map<Map<String, String>, Double>> multiGauge(String name, String help) {
-    MultiGauge gauge = MultiGauge.builder(name).description(help).tags(labels).register(registry);
-    return series -> {
-      List<MultiGauge.Row<?>> rows = new ArrayList<>();
-      series.forEach((tags, value) -> rows.add(MultiGauge.Row.of(tags(tags), value)));
-      gauge.register(rows, /* overwrite= */ true);
-    };
+  /// @param labels returns the labels that identify a row
+  public <T> MetricTable<T> table(
+      Supplier<? extends Collection<T>> rows, Function<T, Map<String, String>> labels) {
+    MetricTable<T> table = new MetricTable<>(rows, labels);
+    MultiCollector collector = table::collect;
+    registry.getPrometheusRegistry().register(collector);
+    return table;
   }
 
-  private static Tags tags(Map<String, String> values) {
-    return Tags.of(
-        values.entrySet().stream().map(it -> Tag.of(it.getKey(), it.getValue())).toList());
+  /// Registers the expiry times of the server's current credentials.
+  public void bindCertificates(MutualTls tls) {
+    String name = "skerry_certificate_expiry_timestamp_seconds";
+    String help = "Unix time at which a certificate expires: server (its own) or ca (the newest).";
+    withLabel("certificate", "server").gauge(name, help, () -> expiry(tls.chain().getFirst()));
+    withLabel("certificate", "ca").gauge(name, help, () -> expiry(tls.trust().newest()));
+  }
+
+  private static double expiry(X509Certificate certificate) {
+    return (double) certificate.getNotAfter().toInstant().getEpochSecond();
   }
 
   /// Registers a value that only increases.

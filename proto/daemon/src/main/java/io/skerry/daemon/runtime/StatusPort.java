@@ -9,14 +9,18 @@ import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /// Unauthenticated HTTP server for monitoring, intended for a loopback address. `GET /health`
-/// returns JSON and `GET /metrics` returns the Prometheus text format.
+/// returns JSON, `/metrics` returns the Prometheus text format, and `/livez` and `/readyz` are
+/// probes. Thread-safe.
 public final class StatusPort implements AutoCloseable {
+  private static final String TEXT = "text/plain; charset=utf-8";
+  private static final String METRICS = "text/plain; version=0.0.4; charset=utf-8";
   private static final int MAX_CONNECTIONS = 32;
   private static final String REQUEST_TIMEOUT_SECONDS = "5";
   private static final String RESPONSE_TIMEOUT_SECONDS = "30";
@@ -35,24 +39,48 @@ public final class StatusPort implements AutoCloseable {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("status", true));
 
-  /// Binds the address and starts serving. The suppliers may be called concurrently.
+  private volatile Optional<Pages> pages = Optional.empty();
+
+  /// The state of a running server. The suppliers may be called concurrently.
   ///
   /// @param health supplies the JSON fields; the HTTP status is 503 if `status` is `failed`,
   ///   otherwise 200
+  /// @param unreadyReason supplies the reason why the server cannot serve requests, if any
   /// @param metrics supplies the Prometheus text
+  public record Pages(
+      Supplier<Map<String, Object>> health,
+      Supplier<Optional<String>> unreadyReason,
+      Supplier<String> metrics) {}
+
+  private interface PageHandler {
+    void handle(HttpExchange exchange, Pages current) throws IOException;
+  }
+
+  /// Binds the address. Until [#publish] is called, `/livez` succeeds and the other paths return
+  /// 503, so that a long recovery does not look like a dead process.
+  ///
   /// @throws StartRefusedException if the address cannot be bound
-  public StatusPort(HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
-      throws StartRefusedException {
+  public StatusPort(HostPort listen) throws StartRefusedException {
     http = bind(listen, "statusListen");
     JsonMapper json = new JsonMapper();
-    route(
+    route("/livez", exchange -> respond(exchange, 200, TEXT, "ok\n"));
+    routePage(
+        "/readyz",
+        (exchange, current) -> {
+          Optional<String> reason = current.unreadyReason().get();
+          respond(exchange, reason.isEmpty() ? 200 : 503, TEXT, reason.orElse("ok") + "\n");
+        });
+    routePage(
         "/health",
-        exchange -> {
-          Map<String, Object> fields = health.get();
+        (exchange, current) -> {
+          Map<String, Object> fields = current.health().get();
           int code = "failed".equals(fields.get("status")) ? 503 : 200;
           respond(exchange, code, "application/json", json.writeValueAsString(fields) + "\n");
         });
-    start(metrics);
+    routePage(
+        "/metrics",
+        (exchange, current) -> respond(exchange, 200, METRICS, current.metrics().get()));
+    start();
   }
 
   /// Serves only `/metrics`, which does not need Jackson on the class path.
@@ -62,7 +90,14 @@ public final class StatusPort implements AutoCloseable {
   public StatusPort(HostPort listen, String setting, Supplier<String> metrics)
       throws StartRefusedException {
     http = bind(listen, setting);
-    start(metrics);
+    route("/metrics", exchange -> respond(exchange, 200, METRICS, metrics.get()));
+    start();
+  }
+
+  /// Serves the pages until the result is closed.
+  public AutoCloseable publish(Pages running) {
+    pages = Optional.of(running);
+    return () -> pages = Optional.empty();
   }
 
   private static HttpServer bind(HostPort listen, String setting) throws StartRefusedException {
@@ -74,13 +109,22 @@ public final class StatusPort implements AutoCloseable {
     }
   }
 
-  private void start(Supplier<String> metrics) {
-    route(
-        "/metrics",
-        exchange ->
-            respond(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+  private void start() {
     http.setExecutor(threads);
     http.start();
+  }
+
+  private void routePage(String path, PageHandler handler) {
+    route(
+        path,
+        exchange -> {
+          Optional<Pages> current = pages;
+          if (current.isPresent()) {
+            handler.handle(exchange, current.get());
+          } else {
+            respond(exchange, 503, TEXT, "the server is starting or stopping\n");
+          }
+        });
   }
 
   private void route(String path, HttpHandler handler) {
@@ -91,7 +135,7 @@ public final class StatusPort implements AutoCloseable {
             if (exchange.getRequestMethod().equals("GET")) {
               handler.handle(exchange);
             } else {
-              respond(exchange, 405, "text/plain", "only GET is supported\n");
+              respond(exchange, 405, TEXT, "only GET is supported\n");
             }
           }
         });

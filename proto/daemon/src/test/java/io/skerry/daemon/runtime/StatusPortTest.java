@@ -10,6 +10,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,14 +29,42 @@ final class StatusPortTest {
 
   @Test
   void incompleteRequestsAreClosedAndOthersServed() throws Exception {
-    try (StatusPort port =
-            new StatusPort(
-                new HostPort("127.0.0.1", freePort()), () -> Map.of("status", "failed"), () -> "");
+    try (StatusPort port = new StatusPort(new HostPort("127.0.0.1", freePort()));
+        var _ = port.publish(pages(Optional.empty()));
         Socket one = send(port, "GET /");
         Socket two = send(port, "GET /");
         Socket complete = send(port, "GET /health HTTP/1.0\r\n\r\n")) {
       assertTrue(readResponse(complete).startsWith("HTTP/1.1 503"));
       assertEquals("", readResponse(one) + readResponse(two));
+    }
+  }
+
+  @Test
+  void livenessHoldsWhileReadinessFollowsTheServer() throws Exception {
+    try (StatusPort port = new StatusPort(new HostPort("127.0.0.1", freePort()))) {
+      assertProbes(port, "503 the server is starting or stopping");
+      try (var _ = port.publish(pages(Optional.of("no leader")))) {
+        assertProbes(port, "503 no leader");
+      }
+      try (var _ = port.publish(pages(Optional.empty()))) {
+        assertProbes(port, "200 ok");
+      }
+      assertProbes(port, "503 the server is starting or stopping");
+    }
+  }
+
+  private static StatusPort.Pages pages(Optional<String> unreadyReason) {
+    return new StatusPort.Pages(() -> Map.of("status", "failed"), () -> unreadyReason, () -> "");
+  }
+
+  private static void assertProbes(StatusPort port, String readiness) throws IOException {
+    assertEquals("200 ok", get(port, "/livez"));
+    assertEquals(readiness, get(port, "/readyz"));
+  }
+
+  private static String get(StatusPort port, String path) throws IOException {
+    try (Socket socket = send(port, "GET " + path + " HTTP/1.0\r\n\r\n")) {
+      return readResponse(socket).replaceFirst("(?s)HTTP/1.1 (\\d+).*\r\n", "$1 ").strip();
     }
   }
 
