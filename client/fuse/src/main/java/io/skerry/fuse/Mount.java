@@ -14,6 +14,7 @@ import io.skerry.fuse.ops.CallerFileSystems;
 import io.skerry.fuse.ops.KernelCacheInvalidator;
 import io.skerry.fuse.ops.RequestDispatcher;
 import io.skerry.fuse.protocol.FuseServer;
+import io.skerry.fuse.protocol.Statistics;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -140,6 +141,11 @@ public final class Mount implements AutoCloseable {
       }
       throw e;
     }
+  }
+
+  /// Returns the live request counters.
+  public Statistics statistics() {
+    return server.statistics();
   }
 
   /// Blocks until the file system is unmounted.

@@ -41,20 +41,6 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     return all().mapToDouble(value).sum();
   }
 
-  /// Returns the highest lag of any link.
-  public double maxLagSeconds() {
-    return all().mapToLong(it -> it.lagMillis(nowMillis)).max().orElse(0) / 1e3;
-  }
-
-  /// Returns the source time of the oldest recovery point, or NaN if there is none.
-  public double oldestRecoveryPointSeconds() {
-    return all()
-        .flatMap(it -> it.snapshots().recoveryPoint().stream())
-        .mapToDouble(it -> it.sourceNanos() / 1e9)
-        .min()
-        .orElse(Double.NaN);
-  }
-
   private Stream<Mirror> all() {
     return links.values().stream().flatMap(List::stream);
   }

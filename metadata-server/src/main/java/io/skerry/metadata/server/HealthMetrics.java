@@ -21,15 +21,18 @@ final class HealthMetrics {
   }
 
   /// Returns a value from the report, or NaN if this server is not the leader of the root group.
-  synchronized double value(ToDoubleFunction<HealthCheck.Report> extractor) {
+  double value(ToDoubleFunction<HealthCheck.Report> extractor) {
+    return report().map(extractor::applyAsDouble).orElse(Double.NaN);
+  }
+
+  /// Returns the report if this server is the leader of the root group.
+  synchronized Optional<HealthCheck.Report> report() {
     if (!root.isLeader()) {
       last = Optional.empty();
-      return Double.NaN;
-    }
-    if (last.isEmpty() || System.nanoTime() - refreshedAtNanos > CACHE_TTL_NANOS) {
+    } else if (last.isEmpty() || System.nanoTime() - refreshedAtNanos > CACHE_TTL_NANOS) {
       last = Optional.of(health.report());
       refreshedAtNanos = System.nanoTime();
     }
-    return extractor.applyAsDouble(last.get());
+    return last;
   }
 }

@@ -98,7 +98,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -238,8 +237,9 @@ public final class MetadataServer implements AutoCloseable {
         List.of(
             transport.service(),
             new RpcDemultiplexer(services, interceptors, readers, rpcMetrics).service());
-    List<ServerInterceptor> measured =
-        Stream.concat(Stream.of(rpcMetrics), interceptors.stream()).toList();
+    List<ServerInterceptor> measured = new ArrayList<>(interceptors);
+    measured.addFirst(rpcMetrics);
+    measured.addLast(new AdminCertificateTracker(serverMetrics));
     registerServer(
         ports.startMain(
             config.listen(),
@@ -457,6 +457,7 @@ public final class MetadataServer implements AutoCloseable {
   private StatusPort.Pages statusPages(
       ClusterState state, HealthCheck health, Metrics metrics, MutualTls tls) {
     LocalGroups groups = state.groups();
+    new NamespaceMetrics(groups, state.rootCache()).bind(serverMetrics);
     serverMetrics.bindCertificates(tls);
     metrics.bindAdmission(admission);
     metrics.bindHealth(groups.root(), health);

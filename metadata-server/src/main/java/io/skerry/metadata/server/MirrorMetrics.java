@@ -1,36 +1,82 @@
 package io.skerry.metadata.server;
 
+import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.health.MirrorHealth;
+import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.MirrorConfig;
+import java.util.List;
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
-/// Defines the gauges that summarize all mirror links of the cluster.
+/// Defines the gauges of each mirror link, and those that summarize all links.
 record MirrorMetrics(ServerMetrics metrics, HealthMetrics health) {
+  private record Link(String namespace, Mirror row, long nowMillis) {
+    MirrorConfig.Settings settings() {
+      return row.config().settings();
+    }
+
+    double recoveryPointSeconds() {
+      return row.snapshots().recoveryPoint().map(it -> it.sourceNanos() / 1e9).orElse(0.0);
+    }
+  }
+
   void bind() {
-    gauge("skerry_mirror_links", "Sides of mirror links in this cluster", it -> it.sum(_ -> 1));
-    gauge(
-        "skerry_mirror_lag_seconds", "Highest lag of any mirror link", MirrorHealth::maxLagSeconds);
-    gauge(
+    bindLinks();
+    bindTotals();
+  }
+
+  private List<Link> links() {
+    return health.report().stream()
+        .map(HealthCheck.Report::mirrors)
+        .flatMap(
+            all ->
+                InNamespace.flatten(all.links()).stream()
+                    .map(it -> new Link(it.namespace(), it.value(), all.nowMillis())))
+        .toList();
+  }
+
+  private void bindLinks() {
+    MetricTable<Link> table =
+        metrics.table(
+            this::links, it -> Map.of("namespace", it.namespace(), "link", it.row().name()));
+    table.gauge(
+        "skerry_mirror_lag_seconds",
+        "Lag, which keeps growing if the service stops. Root group leader only.",
+        it -> it.row().lagMillis(it.nowMillis()) / 1e3);
+    table.gauge(
+        "skerry_mirror_interval_seconds",
+        "Time between rounds; 0 for continuous mirroring. Root group leader only.",
+        it -> it.settings().intervalMillis() / 1e3);
+    table.gauge(
+        "skerry_mirror_paused",
+        "1 if the link is paused, otherwise 0. Root group leader only.",
+        it -> it.settings().paused() ? 1 : 0);
+    table.gauge(
         "skerry_mirror_recovery_point_timestamp_seconds",
-        "Source time of the oldest recovery point, if any",
-        MirrorHealth::oldestRecoveryPointSeconds);
-    gauge(
+        "Source time of the recovery point; 0 if none. Root group leader only.",
+        Link::recoveryPointSeconds);
+    table.gauge(
         "skerry_mirror_backlog_files",
-        "Files that await mirroring",
-        it -> it.sum(link -> link.report().backlogFiles()));
-    gauge(
+        "Files that await mirroring. Root group leader only.",
+        it -> (double) it.row().report().backlogFiles());
+    table.gauge(
         "skerry_mirror_backlog_bytes",
-        "Bytes that await mirroring",
-        it -> it.sum(link -> link.report().backlogBytes()));
-    gauge(
+        "Bytes that await mirroring. Root group leader only.",
+        it -> (double) it.row().report().backlogBytes());
+    table.gauge(
         "skerry_mirror_conflicts",
-        "Unresolved mirror conflicts",
-        it -> it.sum(link -> link.report().conflicts()));
-    gauge(
+        "Unresolved conflicts. Root group leader only.",
+        it -> (double) it.row().report().conflicts());
+    table.gauge(
         "skerry_mirror_divergent_paths",
-        "Paths that differ unexpectedly",
-        it -> it.sum(link -> link.report().divergent()));
+        "Paths that differ unexpectedly. Root group leader only.",
+        it -> (double) it.row().report().divergent());
+  }
+
+  private void bindTotals() {
+    gauge("skerry_mirror_links", "Sides of mirror links in this cluster", it -> it.sum(_ -> 1));
     gauge(
         "skerry_mirror_links_failing",
         "Links that report an error",

@@ -1,24 +1,38 @@
 package io.skerry.testkit.docs;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.StatusRuntimeException;
+import io.skerry.cli.mount.MountMetrics;
 import io.skerry.cli.sync.jobs.JobMetrics;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorSpec;
+import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.Opcode;
+import io.skerry.fuse.protocol.Statistics;
 import io.skerry.sync.engine.SyncStatus;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.RawBlockRead;
+import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,6 +57,10 @@ final class MetricsReferenceTest {
       The `group` label is the number of a metadata (Raft) group. All servers also export
       Micrometer's standard `jvm_*`, `process_*` and `system_*` metrics.
       The sync daemon exports metrics with `--metrics-port`; the `name` label is the job.
+      A mount exports them with `-o metrics=PORT`.
+
+      The series of an RPC method, mount operation or error code appear when it first occurs.
+      Histograms have `_bucket`, `_count` and `_sum` series, with buckets from 25 µs to 30 s.
 
       The distribution has alerting rules in `prometheus/skerry-alerts.yml`.
       """;
@@ -59,21 +77,48 @@ final class MetricsReferenceTest {
   @BeforeAll
   static void scrapeEveryRole(@TempDir Path directory) throws Exception {
     try (LocalCluster cluster =
-        LocalCluster.start(new ClusterSpec(1, 0, 1, "256m"), directory.resolve("cluster"))) {
-      cluster.addStorageNode();
+        LocalCluster.start(new ClusterSpec(1, 3, 2, "256m"), directory.resolve("cluster"))) {
       cluster.addWorker("w1");
-      BY_ROLE.put("Metadata server", scrape(cluster, "m1"));
-      BY_ROLE.put("Storage node", scrape(cluster, "s1"));
-      BY_ROLE.put("Worker", scrape(cluster, "w1"));
+      try (Skerry admin = cluster.connect("admin")) {
+        createOptionalSeries(cluster, admin, directory.resolve("home"));
+        BY_ROLE.put("Metadata server", parse(StatusPages.text(cluster, "m1")));
+        BY_ROLE.put("Storage node", parse(StatusPages.text(cluster, "s1")));
+        BY_ROLE.put("Worker", parse(StatusPages.text(cluster, "w1")));
+        Statistics requests = new Statistics();
+        requests.countRequest(Opcode.LOOKUP.number(), Errno.ENOENT.number(), System.nanoTime());
+        BY_ROLE.put("Mount", scrape(new MountMetrics(admin, requests)::bind));
+      }
     }
     JobMetrics.Sample job = new JobMetrics.Sample("notes", false, SyncStatus.INITIAL, 0, 0);
-    BY_ROLE.put("Sync daemon", parse(JobMetrics.format(List.of(job))));
+    BY_ROLE.put("Sync daemon", scrape(metrics -> JobMetrics.bind(metrics, () -> List.of(job))));
   }
 
-  private static List<Metric> scrape(LocalCluster cluster, String node) throws IOException {
-    URI uri = URI.create("http://" + cluster.statusAddress(node) + "/metrics");
-    try (InputStream in = uri.toURL().openStream()) {
-      return parse(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+  /// Some metrics exist only with an asynchronous site, a quota, a mirror link or a failed call.
+  private static void createOptionalSeries(LocalCluster cluster, Skerry admin, Path home)
+      throws Exception {
+    CliRun cli = CliRun.of(cluster, home, List.of("admin"));
+    cli.succeed("namespace create far --sites a=1,b=1 --async-sites b --min-replicas 1".split(" "));
+    cli.succeed("namespace", "set", "far", "quota-bytes=1G", "quota-inodes=100");
+    var peer = new MirrorLink.Peer("other", "demo", "");
+    var role = MirrorLink.Role.PRIMARY;
+    var settings = MirrorLink.Settings.DEFAULT;
+    var link = new MirrorSpec("demo", "link", "link", role, peer, "", settings, true, false);
+    admin.cluster().mirrors().create(link);
+    assertThrows(IOException.class, () -> admin.files().stat("/demo/missing"));
+    Contents.write(admin.files(), "/demo/file", Contents.of(1, 100_000));
+    var opened =
+        RawBlockRead.open(cluster.config("admin", "a"), cluster, "file").from("s1").opened();
+    var stolen = new RawBlockRead(cluster.config("alice", "a"), opened);
+    assertThrows(StatusRuntimeException.class, stolen::read);
+    await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> StatusPages.text(cluster, "m1").contains("skerry_async_site_backlog_bytes"));
+  }
+
+  private static List<Metric> scrape(Consumer<ServerMetrics> definitions) {
+    try (ServerMetrics metrics = new ServerMetrics()) {
+      definitions.accept(metrics);
+      return parse(metrics.scrape());
     }
   }
 
@@ -86,7 +131,7 @@ final class MetricsReferenceTest {
                 new Metric(
                     it.group(2),
                     it.group(3),
-                    findAll("\\w+(?==\")", it.group(4)),
+                    findAll("\\b(?!le=)\\w+(?==\")", it.group(4)),
                     Objects.toString(it.group(1), "")))
         .sorted(Comparator.comparing(Metric::name))
         .toList();

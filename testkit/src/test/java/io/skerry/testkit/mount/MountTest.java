@@ -11,9 +11,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
 import java.io.IOException;
+import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +54,33 @@ class MountTest extends MountFixture {
     byte[] expected = Arrays.copyOf(bytes(10_000), 600);
     Arrays.fill(expected, 500, 600, (byte) 0);
     assertArrayEquals(expected, readCommitted("file"));
+  }
+
+  @Test
+  void metricsOptionExportsRequestsErrorsAndBytes() throws Exception {
+    int port;
+    try (ServerSocket socket = new ServerSocket(0)) {
+      port = socket.getLocalPort();
+    }
+    CliRun cli = CliRun.of(cluster.orElseThrow(), directory.resolve("home"), List.of("alice"));
+    Contents.write(files(), remote + "/old", bytes(5_000));
+    try (var mount =
+        MountProcess.start(cli, directory.resolve("mount"), "-o", "metrics=" + port, remote)) {
+      assertArrayEquals(bytes(5_000), Files.readAllBytes(mount.dir().resolve("old")));
+      Path dir = Files.createDirectory(mount.dir().resolve("dir"));
+      Files.write(dir.resolve("new"), bytes(7_000));
+      assertThrows(IOException.class, () -> Files.delete(dir));
+      try (var page = URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
+        String metrics = new String(page.readAllBytes(), StandardCharsets.UTF_8);
+        List<String> expected =
+            List.of(
+                "skerry_mount_read_bytes_total 5000.0",
+                "skerry_mount_written_bytes_total 7000.0",
+                "skerry_mount_request_duration_seconds_count{operation=\"mkdir\"} 1",
+                "skerry_mount_errors_total{errno=\"ENOTEMPTY\",operation=\"rmdir\"} 1.0");
+        assertTrue(metrics.lines().toList().containsAll(expected), metrics);
+      }
+    }
   }
 
   /// The mount caches entries that have been unchanged for a second.

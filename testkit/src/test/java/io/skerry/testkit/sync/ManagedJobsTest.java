@@ -142,7 +142,7 @@ class ManagedJobsTest {
     try (InputStream in =
         URI.create("http://127.0.0.1:" + port + "/metrics").toURL().openStream()) {
       String metrics = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      assertTrue(metrics.contains("skerry_sync_uploaded_bytes_total{name=\"a\"} 5\n"), metrics);
+      assertTrue(metrics.contains("skerry_sync_uploaded_bytes_total{name=\"a\"} 5.0\n"), metrics);
     }
 
     text("sync pause a");

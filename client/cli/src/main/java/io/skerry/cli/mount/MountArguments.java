@@ -5,11 +5,13 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.fuse.MountOptions;
 import io.skerry.fuse.linux.MountFlag;
 import io.skerry.fuse.linux.MountPoint;
+import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -31,6 +33,7 @@ final class MountArguments {
       options =
           switch (name) {
             case "rw" -> options;
+            case "metrics" -> options; // see metricsAddress
             case "ro" -> options.with(MountFlag.READ_ONLY);
             case "noexec" -> options.with(MountFlag.NO_EXEC);
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
@@ -48,6 +51,22 @@ final class MountArguments {
           };
     }
     return options;
+  }
+
+  /// Returns the address in the last `metrics` option. The default host is the loopback address.
+  static Optional<HostPort> metricsAddress(List<String> arguments) {
+    Optional<HostPort> address = Optional.empty();
+    for (String argument : arguments) {
+      if (argument.equals("metrics") || argument.startsWith("metrics=")) {
+        String value = argument.substring(argument.indexOf('=') + 1);
+        try {
+          address = Optional.of(HostPort.parse(value.contains(":") ? value : "127.0.0.1:" + value));
+        } catch (IllegalArgumentException e) {
+          throw CommandException.usage(argument + ": expected [HOST:]PORT, such as metrics=9442");
+        }
+      }
+    }
+    return address;
   }
 
   private static MountOptions with(MountOptions options, MountFlag flag) {

@@ -5,6 +5,7 @@ import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.MetricsEndpoint;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
@@ -12,11 +13,14 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.fuse.Mount;
 import io.skerry.fuse.MountOptions;
 import io.skerry.fuse.linux.CurrentProcess;
+import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -59,6 +63,8 @@ public final class MountCommand extends Subcommand {
             + " for fsync or close (default: 30s).",
         "hard: wait indefinitely while the cluster is unreachable. Waiting programs can be killed.",
         "soft: fail requests with EIO after --timeout, but keep written data (default).",
+        "metrics=[HOST:]PORT: serve Prometheus metrics at /metrics, without authentication (default"
+            + " host: 127.0.0.1).",
         "threads=N: maximum number of concurrent requests (default: 16)."
       })
   private List<String> options = List.of();
@@ -93,6 +99,7 @@ public final class MountCommand extends Subcommand {
       throw CommandException.usage("/: cannot be mounted; specify a namespace, for example /demo");
     }
     MountOptions mountOptions = MountArguments.parse(remote.path(), options);
+    Optional<HostPort> metricsAddress = MountArguments.metricsAddress(options);
     Path local = MountArguments.mountPoint(context(), dir);
     if (!foreground) {
       BackgroundMount background =
@@ -120,7 +127,8 @@ public final class MountCommand extends Subcommand {
             connections.connect(
                 mountOptions.hard() ? config.withHardRetries(this::logLine) : config);
         IdentityRenewer _ = IdentityRenewer.start(config, this::logLine);
-        Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine)) {
+        Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine);
+        var _ = serveMetrics(metricsAddress, skerry, mount)) {
       logLine("mounted " + remote.path() + " on " + local);
       if (daemon) {
         BackgroundMount.reportReady(context());
@@ -131,6 +139,15 @@ public final class MountCommand extends Subcommand {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;
     }
+  }
+
+  private static @Nullable MetricsEndpoint serveMetrics(
+      Optional<HostPort> address, Skerry skerry, Mount mount) {
+    if (address.isEmpty()) {
+      return null;
+    }
+    return new MetricsEndpoint(
+        address.get(), "-o metrics", new MountMetrics(skerry, mount.statistics())::bind);
   }
 
   private MountOptions resolvedOptions(Skerry skerry, RemotePath remote) throws IOException {

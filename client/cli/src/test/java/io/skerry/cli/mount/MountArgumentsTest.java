@@ -28,6 +28,20 @@ class MountArgumentsTest {
     assertEquals(hard, MountArguments.parse("/demo", List.of(first, second)).hard());
   }
 
+  @ParameterizedTest
+  @CsvSource({"ro,off", "metrics=9442,127.0.0.1:9442", "metrics=[::]:80,[::]:80"})
+  void metricsAreOffByDefaultAndOnLoopbackWithoutHost(String option, String address) {
+    assertEquals(
+        address,
+        MountArguments.metricsAddress(List.of(option)).map(Object::toString).orElse("off"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"metrics", "metrics=", "metrics=0", "metrics=host", "metrics=:9442"})
+  void rejectsInvalidMetricsAddress(String option) {
+    assertThrows(CommandException.class, () -> MountArguments.metricsAddress(List.of(option)));
+  }
+
   /// `Double.parseDouble` accepts "1d" as 1, and "NaN" would be rounded to 0.
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "-1", "1d", "NaN", "3601", "61m", "5 s"})

@@ -290,6 +290,7 @@ public final class FuseServer {
     }
     RequestHeader header = RequestHeader.of(request);
     reply.clear(kernelCache.generation());
+    long startNanos = System.nanoTime();
     int error = 0;
     try {
       if (header.length() != request.byteSize()) {
@@ -316,7 +317,7 @@ public final class FuseServer {
     } catch (RuntimeException | Error e) {
       error = internalError(header, e);
     }
-    statistics.countRequest(header.opcode());
+    statistics.countRequest(header.opcode(), error, startNanos);
     boolean skipReply =
         isOneWay(header.opcode()) || (error == 0 && deferForInvalidation(header, reply, channel));
     return skipReply ? OptionalInt.empty() : OptionalInt.of(error);
@@ -351,8 +352,9 @@ public final class FuseServer {
       RequestInterrupts interrupts) {
     try (Arena arena = Arena.ofConfined()) {
       Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, interrupts);
+      long startNanos = System.nanoTime();
       int error = dispatch(header, lock, reply);
-      statistics.countRequest(header.opcode());
+      statistics.countRequest(header.opcode(), error, startNanos);
       if (error == 0 && reply.pageInvalidation().isPresent()) {
         error = invalidatePages(header, reply.pageInvalidation().get());
       }
@@ -392,6 +394,7 @@ public final class FuseServer {
         pending.get().awaitPredecessors(header.unique());
       }
       handler.handle(header, operation, reply);
+      statistics.countBytes(operation, reply);
       return 0;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

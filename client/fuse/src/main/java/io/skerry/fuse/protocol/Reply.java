@@ -78,6 +78,10 @@ public final class Reply {
     leasedEntryOffsets.clear();
   }
 
+  long bodyBytes() {
+    return end - HEADER_BYTES;
+  }
+
   /// Returns the invalidation generation when the request arrived; see {@link KernelCache}.
   public long generation() {
     return generation;

@@ -333,9 +333,9 @@ class MirrorCommandsTest {
     start(SERVICE, Role.PRIMARY);
     fixture.runOk(
         new ReportMirror(10_000, SERVICE, new Mirror.Report(2_000, 0, 0, 1, 0, List.of(), "")));
-    assertEquals(2, healthAt(11_000).maxLagSeconds());
+    assertEquals(2_000, healthAt(11_000).sum(it -> (double) it.lagMillis(11_000)));
     assertEquals(List.of(), healthAt(11_000).problems());
-    assertEquals(102, healthAt(110_000).maxLagSeconds());
+    assertEquals(102_000, healthAt(110_000).sum(it -> (double) it.lagMillis(110_000)));
     assertTrue(healthAt(110_000).problems().toString().contains("no report"));
     fixture.runOk(
         new ReportMirror(

@@ -18,8 +18,8 @@ public final class SharedKeys {
       "Address to bind for requests from clients and other nodes (mutual TLS).";
   static final String ADVERTISE = "Address at which clients and other nodes reach this node.";
   static final String STATUS_LISTEN =
-      "Address to bind for /health and /metrics. This is plain HTTP without authentication;"
-          + " keep it on a loopback or trusted address.";
+      "Address to bind for /health, /livez, /readyz and /metrics. This is plain HTTP without"
+          + " authentication; keep it on a loopback or trusted address.";
   static final String METADATA_SERVERS =
       "Metadata servers to contact at start-up. One reachable server is enough.";
 

@@ -23,8 +23,8 @@ import java.util.function.Supplier;
 /// The Prometheus metrics of one process, including the standard JVM metrics. Thread-safe.
 ///
 /// Names are given as exported: snake case, in base units (`_bytes`, `_seconds`), and ending in
-/// `_total` for counters. Values are read at each scrape. Register metrics at startup, because
-/// docs/reference/metrics.md is generated from newly started servers.
+/// `_total` for counters. Values are read at each scrape. `MetricsReferenceTest` generates
+/// docs/reference/metrics.md, and must create a row for every [#table].
 public final class ServerMetrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry;
   private final JvmGcMetrics gc;

@@ -2,77 +2,74 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.daemon.runtime.MetricTable;
+import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.sync.engine.SyncStatus;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.ToLongFunction;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/// Formats the sync daemon's metrics. The command line does not include a metrics library.
+/// Defines the sync daemon's metrics.
 public final class JobMetrics {
   /// The values of one job.
   ///
-  /// @param name a valid job name, which needs no escaping
   /// @param uploadedBytes file content sent since the job started
   /// @param downloadedBytes file content received since the job started
   public record Sample(
       String name, boolean paused, SyncStatus status, long uploadedBytes, long downloadedBytes) {}
 
-  private record Metric(String name, String help, ToLongFunction<Sample> value) {}
-
-  private static final List<Metric> METRICS =
-      List.of(
-          new Metric(
-              "last_success_timestamp_seconds",
-              "Unix time at which both sides last agreed; 0 if never.",
-              job -> job.status().lastSuccess().orElse(Instant.EPOCH).getEpochSecond()),
-          new Metric(
-              "pending_files",
-              "Entries that await synchronization.",
-              job -> job.status().pendingFiles()),
-          new Metric(
-              "pending_bytes", "Size of the pending files.", job -> job.status().pendingBytes()),
-          new Metric(
-              "errors",
-              "Paths that failed; at least 1 if the job cannot run.",
-              job -> job.status().errors()),
-          new Metric("conflicts", "Unresolved conflicts.", job -> job.status().conflicts()),
-          new Metric(
-              "uploaded_bytes_total",
-              "File content sent by finished passes.",
-              Sample::uploadedBytes),
-          new Metric(
-              "downloaded_bytes_total",
-              "File content received by finished passes.",
-              Sample::downloadedBytes));
+  private record JobState(Sample job, String label) {
+    boolean isCurrent() {
+      return label.equals(job.paused() ? "paused" : FolderOptions.label(job.status().state()));
+    }
+  }
 
   private JobMetrics() {}
 
-  /// Returns the Prometheus text format.
-  public static String format(List<Sample> jobs) {
-    StringBuilder text = new StringBuilder();
-    for (Metric metric : METRICS) {
-      String name = "skerry_sync_" + metric.name();
-      text.append(header(name, metric.help()));
-      for (Sample job : jobs) {
-        text.append(
-            "%s{name=\"%s\"} %s\n".formatted(name, job.name(), metric.value().applyAsLong(job)));
-      }
-    }
-    text.append(header("skerry_sync_state", "1 for the job's current state, 0 for the others."));
-    for (Sample job : jobs) {
-      String current = job.paused() ? "paused" : FolderOptions.label(job.status().state());
-      for (SyncJobStatus.State state : SyncJobStatus.State.values()) {
-        String label = FolderOptions.label(state);
-        text.append(
-            "skerry_sync_state{name=\"%s\",state=\"%s\"} %s\n"
-                .formatted(job.name(), label, label.equals(current) ? 1 : 0));
-      }
-    }
-    return text.toString();
+  /// @param jobs called at each scrape
+  public static void bind(ServerMetrics metrics, Supplier<List<Sample>> jobs) {
+    MetricTable<Sample> table = metrics.table(jobs, job -> Map.of("name", job.name()));
+    table.gauge(
+        "skerry_sync_last_success_timestamp_seconds",
+        "Unix time at which both sides last agreed; 0 if never.",
+        job -> (double) job.status().lastSuccess().orElse(Instant.EPOCH).getEpochSecond());
+    table.gauge(
+        "skerry_sync_pending_files",
+        "Entries that await synchronization.",
+        job -> (double) job.status().pendingFiles());
+    table.gauge(
+        "skerry_sync_pending_bytes",
+        "Size of the pending files.",
+        job -> (double) job.status().pendingBytes());
+    table.gauge(
+        "skerry_sync_errors",
+        "Paths that failed; at least 1 if the job cannot run.",
+        job -> (double) job.status().errors());
+    table.gauge(
+        "skerry_sync_conflicts", "Unresolved conflicts.", job -> (double) job.status().conflicts());
+    table.counter(
+        "skerry_sync_uploaded_bytes_total",
+        "File content sent by finished passes.",
+        Sample::uploadedBytes);
+    table.counter(
+        "skerry_sync_downloaded_bytes_total",
+        "File content received by finished passes.",
+        Sample::downloadedBytes);
+
+    metrics
+        .table(
+            () -> jobs.get().stream().flatMap(JobMetrics::states).toList(),
+            it -> Map.of("name", it.job().name(), "state", it.label()))
+        .gauge(
+            "skerry_sync_state",
+            "1 for the job's current state, 0 for the others.",
+            it -> it.isCurrent() ? 1 : 0);
   }
 
-  private static String header(String name, String help) {
-    String type = name.endsWith("_total") ? "counter" : "gauge";
-    return "# HELP " + name + " " + help + "\n# TYPE " + name + " " + type + "\n";
+  private static Stream<JobState> states(Sample job) {
+    return Stream.of(SyncJobStatus.State.values())
+        .map(state -> new JobState(job, FolderOptions.label(state)));
   }
 }

@@ -3,9 +3,8 @@ package io.skerry.cli.sync.jobs;
 import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.MetricsEndpoint;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.StandardWatchEventKinds;
@@ -75,18 +74,16 @@ final class SyncDaemon extends Subcommand {
     return ExitCode.DONE;
   }
 
-  private @Nullable StatusPort serveMetrics() {
+  private @Nullable MetricsEndpoint serveMetrics() {
     if (metricsPort.isEmpty()) {
       return null;
     }
-    try {
-      return new StatusPort(
-          new HostPort("127.0.0.1", metricsPort.get()),
-          "--metrics-port",
-          () -> JobMetrics.format(runners.values().stream().map(JobRunner::sample).toList()));
-    } catch (StartRefusedException e) {
-      throw CommandException.of(e.line());
-    }
+    return new MetricsEndpoint(
+        new HostPort("127.0.0.1", metricsPort.get()),
+        "--metrics-port",
+        metrics ->
+            JobMetrics.bind(
+                metrics, () -> runners.values().stream().map(JobRunner::sample).toList()));
   }
 
   private void watch(JobStore store) throws IOException {
