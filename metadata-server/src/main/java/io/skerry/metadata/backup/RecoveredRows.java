@@ -1,8 +1,10 @@
 package io.skerry.metadata.backup;
 
+import io.skerry.metadata.command.deletion.UnregisterNamespace;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -44,6 +46,18 @@ public final class RecoveredRows {
     }
     root.add(Counter.Kind.UID, 0, ACCOUNTS_GAP);
     root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
+  }
+
+  /// Completes the deletions of namespaces that only data groups have recorded. Call after
+  /// [#catchUp], which may have added a namespace of the same name.
+  public static void completeDeletions(
+      Overlay root, List<? extends StateReader> data, long nowMillis) {
+    for (StateReader group : data) {
+      for (DeletedNamespace deleted : group.scanAll(DeletedNamespace.all())) {
+        put(root, deleted, Counter.Kind.NAMESPACE, deleted.id());
+        var _ = new UnregisterNamespace(nowMillis, deleted).execute(root);
+      }
+    }
   }
 
   /// Marks as destroyed the namespace key versions that files may still need but that the root

@@ -10,8 +10,10 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedAccount;
 import io.skerry.metadata.model.DeletedDentry;
 import io.skerry.metadata.model.DeletedDirectory;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
@@ -137,7 +139,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);
       case IssuedCredential _, FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
-      case Reencryption _, PendingReencryption _ -> Optional.of(row);
+      case Reencryption _, PendingReencryption _, DeletedNamespace _, DeletedAccount _ ->
+          Optional.of(row);
       case FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _ -> Optional.of(row);
       case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
           Optional.of(row);

@@ -8,6 +8,7 @@ import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.chunk.FileKeys;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -84,6 +85,9 @@ final class AvailabilityChecks {
   }
 
   private void countExtent(Chunk chunk, Extent extent) {
+    if (Namespaces.isDeleted(context.state(), extent.namespace())) {
+      return;
+    }
     count(chunk, extent.length());
     if (FileKeys.isDestroyed(context.state(), extent.namespace(), chunk.fileKey())) {
       bytes.merge(ChunkAvailability.Kind.ERASED, (long) extent.length(), Long::sum);

@@ -2,6 +2,7 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -16,8 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Checks the root group: all references resolve and no ID can be issued twice. Relies on the rows
-/// of nodes, placement groups, namespaces and user groups never being deleted, even after removal
-/// or erasure.
+/// of nodes and placement groups never being deleted, even after removal.
 final class RootChecks {
   private final FsckContext context;
   private final Set<Integer> gids = new TreeSet<>();
@@ -32,6 +32,9 @@ final class RootChecks {
             Node.all(), row -> checkIdCounter(Counter.Kind.NODE, row.id(), "node " + row.name())),
         new TableScan<PlacementGroup>(PlacementGroup.all(), this::checkPlacementGroup),
         new TableScan<Namespace>(Namespace.all(), this::checkNamespace),
+        new TableScan<DeletedNamespace>(
+            DeletedNamespace.all(),
+            row -> checkIdCounter(Counter.Kind.NAMESPACE, row.id(), "deleted /" + row.name())),
         new TableScan<RetiredKey>(RetiredKey.all(), this::checkRetiredKey),
         new TableScan<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
         new TableScan<User>(User.all(), this::checkUser),

@@ -5,6 +5,8 @@ import io.skerry.metadata.model.ActiveMasterKey;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedAccount;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.MacRotation;
@@ -50,7 +52,11 @@ public final class RootGroupSnapshot {
   private final Map<String, User> users = new TreeMap<>();
   private final Map<String, User> mirrorIdentities = new TreeMap<>();
   private final List<Token> mirrorTokens;
-  private final List<User> revokedUsers;
+  private final Map<String, Long> revokedUsers = new TreeMap<>();
+  private final Map<String, Long> deletedUsers = new HashMap<>();
+  private final Set<Integer> deletedUids = new HashSet<>();
+  private final Set<Integer> deletedGids = new HashSet<>();
+  private final List<DeletedNamespace> deletedNamespaces;
   private final Map<Integer, User> usersByUid = new HashMap<>();
   private final Map<String, UserGroup> groups = new TreeMap<>();
   private final Map<Integer, String> groupNames = new HashMap<>();
@@ -80,7 +86,8 @@ public final class RootGroupSnapshot {
     List<User> accounts = all(state, User.all());
     accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
-    revokedUsers = accounts.stream().filter(user -> user.revokedAtMillis() > 0).toList();
+    loadRevocations(state, accounts);
+    deletedNamespaces = List.copyOf(all(state, DeletedNamespace.all()));
     for (UserGroup group : all(state, UserGroup.all())) {
       groups.put(group.name(), group);
       groupNames.put(group.gid(), group.name());
@@ -109,6 +116,18 @@ public final class RootGroupSnapshot {
     caKey = all(state, Secret.of(Secret.Kind.CA_KEY)).stream().findFirst();
     caCertificate = all(state, Secret.of(Secret.Kind.CA_CERTIFICATE)).stream().findFirst();
     caRetirementMillis = state.counter(Counter.Kind.CA_RETIREMENT, 0);
+  }
+
+  private void loadRevocations(StateReader state, List<User> accounts) {
+    for (DeletedAccount user : all(state, DeletedAccount.users())) {
+      deletedUsers.merge(user.name(), user.revokedAtMillis(), Math::max);
+      deletedUids.add(user.id());
+    }
+    all(state, DeletedAccount.groups()).forEach(group -> deletedGids.add(group.id()));
+    revokedUsers.putAll(deletedUsers);
+    accounts.stream()
+        .filter(user -> user.revokedAtMillis() > 0)
+        .forEach(user -> revokedUsers.put(user.name(), user.revokedAtMillis()));
   }
 
   private static <R extends Row> List<R> all(StateReader state, RowRange<R> range) {
@@ -168,9 +187,23 @@ public final class RootGroupSnapshot {
     return List.copyOf(users.values());
   }
 
-  /// Returns the users whose certificates have ever been revoked.
-  public List<User> revokedUsers() {
-    return revokedUsers;
+  /// Returns the time of the last revocation or deletion in epoch milliseconds, by user name.
+  public Map<String, Long> revokedUsers() {
+    return Collections.unmodifiableMap(revokedUsers);
+  }
+
+  /// Like [#revokedUsers], for deletions only. A name may be in use again.
+  public Map<String, Long> deletedUsers() {
+    return Collections.unmodifiableMap(deletedUsers);
+  }
+
+  /// Returns whether the uid belonged to a deleted user and has not been assigned again.
+  public boolean isDeletedUid(int uid) {
+    return deletedUids.contains(uid) && !usersByUid.containsKey(uid);
+  }
+
+  public List<DeletedNamespace> deletedNamespaces() {
+    return deletedNamespaces;
   }
 
   /// Returns the access tokens revoked within the last certificate lifetime, oldest first.
@@ -205,8 +238,9 @@ public final class RootGroupSnapshot {
     return name == null ? Integer.toUnsignedString(gid) : name;
   }
 
-  public boolean hasUserGroup(int gid) {
-    return groupNames.containsKey(gid);
+  /// Returns whether the gid belongs to a current or deleted user group.
+  public boolean isClusterGid(int gid) {
+    return groupNames.containsKey(gid) || deletedGids.contains(gid);
   }
 
   public Optional<Namespace> namespace(String name) {

@@ -5,12 +5,14 @@ import io.skerry.metadata.command.gc.ExpireTrash;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.query.OldKeyUsage;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.ClusterMap;
@@ -46,6 +48,7 @@ public final class NamespaceActivityReport {
         snapshot.namespaces().stream()
             .filter(namespace -> namespace.group() == replica.group())
             .forEach(namespace -> report.add(view, namespace));
+        Namespaces.beingPurged(view).forEach(namespace -> report.addPurge(view, namespace));
       }
     }
     return report;
@@ -68,6 +71,19 @@ public final class NamespaceActivityReport {
         .refusal(state, namespace)
         .ifPresent(reason -> addLine(namespace, "is skipping scheduled snapshots. " + reason));
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
+  }
+
+  private void addPurge(StateReader state, Namespace namespace) {
+    int id = namespace.id();
+    long bytes =
+        state.counter(Counter.Kind.BYTES_LIVE, id) + state.counter(Counter.Kind.HISTORY_BYTES, id);
+    lines.add(
+        "deleted namespace /%s is being purged: %d inodes, %d history rows and %d MiB left"
+            .formatted(
+                namespace.name(),
+                state.counter(Counter.Kind.INODES_LIVE, id),
+                state.counter(Counter.Kind.HISTORY_ROWS, id),
+                Math.ceilDiv(bytes, 1 << 20)));
   }
 
   private void addTranscode(StateReader state, Namespace namespace) {

@@ -13,6 +13,7 @@ import io.skerry.metadata.maintenance.erasure.StripeMonitor;
 import io.skerry.metadata.maintenance.gc.FeedTrimmer;
 import io.skerry.metadata.maintenance.gc.HistoryReclaimer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
+import io.skerry.metadata.maintenance.gc.NamespacePurger;
 import io.skerry.metadata.maintenance.gc.StagedFileExpiry;
 import io.skerry.metadata.maintenance.gc.TrashExpiry;
 import io.skerry.metadata.maintenance.gc.VersionExpiry;
@@ -193,12 +194,14 @@ public final class BackgroundTasks {
   /// @param retention change feed retention limits
   public void startGroups(PerGroup<SessionLeases> leases, FeedRetention retention) {
     groups.addInitializer(replica -> startGroup(replica, leases.of(replica), retention));
+    groups.addDataGroupInitializer(this::startNamespacePurge);
   }
 
   private void startGroup(GroupReplica replica, SessionLeases leases, FeedRetention retention) {
     GroupLeaderTasks tasks = new GroupLeaderTasks(replica, rootCache, leases, clock);
     String name = " of group " + replica.group();
     runner.every(SECOND, "session expiry" + name, tasks::expireSessions);
+    runner.every(SECOND, "deleted users" + name, tasks::endSessionsOfDeletedUsers);
     if (replica.group() == groups.root().group()) {
       runner.every(TEN_SECONDS, "backup expiry", tasks.backups()::expire);
     } else {
@@ -236,6 +239,16 @@ public final class BackgroundTasks {
       runner.every(SECOND, "retained chunks" + name, tasks.backups()::release);
       runner.every(SECOND, "removed nodes" + name, tasks::purgeRemovedNodes);
     }
+  }
+
+  private void startNamespacePurge(GroupReplica replica) {
+    NamespacePurger purger = new NamespacePurger(replica, clock);
+    String name = " of group " + replica.group();
+    runner.every(HALF_SECOND, "namespace purge" + name, purger::purge);
+    runner.every(
+        HALF_SECOND,
+        "deleted namespaces" + name,
+        () -> purger.unregister(groups.root(), rootCache.current()));
   }
 
   private PeriodicTaskRunner.Step unlessPaused(Job job, PeriodicTaskRunner.Step step) {

@@ -2,6 +2,7 @@ package io.skerry.metadata.leader;
 
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PurgeNode;
+import io.skerry.metadata.command.deletion.ImportDeletedNamespaces;
 import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.command.replication.SweepStep;
@@ -15,6 +16,7 @@ import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.maintenance.erasure.TranscodeBacklog;
 import io.skerry.metadata.maintenance.gc.BackupExpiry;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.MapVersion;
@@ -28,6 +30,7 @@ import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.query.UnauthorizedLocks;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.state.View;
@@ -83,6 +86,9 @@ public final class GroupLeaderTasks {
   /// Removed nodes for which the current pass found rows. They need another pass, because rows may
   /// have been added behind the cursor.
   private final Set<Integer> foundInPass = new HashSet<>();
+
+  /// The deleted users that are known to have no sessions.
+  private Map<String, Long> sweptUsers = Map.of();
 
   private long sweptAtNanos = System.nanoTime();
   private long passDelayNanos;
@@ -154,6 +160,34 @@ public final class GroupLeaderTasks {
     }
   }
 
+  /// Ends the sessions of deleted users, so that a new user of the same name cannot resume them.
+  void endSessionsOfDeletedUsers()
+      throws InterruptedException, ExecutionException, TimeoutException {
+    Map<String, Long> deleted = rootCache.current().deletedUsers();
+    if (!replica.isLeader() || deleted.equals(sweptUsers)) {
+      return;
+    }
+    boolean pending = false;
+    for (Session session : replica.readApplied(view -> view.scanAll(Session.all()))) {
+      if (isOfDeletedUser(session, deleted)) {
+        pending = true;
+        var _ = leases.revoke(session.id());
+        if (session.locks() == 0) { // the holder of a lock relies on it until its lease expires
+          endSession(session.id());
+        }
+      }
+    }
+    sweptUsers = pending ? sweptUsers : deleted;
+  }
+
+  private boolean isOfDeletedUser(Session session, Map<String, Long> deleted) {
+    String name = session.owner().substring(session.owner().indexOf('/') + 1);
+    Long deletedAt = deleted.get(name);
+    return deletedAt != null
+        && !session.owner().startsWith(Role.WORKER.label() + '/')
+        && (session.openedAtMillis() <= deletedAt || rootCache.current().user(name).isEmpty());
+  }
+
   private void endSession(long session)
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int step = 0; step < MAX_STEPS && replica.isLeader(); step++) {
@@ -189,6 +223,7 @@ public final class GroupLeaderTasks {
         return;
       }
     }
+    importDeletedNamespaces(snapshot);
     ServiceCommands.submit(
         replica,
         new ImportClusterMap(
@@ -199,6 +234,20 @@ public final class GroupLeaderTasks {
             snapshot.nodesIncludingRemoved(),
             snapshot.placementGroups(),
             changed));
+  }
+
+  /// Must precede the import of a namespace that reuses a name.
+  private void importDeletedNamespaces(RootGroupSnapshot snapshot)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    List<DeletedNamespace> missing =
+        replica.readApplied(
+            view ->
+                snapshot.deletedNamespaces().stream()
+                    .filter(row -> view.get(row.key()).isEmpty())
+                    .toList());
+    if (!missing.isEmpty()) {
+      ServiceCommands.submit(replica, new ImportDeletedNamespaces(EpochNanos.now(clock), missing));
+    }
   }
 
   /// Computes the usage of large directories that were given a quota for the first time.
@@ -325,7 +374,7 @@ public final class GroupLeaderTasks {
 
   private List<Namespace> changedNamespaces(RootGroupSnapshot snapshot, View view) {
     return snapshot.namespaces().stream()
-        .filter(row -> row.group() == replica.group())
+        .filter(row -> row.group() == replica.group() && !Namespaces.isDeleted(view, row.id()))
         .filter(row -> view.get(Namespace.key(row.id())).filter(row::equals).isEmpty())
         .toList();
   }

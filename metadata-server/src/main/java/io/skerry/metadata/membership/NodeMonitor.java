@@ -13,6 +13,7 @@ import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.PlacementGroupPlanner;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.cluster.ReplicatedGroups;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.LinkedHashSet;
@@ -27,7 +28,7 @@ import org.slf4j.LoggerFactory;
 /// leader.
 public final class NodeMonitor {
   /// Default replica count of a namespace.
-  public static final int DEFAULT_REPLICAS = 3;
+  public static final int DEFAULT_REPLICAS = ReplicatedGroups.DEFAULT_REPLICAS;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
 

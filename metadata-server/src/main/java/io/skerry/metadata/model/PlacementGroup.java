@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /// @param sites site constraint; members are added only at these sites
 /// @param stripeConstraint scheme and sites of a site-constrained stripe; this placement group is
 ///   at one of those sites
-/// @param closed whether new shards are rejected because no namespace uses the stripe's scheme
+/// @param closed whether it receives no new chunks because no namespace has a matching policy
 public record PlacementGroup(
     int id,
     int epoch,

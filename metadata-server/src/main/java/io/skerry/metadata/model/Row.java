@@ -49,6 +49,8 @@ public sealed interface Row
         DeletedRestorePoint,
         DeletedDirectory,
         DeletedDentry,
+        DeletedNamespace,
+        DeletedAccount,
         HistoryRow,
         HistoryIndex,
         Successor,

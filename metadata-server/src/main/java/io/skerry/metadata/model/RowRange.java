@@ -19,6 +19,11 @@ public record RowRange<R extends Row>(Table table, byte[] prefix, byte[] from) {
     return new RowRange<>(table, prefix, prefix);
   }
 
+  /// Returns the range of a namespace's rows in a table whose keys start with the namespace.
+  public static <R extends Row> RowRange<R> inNamespace(Table table, int namespace) {
+    return new KeyBytes().int32(namespace).range(table);
+  }
+
   /// Returns the range of rows with the same prefix that sort after `key`.
   public RowRange<R> after(RowKey<R> key) {
     byte[] next = Arrays.copyOf(key.bytes(), key.bytes().length + 1);

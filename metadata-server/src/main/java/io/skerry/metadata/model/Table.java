@@ -66,7 +66,9 @@ public enum Table {
   ISSUED_CREDENTIAL(64),
   MAC_ROTATION(66),
   REENCRYPTION(67),
-  PENDING_REENCRYPTION(68);
+  PENDING_REENCRYPTION(68),
+  DELETED_NAMESPACE(72),
+  DELETED_ACCOUNT(73);
 
   private static final List<Table> ALL = List.of(values());
 

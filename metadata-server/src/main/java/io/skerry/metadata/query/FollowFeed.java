@@ -5,6 +5,7 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Event;
 import io.skerry.metadata.model.FeedBatch.Kind;
 import io.skerry.metadata.model.FeedTimeline;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -71,6 +72,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if
   ///   the watched inode was deleted and all events have been delivered
   public Page execute(StateReader state) throws RejectedException {
+    Namespaces.requireNotDeleted(state, namespace);
     FeedRetention.Bounds bounds = FeedRetention.Bounds.of(state, namespace);
     if (after < bounds.trimmed() || after > bounds.last()) {
       throw new RejectedException(

@@ -51,6 +51,10 @@ public final class RpcException extends RuntimeException {
     return new RpcException(ErrorCode.STALE, message);
   }
 
+  public static RpcException namespaceDeleted() {
+    return stale("The namespace was deleted");
+  }
+
   public static RpcException bootstrapping() {
     return retry("the cluster is still bootstrapping");
   }

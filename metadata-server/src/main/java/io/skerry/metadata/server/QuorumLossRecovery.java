@@ -136,6 +136,7 @@ final class QuorumLossRecovery implements AutoCloseable {
     }
     List<View> data = sources.stream().map(BackupScan.Source::rows).toList();
     RecoveredRows.catchUp(root, data);
+    RecoveredRows.completeDeletions(root, data, System.currentTimeMillis());
     root.scan(Namespace.all(), Integer.MAX_VALUE)
         .forEach(namespace -> checkNamespace(namespace, root, data.get(namespace.group() - 1)));
     rootReplica.apply(root.changes());

@@ -11,8 +11,10 @@ import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedAccount;
 import io.skerry.metadata.model.DeletedDentry;
 import io.skerry.metadata.model.DeletedDirectory;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
@@ -272,6 +274,9 @@ public final class SampleRows {
           new RetiredKey(3, 2, new byte[] {5, -2}),
           new RetiredKey(3, 1, new byte[0]),
           new MetadataGroup(2, List.of("h:1"), List.of("m1")),
+          new DeletedNamespace(3, "old", 77),
+          new DeletedAccount(false, 1005, "carol", 1_900_000_000_000L),
+          new DeletedAccount(true, 3000, "staff", 0),
           new JobPause(Job.SCRUB, 1_900_000_000_000L),
           new IssuedCredential("user/a", IssuedCredential.Kind.CERTIFICATE, "ab", "::1", 2),
           new Mirror(

@@ -11,6 +11,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.VersionFixture;
+import io.skerry.metadata.command.deletion.PurgeCheck;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
@@ -73,6 +74,7 @@ final class RandomVersionsTest {
       check();
     }
     assertTrue(files.count() > 0);
+    new PurgeCheck(fixture.store(), 20).run();
 
     files.delete("t", true);
     fixture.runOk(new ExpireTrash(fixture.tick(), NAMESPACE, Long.MAX_VALUE, 1_000));

@@ -8,6 +8,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.deletion.PurgeCheck;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.gc.ExpireTrash;
 import io.skerry.metadata.command.gc.PurgeStep;
@@ -185,6 +186,7 @@ final class Simulation {
   }
 
   void finish() {
+    new PurgeCheck(fixture.store(), Math.max(50, steps / 20)).run();
     model.open.clear();
     // Each step is followed by a full state check, so use larger steps after a long run.
     int rows = Math.max(50, steps / 20);

@@ -15,6 +15,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.deletion.PurgeCheck;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
@@ -424,6 +425,7 @@ class StagedFilesTest {
       }
       mirror.step(fixture.store());
     }
+    new PurgeCheck(fixture.store(), 2).run();
     leased.clear();
     expire(Long.MAX_VALUE);
     assertEquals(List.of(), fixture.store().all(StagedInode.class));

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /// Command output: data goes to standard output and diagnostics to standard error. Always uses
 /// UTF-8, the encoding of file names, regardless of the locale.
@@ -93,9 +94,13 @@ public final class Terminal {
   ///
   /// @throws CommandException unless the user agrees
   public void confirm(String sentence) throws IOException {
-    note(sentence + " Continue? [y/N]");
+    confirm(sentence + " Continue? [y/N]", answer -> answer.matches("(?i)y|yes"));
+  }
+
+  void confirm(String prompt, Predicate<String> agrees) throws IOException {
+    note(prompt);
     String answer = input().readLine();
-    if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+    if (answer == null || !agrees.test(answer.strip())) {
       throw CommandException.of("cancelled; nothing was changed");
     }
   }

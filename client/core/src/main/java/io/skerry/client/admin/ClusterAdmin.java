@@ -101,6 +101,23 @@ public interface ClusterAdmin {
   NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException;
 
+  /// Reports what deleting a namespace would destroy. Requires the admin role.
+  NamespaceContents inspectNamespace(String name) throws SkerryException;
+
+  /// Irreversibly deletes a namespace with its keys and grants, and revokes the tokens that are
+  /// restricted to it. The name is free on return. Space is freed in the background; see [#health].
+  ///
+  /// @param recursive whether to delete files, snapshots, versions and trash too
+  /// @throws SkerryException DIRECTORY_NOT_EMPTY if it has any and `recursive` is false;
+  ///   NOT_PERMITTED if it has a locked snapshot or a mirror link
+  default void deleteNamespace(String name, boolean recursive) throws SkerryException {
+    deleteNamespace(inspectNamespace(name), recursive);
+  }
+
+  /// Like [#deleteNamespace(String, boolean)], but never deletes a newer namespace of the same
+  /// name. Succeeds if the inspected namespace is already deleted, so it is safe to repeat.
+  void deleteNamespace(NamespaceContents inspected, boolean recursive) throws SkerryException;
+
   /// Lists the namespaces.
   List<NamespaceStatus> namespaces() throws SkerryException;
 
@@ -126,6 +143,13 @@ public interface ClusterAdmin {
   /// Locks and files open for writing remain usable until they are closed or the user is revoked.
   UserAccount setUserGroups(String name, List<String> groups) throws SkerryException;
 
+  /// Deletes a user with all credentials, sessions, grants and sync job reports, effective within a
+  /// minute. The primary group is deleted too unless it has other members. Files keep the numeric
+  /// uid, which is never assigned again automatically.
+  ///
+  /// @throws SkerryException NOT_PERMITTED if the user is the caller or a namespace's only owner
+  void deleteUser(String name) throws SkerryException;
+
   /// Lists the users.
   List<UserAccount> users() throws SkerryException;
 
@@ -134,6 +158,18 @@ public interface ClusterAdmin {
   /// @param gid the group ID; 0 assigns the next free one
   /// @throws SkerryException ALREADY_EXISTS if the group exists
   UserGroup createGroup(String name, int gid) throws SkerryException;
+
+  /// Deletes a user group that has no members; see [#deleteGroup(String, boolean)].
+  default void deleteGroup(String name) throws SkerryException {
+    deleteGroup(name, /* removeMembers= */ false);
+  }
+
+  /// Deletes a user group and its grants. Files keep the numeric gid, which is never assigned again
+  /// automatically.
+  ///
+  /// @throws SkerryException NOT_PERMITTED if it is a primary group, if it has members and
+  ///   `removeMembers` is false, or if a namespace would lose its last owner
+  void deleteGroup(String name, boolean removeMembers) throws SkerryException;
 
   /// Lists the user groups.
   List<UserGroup> groups() throws SkerryException;

@@ -200,7 +200,8 @@ final class RemoteFileSystem implements FileSystem {
       try {
         roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), LinkPolicy.NO_FOLLOW, 0));
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
+        boolean deleted = e.errorCode() == ErrorCode.NOT_FOUND || e.errorCode() == ErrorCode.STALE;
+        if (!deleted && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
           throw e;
         }
       }

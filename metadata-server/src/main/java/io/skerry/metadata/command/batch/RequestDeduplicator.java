@@ -9,6 +9,7 @@ import io.skerry.metadata.command.staging.StagingCommand;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.rules.permission.Caller;
@@ -51,6 +52,7 @@ record RequestDeduplicator(
     }
     if (key.namespace() != 0) {
       try {
+        Namespaces.requireNotDeleted(batch, key.namespace());
         MirrorGuard.admit(batch, key.namespace(), caller, key.mirrorFence(), command);
       } catch (RejectedException e) {
         return execute(_ -> e.outcome(), session.get(), acknowledgedBelow);

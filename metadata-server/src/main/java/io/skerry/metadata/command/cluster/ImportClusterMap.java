@@ -3,12 +3,14 @@ package io.skerry.metadata.command.cluster;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -28,6 +30,9 @@ public record ImportClusterMap(
     List<PlacementGroup> placementGroups,
     List<Namespace> namespaces)
     implements Command {
+  /// Each data group numbers its sessions in a range of this size.
+  private static final long SESSION_ID_RANGE = 10_000_000_000_000L;
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     putIfChanged(state, cluster);
@@ -38,7 +43,7 @@ public record ImportClusterMap(
       placementGroups.forEach(placementGroup -> putIfChanged(state, placementGroup));
     }
     for (Namespace namespace : namespaces) {
-      if (namespace.group() == group) {
+      if (namespace.group() == group && !Namespaces.isDeleted(state, namespace.id())) {
         importNamespace(state, namespace);
       }
     }
@@ -80,6 +85,25 @@ public record ImportClusterMap(
             0));
     state.put(new Counter(Counter.Kind.INODE, id, InodeId.ROOT.value()));
     state.put(new Counter(Counter.Kind.INODES_LIVE, id, 1));
+    skipUsedIds(state, namespace);
+  }
+
+  /// Clients address a namespace by name, so the IDs that they hold from a deleted one must mean
+  /// nothing in its successor, which may be in another data group.
+  private void skipUsedIds(Overlay state, Namespace namespace) {
+    raise(state, Counter.Kind.SESSION, 0, (group - 1) * SESSION_ID_RANGE);
+    for (DeletedNamespace earlier : state.scanAll(DeletedNamespace.all())) {
+      if (earlier.name().equals(namespace.name())) {
+        DeletedNamespace.OBJECT_IDS.forEach(
+            kind -> raise(state, kind, namespace.id(), earlier.lastObjectId()));
+      }
+    }
+  }
+
+  private static void raise(Overlay state, Counter.Kind kind, int scope, long minimum) {
+    if (state.counter(kind, scope) < minimum) {
+      state.put(new Counter(kind, scope, minimum));
+    }
   }
 
   /// Skips unchanged rows, so that a repeated import produces no changes.

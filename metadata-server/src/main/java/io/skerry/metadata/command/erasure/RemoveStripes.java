@@ -26,7 +26,7 @@ public record RemoveStripes(List<List<PlacementGroup>> stripes) implements Comma
       if (stripe.stream()
           .allMatch(it -> it.closed() && state.get(it.key()).equals(Optional.of(it)))) {
         stripe.forEach(group -> state.put(group.asTombstone()));
-        ids.add((long) stripe.getFirst().stripe());
+        ids.add((long) stripe.getFirst().id());
       }
     }
     if (!ids.isEmpty()) {

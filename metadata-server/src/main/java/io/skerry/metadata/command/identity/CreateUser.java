@@ -3,6 +3,7 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.DeletedAccount;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.cluster.AccountName;
@@ -33,7 +34,14 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
     List<Integer> supplementary = SetUserGroups.resolveGids(state, groups);
     int newUid = PosixIds.allocateUid(state, uid);
     int gid = PosixIds.allocatePrimaryGid(state, newUid);
-    state.put(new User(name, newUid, gid, supplementary));
+    // Certificates name their user, so those of a deleted user of this name must stay revoked.
+    long revokedAt =
+        state.scanAll(DeletedAccount.users()).stream()
+            .filter(it -> it.name().equals(name))
+            .mapToLong(DeletedAccount::revokedAtMillis)
+            .max()
+            .orElse(0);
+    state.put(new User(name, newUid, gid, supplementary).revokedAt(revokedAt));
     state.put(new UserGroup(name, gid));
     return Outcome.done((long) newUid, (long) gid);
   }

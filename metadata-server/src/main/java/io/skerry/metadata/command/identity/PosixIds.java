@@ -4,6 +4,7 @@ import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.DeletedAccount;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.state.Overlay;
@@ -13,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Allocates uids and gids: the requested ID, which must be free, or the next free one if 0 is
-/// requested.
+/// requested. Files may still carry the ID of a deleted account, so it is assigned only on request.
 final class PosixIds {
   private PosixIds() {}
 
@@ -30,7 +31,14 @@ final class PosixIds {
   /// Allocates a gid, by convention equal to the uid if that is free.
   static int allocatePrimaryGid(Overlay state, int uid) throws RejectedException {
     Set<Integer> taken = gids(state);
+    addDeleted(state, Counter.Kind.GID, taken);
     return taken.contains(uid) ? allocate(state, Counter.Kind.GID, taken, 0) : uid;
+  }
+
+  private static void addDeleted(Overlay state, Counter.Kind kind, Set<Integer> ids) {
+    state
+        .scanAll(kind == Counter.Kind.UID ? DeletedAccount.users() : DeletedAccount.groups())
+        .forEach(account -> ids.add(account.id()));
   }
 
   private static Set<Integer> gids(Overlay state) {
@@ -50,6 +58,7 @@ final class PosixIds {
       }
       return requested;
     }
+    addDeleted(state, kind, taken);
     int next = (int) state.next(kind, 0);
     while (taken.contains(next)) {
       next = (int) state.next(kind, 0);

@@ -6,6 +6,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.model.User;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -38,6 +39,7 @@ public record ReportSyncJob(
       throw notPermitted("Sync job reports need a newer format; run: skerry upgrade --finalize");
     }
     validate();
+    state.require(User.key(user), ErrorCode.UNAUTHENTICATED);
     Optional<SyncJob> previous = state.get(SyncJob.key(user, id));
     if (previous.isEmpty()
         && state.scan(SyncJob.of(user), MAX_JOBS_PER_USER).size() == MAX_JOBS_PER_USER) {

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.MirrorConfig;
 import io.skerry.metadata.model.MirrorConfig.Role;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -44,6 +45,7 @@ public record CreateMirror(
     if (state.clusterIdentity().formatLevel() < FormatLevel.MIRRORS) {
       throw notPermitted("Mirrors need a newer format; run: skerry upgrade --finalize");
     }
+    Namespaces.requireNotDeleted(state, access.namespace());
     MirrorRules.requireWord("ID", access.id());
     MirrorRules.requireWord("name", name);
     if (config.epoch() != 1 || config.role() == Role.FROZEN || config.role() == Role.PROMOTING) {

@@ -15,6 +15,7 @@ import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
+import io.skerry.metadata.rules.cluster.ReplicatedGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
@@ -79,6 +80,7 @@ public record CreateNamespace(
             : 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
     state.put(new Namespace(id, name, uid, gid, bits, dataGroup, effective, wrappedKey.bytes(), 1));
+    ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) id);
   }

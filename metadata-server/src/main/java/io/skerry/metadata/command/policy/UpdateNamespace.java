@@ -11,6 +11,7 @@ import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.cluster.ReplicatedGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -76,6 +77,7 @@ public record UpdateNamespace(
       SiteRules.requireCompatiblePolicy(state, updated.policy());
       state.put(updated);
     }
+    ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) namespaces.getFirst().id());
   }

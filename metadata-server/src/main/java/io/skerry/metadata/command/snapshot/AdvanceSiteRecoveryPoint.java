@@ -3,6 +3,7 @@ package io.skerry.metadata.command.snapshot;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.SiteSnapshot;
 import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -39,7 +40,7 @@ public record AdvanceSiteRecoveryPoint(
                 .anyMatch(it -> !state.get(it.key()).equals(Optional.of(it)))
             || Stream.concat(promote.map(SiteSnapshot::promotedName).stream(), take.stream())
                 .anyMatch(it -> RestorePoints.snapshotByName(state, namespace, it).isPresent());
-    if (stale) {
+    if (stale || Namespaces.isDeleted(state, namespace)) {
       return Outcome.done();
     }
     promote.ifPresent(

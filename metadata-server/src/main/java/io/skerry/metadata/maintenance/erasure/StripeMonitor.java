@@ -18,11 +18,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Closes stripes whose erasure scheme no namespace uses any more, and removes them once they are
-/// empty (ADR 0019). Runs on the root group leader.
+/// empty (ADR 0019). A closed replicated placement group counts as a stripe of one. Runs on the
+/// root group leader.
 public final class StripeMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(StripeMonitor.class);
 
@@ -98,7 +100,13 @@ public final class StripeMonitor {
 
   static List<List<PlacementGroup>> closedEverywhere(
       RootGroupSnapshot snapshot, RepairState repairState) {
-    return Stripes.of(snapshot.placementGroups()).stream()
+    List<PlacementGroup> replicated =
+        snapshot.placementGroups().stream().filter(it -> it.closed() && !it.isStriped()).toList();
+    // Unlike a shard, a replicated chunk can be committed after its placement group was closed.
+    boolean settled = !replicated.isEmpty() && !repairState.hasOlderAllocations(replicated);
+    return Stream.concat(
+            Stripes.of(snapshot.placementGroups()).stream(),
+            replicated.stream().filter(_ -> settled).map(List::of))
         .filter(
             stripe ->
                 stripe.stream().allMatch(group -> group.closed() && repairState.isImported(group)))

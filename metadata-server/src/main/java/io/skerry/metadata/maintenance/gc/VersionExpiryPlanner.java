@@ -50,7 +50,10 @@ final class VersionExpiryPlanner {
   ///
   /// @param now empty while the clock is not trusted
   Optional<ExpireVersions> next(StateReader state, Optional<Instant> now) {
-    Namespace settings = state.get(Namespace.key(namespace)).orElseThrow();
+    Namespace settings = state.get(Namespace.key(namespace)).orElse(null);
+    if (settings == null) {
+      return Optional.empty(); // the namespace was deleted
+    }
     VersionPolicy policy = settings.versions();
     List<Long> expired = List.of();
     if (state.counter(Counter.Kind.FILE_VERSIONS, namespace) > 0) {

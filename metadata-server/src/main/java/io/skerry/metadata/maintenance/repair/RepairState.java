@@ -293,7 +293,7 @@ public final class RepairState {
   }
 
   /// Streams a range, loading one page at a time.
-  static <R extends Row> Stream<R> rows(
+  public static <R extends Row> Stream<R> rows(
       StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
     UnaryOperator<List<R>> next =
         page ->

@@ -76,6 +76,7 @@ public final class ClusterHandlers implements BindableService {
   private final ClusterStatus status;
   private final NodeCalls nodes;
   private final JobCalls jobs;
+  private final DeletionCalls deletions;
   private final NamespaceAdministration namespaces;
 
   /// The sources of cluster status.
@@ -95,6 +96,7 @@ public final class ClusterHandlers implements BindableService {
     this.certificates = new UserCertificates(shared);
     this.mirrors = new MirrorIdentityCalls(shared);
     this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
+    this.deletions = new DeletionCalls(shared);
     this.jobs = new JobCalls(resolver, mutations);
     this.namespaces = new NamespaceAdministration(shared, status.importedNamespaces());
   }
@@ -117,6 +119,10 @@ public final class ClusterHandlers implements BindableService {
         .unary(ClusterServiceGrpc.getUpdateNamespaceMethod(), this::updateNamespace)
         .unary(ClusterServiceGrpc.getGrantRoleMethod(), this::grantRole)
         .unary(ClusterServiceGrpc.getTranscodeMethod(), this::transcode)
+        .unary(ClusterServiceGrpc.getInspectNamespaceMethod(), deletions::inspectNamespace)
+        .unary(ClusterServiceGrpc.getDeleteNamespaceMethod(), deletions::deleteNamespace)
+        .unary(ClusterServiceGrpc.getDeleteUserMethod(), deletions::deleteUser)
+        .unary(ClusterServiceGrpc.getDeleteGroupMethod(), deletions::deleteGroup)
         .unary(ClusterServiceGrpc.getCreateUserMethod(), this::createUser)
         .unary(ClusterServiceGrpc.getRevokeUserMethod(), this::revokeUser)
         .unary(ClusterServiceGrpc.getSetImpersonationMethod(), this::setImpersonation)

@@ -238,7 +238,11 @@ final class NamespaceAdministration {
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     Transcode transcode =
         Transcode.of(
-            resolver.linearizableSnapshot().namespace(request.getNamespace()).orElseThrow());
+            resolver
+                .linearizableSnapshot()
+                .namespace(request.getNamespace())
+                .filter(it -> it.id() == location.namespace().id())
+                .orElseThrow(RpcException::namespaceDeleted));
     Command command =
         request.getStop()
             ? new StopTranscode(caller, transcode)

@@ -29,13 +29,16 @@ final class ImpersonationPolicy {
     if (!authenticated.isAdministrator() && !user.mayImpersonate(claim.uid())) {
       throw notPermitted(authenticated, "uid " + Integer.toUnsignedLong(claim.uid()));
     }
+    if (rows.isDeletedUid(claim.uid())) {
+      throw notPermitted(authenticated, "deleted uid " + Integer.toUnsignedLong(claim.uid()));
+    }
     Optional<User> impersonated = rows.userByUid(claim.uid());
     TreeSet<Integer> groups = new TreeSet<>();
     impersonated.ifPresent(row -> groups.addAll(row.groups()));
     impersonated.ifPresent(row -> groups.add(row.gid()));
     // Ignore claimed membership in cluster-defined groups, for which the cluster is authoritative.
-    claim.groups().stream().filter(gid -> !rows.hasUserGroup(gid)).forEach(groups::add);
-    boolean granted = groups.contains(claim.gid()) || !rows.hasUserGroup(claim.gid());
+    claim.groups().stream().filter(gid -> !rows.isClusterGid(gid)).forEach(groups::add);
+    boolean granted = groups.contains(claim.gid()) || !rows.isClusterGid(claim.gid());
     int gid = granted ? claim.gid() : impersonated.map(User::gid).orElse(NOGROUP_GID);
     return new Caller(
         authenticated.principal(),

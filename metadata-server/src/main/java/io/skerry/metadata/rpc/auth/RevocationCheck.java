@@ -32,6 +32,13 @@ final class RevocationCheck {
                           "the link of " + identity.principal() + " was deleted")
                       : mirrorRefusal(identity, "was revoked"));
     }
+    long deletedAt = rows.deletedUsers().getOrDefault(identity.name(), 0L);
+    if (!identity.role().isServer()
+        && Revocations.predatesRevocation(certificate.notBefore(), deletedAt)) {
+      return refusal(
+          ErrorCode.UNAUTHENTICATED,
+          "user " + identity.name() + " was deleted after this certificate was issued");
+    }
     return identity.role().isServer()
         ? rows.nodeIncludingRemoved(identity.role(), identity.name())
             .flatMap(node -> check(node, certificate))

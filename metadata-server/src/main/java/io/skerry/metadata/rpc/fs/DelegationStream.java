@@ -53,7 +53,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
   /// The root group snapshot against which the lease was last authorized.
   private volatile Optional<RootGroupSnapshot> authorizedSnapshot = Optional.empty();
 
-  private record ActiveLease(GroupReplica replica, String namespace, long lease) {
+  private record ActiveLease(GroupReplica replica, Namespace namespace, long lease) {
     DelegationTable table() {
       return replica.delegations();
     }
@@ -124,8 +124,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
               + " closing");
     }
     activeLease =
-        Optional.of(
-            new ActiveLease(location.replica(), location.namespace().name(), lease.getAsLong()));
+        Optional.of(new ActiveLease(location.replica(), location.namespace(), lease.getAsLong()));
     try {
       requireSession(location.replica(), caller, message.getSession());
     } catch (RpcException e) {
@@ -175,10 +174,15 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
           .release(lease.lease(), returned.getSequence(), returned.getInvalidationKeysList());
     }
     Caller caller = resolver.caller();
-    Namespace current = resolver.snapshot().namespace(lease.namespace()).orElseThrow();
+    Namespace current =
+        resolver
+            .snapshot()
+            .namespace(lease.namespace().name())
+            .filter(it -> it.id() == lease.namespace().id())
+            .orElseThrow(RpcException::namespaceDeleted);
     new RequestResolver.Location(current, lease.replica())
         .requireRole(caller, NamespaceRole.READER);
-    requireUnchangedPermissions(caller, lease.namespace());
+    requireUnchangedPermissions(caller, current.name());
     if (responses instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
       return; // responses would accumulate for a client that is not reading
     }

@@ -13,6 +13,7 @@ import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.ServiceBuilder;
 import io.skerry.metadata.rpc.auth.RequestResolver;
+import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
@@ -87,6 +88,9 @@ public final class FeedHandlers implements BindableService {
     while (true) {
       // Resolve again each time: the leader or the caller's permissions may have changed.
       RequestResolver.Location current = resolver.locate(request.getFile().getNamespace());
+      if (current.namespace().id() != location.namespace().id()) {
+        throw RpcException.namespaceDeleted();
+      }
       FollowFeed query =
           new FollowFeed(resolver.caller(), current.namespace().id(), start.root(), after, limit);
       FollowFeed.Page page = calls.read(current.replica(), query::execute);
@@ -157,6 +161,9 @@ public final class FeedHandlers implements BindableService {
     if (cursor.getIncarnation() != incarnation()) {
       throw new RpcException(
           ErrorCode.CURSOR_EXPIRED, "the cursor predates a restore or belongs to another cluster");
+    }
+    if (Namespaces.isDeleted(view, cursor.getNamespace())) {
+      throw RpcException.namespaceDeleted();
     }
     if (cursor.getNamespace() != namespace || cursor.getSequence() < 0) {
       throw RpcException.invalid("the cursor is not valid for this namespace");

@@ -13,7 +13,6 @@ import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RpcException;
@@ -289,9 +288,7 @@ public final class MembershipHandlers implements BindableService {
                 .setCapabilityKey(ByteString.copyFrom(keys.capabilityKey(secret, node)))
                 .setReceiptKey(ByteString.copyFrom(keys.receiptKey(secret, node))));
       }
-      for (User user : resolver.snapshot().revokedUsers()) {
-        addIfRecent(reply, user.name(), user.revokedAtMillis());
-      }
+      resolver.snapshot().revokedUsers().forEach((name, at) -> addIfRecent(reply, name, at));
       for (Node other : resolver.snapshot().nodes()) {
         addIfRecent(reply, other.principal(), other.revokedAtMillis());
       }

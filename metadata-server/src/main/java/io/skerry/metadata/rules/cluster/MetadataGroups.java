@@ -24,9 +24,15 @@ public final class MetadataGroups {
         .orElse(MetadataGroup.withDefaults(namespace.group()));
   }
 
-  /// Creates a data group with the cluster's current voters and returns its number.
+  /// Creates a data group with the cluster's current voters, or reuses the dedicated group of a
+  /// deleted namespace, and returns its number.
   public static int create(Overlay state, VoterLiveness liveness) throws RejectedException {
     ClusterIdentity cluster = state.clusterIdentity();
+    for (MetadataGroup group : state.scanAll(MetadataGroup.all())) {
+      if (group.number() > cluster.dataGroups() && isUnused(state, group.number())) {
+        return group.number();
+      }
+    }
     int number = 1 + MetadataGroup.highestNumber(cluster, state.scanAll(MetadataGroup.all()));
     if (number > Math.min(cluster.dataGroups() + MAX_DEDICATED, MetadataGroup.MAX_NUMBER)) {
       throw notPermitted(
@@ -44,6 +50,20 @@ public final class MetadataGroups {
     state.put(
         new MetadataGroup(number, initialVoters.stream().map(Peer::address).toList(), List.of()));
     return number;
+  }
+
+  /// Drops the custom voters of a data group without namespaces, because no command could change
+  /// them.
+  public static void resetIfUnused(Overlay state, int number) {
+    if (isUnused(state, number)) {
+      state
+          .get(MetadataGroup.key(number))
+          .ifPresent(it -> state.put(new MetadataGroup(number, it.initialVoters(), List.of())));
+    }
+  }
+
+  private static boolean isUnused(Overlay state, int number) {
+    return state.scanAll(Namespace.all()).stream().noneMatch(it -> it.group() == number);
   }
 
   /// Fails if the server is in any group's custom voter set.

@@ -2,13 +2,16 @@ package io.skerry.metadata.rules.cluster;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
+import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.ErrorCode;
+import java.util.List;
 
-/// Looks up and updates namespaces in the root group.
+/// Looks up and updates namespaces.
 public final class Namespaces {
   private Namespaces() {}
 
@@ -19,6 +22,22 @@ public final class Namespaces {
       }
     }
     throw notFound("No such namespace: " + name);
+  }
+
+  public static boolean isDeleted(StateReader state, int id) {
+    return state.get(DeletedNamespace.key(id)).isPresent();
+  }
+
+  /// Fails with STALE if the namespace was deleted, even if its rows are not purged yet.
+  public static void requireNotDeleted(StateReader state, int id) throws RejectedException {
+    if (isDeleted(state, id)) {
+      throw new RejectedException(ErrorCode.STALE, "The namespace was deleted");
+    }
+  }
+
+  /// Returns a data group's deleted namespaces that still have rows.
+  public static List<Namespace> beingPurged(StateReader state) {
+    return state.scanAll(Namespace.all()).stream().filter(it -> isDeleted(state, it.id())).toList();
   }
 
   /// Stores the namespace and triggers its import by the data group. The outcome holds its ID.

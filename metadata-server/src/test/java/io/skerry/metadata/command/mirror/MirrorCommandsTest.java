@@ -18,6 +18,7 @@ import io.skerry.metadata.command.HistoryFixture;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.command.deletion.DeleteNamespace;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.PurgeVersions;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
@@ -170,6 +171,18 @@ class MirrorCommandsTest {
     start(SECOND, Role.PEER);
     fixture.assertRejected(ErrorCode.NOT_FOUND, new AcquireMirror(service("a", 1, "two")));
     fixture.assertRejected(NOT_PERMITTED, assign(SERVICE, Role.REPLICA, 1));
+  }
+
+  @Test
+  void linkPreventsDeletionOfItsNamespace() {
+    start(SERVICE, Role.PRIMARY);
+    fixture.assertRejected(NOT_PERMITTED, new DeleteNamespace(0, ADMIN, NAMESPACE, true));
+  }
+
+  @Test
+  void deletedNamespaceAcceptsNoLink() {
+    fixture.runOk(new DeleteNamespace(0, ADMIN, NAMESPACE, true));
+    fixture.assertRejected(ErrorCode.STALE, create(SERVICE, Role.PRIMARY, false));
   }
 
   @Test

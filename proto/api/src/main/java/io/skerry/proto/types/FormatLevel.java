@@ -17,6 +17,9 @@ public final class FormatLevel {
   /// Status reports of sync jobs.
   public static final int SYNC_JOBS = 3;
 
+  /// Records of deleted namespaces, users and user groups.
+  public static final int DELETION = 3;
+
   /// Mirror links and change feed timelines.
   public static final int MIRRORS = 3;
 

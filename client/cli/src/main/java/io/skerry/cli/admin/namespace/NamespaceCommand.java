@@ -5,14 +5,15 @@ import picocli.CommandLine.Command;
 /// Parent of the namespace commands.
 @Command(
     name = "namespace",
-    header = "List, create, show and configure namespaces.",
+    header = "List, create, show, configure and delete namespaces.",
     subcommands = {
       NamespaceList.class,
       NamespaceCreate.class,
       NamespaceShow.class,
       NamespaceSet.class,
       NamespaceGrant.class,
-      NamespaceTranscode.class
+      NamespaceTranscode.class,
+      NamespaceDelete.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

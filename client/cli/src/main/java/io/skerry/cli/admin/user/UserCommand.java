@@ -12,6 +12,7 @@ import picocli.CommandLine.Command;
       UserCreate.class,
       UserGroups.class,
       UserRevoke.class,
+      UserDelete.class,
       UserImpersonate.class
     },
     footerHeading = "%nExamples:%n",

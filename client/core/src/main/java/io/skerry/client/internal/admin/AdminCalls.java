@@ -11,6 +11,7 @@ import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.Keys;
 import io.skerry.client.admin.Mirrors;
+import io.skerry.client.admin.NamespaceContents;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
@@ -30,11 +31,15 @@ import io.skerry.proto.rpc.CreateGroupRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.CreateUserRequest;
+import io.skerry.proto.rpc.DeleteGroupRequest;
+import io.skerry.proto.rpc.DeleteNamespaceRequest;
+import io.skerry.proto.rpc.DeleteUserRequest;
 import io.skerry.proto.rpc.DescribeClusterRequest;
 import io.skerry.proto.rpc.DescribeUpgradeRequest;
 import io.skerry.proto.rpc.FinalizeUpgradeRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.HealthRequest;
+import io.skerry.proto.rpc.InspectNamespaceRequest;
 import io.skerry.proto.rpc.ListAccessTokensRequest;
 import io.skerry.proto.rpc.ListGroupsRequest;
 import io.skerry.proto.rpc.ListJobsRequest;
@@ -237,6 +242,47 @@ public final class AdminCalls implements ClusterAdmin {
     var request = ListNamespacesRequest.getDefaultInstance();
     var reply = calls.queryCluster(ClusterServiceGrpc.getListNamespacesMethod(), request);
     return reply.getNamespacesList().stream().map(ClusterMapper::namespace).toList();
+  }
+
+  @Override
+  public NamespaceContents inspectNamespace(String name) throws SkerryException {
+    var request = InspectNamespaceRequest.newBuilder().setNamespace(name).build();
+    var reply = calls.queryGroup(name, ClusterServiceGrpc.getInspectNamespaceMethod(), request);
+    return new NamespaceContents(
+        name,
+        reply.getNamespaceId(),
+        reply.getInodes(),
+        reply.getBytes(),
+        reply.getSnapshots(),
+        reply.getVersions(),
+        reply.getTrash(),
+        reply.getEmpty(),
+        reply.getObstaclesList());
+  }
+
+  @Override
+  public void deleteNamespace(NamespaceContents inspected, boolean recursive)
+      throws SkerryException {
+    var request =
+        DeleteNamespaceRequest.newBuilder()
+            .setNamespace(inspected.name())
+            .setNamespaceId(inspected.id())
+            .setRecursive(recursive)
+            .build();
+    calls.administerIdempotent(
+        inspected.name(), ClusterServiceGrpc.getDeleteNamespaceMethod(), request);
+  }
+
+  @Override
+  public void deleteUser(String name) throws SkerryException {
+    var request = DeleteUserRequest.newBuilder().setName(name);
+    calls.administer(ClusterServiceGrpc.getDeleteUserMethod(), id -> request.setId(id).build());
+  }
+
+  @Override
+  public void deleteGroup(String name, boolean removeMembers) throws SkerryException {
+    var request = DeleteGroupRequest.newBuilder().setName(name).setRemoveMembers(removeMembers);
+    calls.administer(ClusterServiceGrpc.getDeleteGroupMethod(), id -> request.setId(id).build());
   }
 
   @Override

@@ -293,6 +293,17 @@ public final class MetadataCalls {
     }
   }
 
+  /// Applies an administrative mutation that needs no session, because repeating it is harmless.
+  public <Q, R> R administerIdempotent(String scope, MethodDescriptor<Q, R> method, Q request)
+      throws SkerryException {
+    try {
+      return router.call(
+          new RoutedCall<>(scope, method, request, /* mutation= */ true, router.deadline()));
+    } catch (CallFailedException e) {
+      throw e.withoutPath();
+    }
+  }
+
   /// Returns the status of a file, from the cache if possible.
   ///
   /// @param permissions required permissions: read 4, write 2, execute 1

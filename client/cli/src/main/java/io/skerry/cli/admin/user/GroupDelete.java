@@ -1,0 +1,49 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.DeleteConfirmation;
+import io.skerry.cli.shell.Json;
+import io.skerry.client.admin.ClusterAdmin;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Deletes a group.
+@Command(
+    name = "delete",
+    header = "Permanently delete a group.",
+    description =
+        "Removes the group's grants. Files remain under the numeric gid, which is never assigned"
+            + " again automatically. A primary group is deleted with its user.",
+    footer = {"  skerry --as admin group delete staff"})
+public final class GroupDelete extends AdminCommand {
+  @Option(names = "--remove-members", description = "Delete the group even if it has members.")
+  private boolean removeMembers;
+
+  @Mixin private DeleteConfirmation confirmation = new DeleteConfirmation();
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the group.")
+  private String name = "";
+
+  @Override
+  protected void run(ClusterAdmin cluster) throws IOException {
+    long gid =
+        cluster.groups().stream()
+            .filter(it -> it.name().equals(name))
+            .map(it -> Integer.toUnsignedLong(it.gid()))
+            .findFirst()
+            .orElseThrow(() -> CommandException.of(name + ": no such group"));
+    confirmation.require(terminal(), name, "group " + name + " with all grants");
+    cluster.deleteGroup(name, removeMembers);
+    printLine(
+        json
+            ? Json.text(Json.object("name", name, "gid", gid))
+            : "deleted group " + name + "; files keep gid " + gid);
+  }
+}

@@ -1,0 +1,47 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.config.AdminCommand;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.DeleteConfirmation;
+import io.skerry.cli.shell.Json;
+import io.skerry.client.admin.ClusterAdmin;
+import java.io.IOException;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Deletes a user.
+@Command(
+    name = "delete",
+    header = "Permanently delete a user.",
+    description =
+        "Ends the user's certificates, tokens, sessions and grants within a minute. Files remain"
+            + " under the numeric uid, which is never assigned again automatically. You cannot"
+            + " delete yourself or the only owner of a namespace.",
+    footer = {"  skerry --as admin user delete carol"})
+public final class UserDelete extends AdminCommand {
+  @Mixin private DeleteConfirmation confirmation = new DeleteConfirmation();
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Parameters(paramLabel = "NAME", description = "Name of the user.")
+  private String name = "";
+
+  @Override
+  protected void run(ClusterAdmin cluster) throws IOException {
+    long uid =
+        cluster.users().stream()
+            .filter(it -> it.name().equals(name))
+            .map(it -> Integer.toUnsignedLong(it.uid()))
+            .findFirst()
+            .orElseThrow(() -> CommandException.of(name + ": no such user"));
+    confirmation.require(terminal(), name, "user " + name + " with all credentials and grants");
+    cluster.deleteUser(name);
+    printLine(
+        json
+            ? Json.text(Json.object("name", name, "uid", uid))
+            : "deleted user " + name + "; files keep uid " + uid);
+  }
+}

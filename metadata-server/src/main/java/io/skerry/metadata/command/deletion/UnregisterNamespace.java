@@ -1,0 +1,54 @@
+package io.skerry.metadata.command.deletion;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.identity.AccessTokens;
+import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.DeletedNamespace;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.cluster.MetadataGroups;
+import io.skerry.metadata.rules.cluster.ReplicatedGroups;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.types.MirrorAccount;
+
+/// Removes a deleted namespace from the root group with its keys and grants, and revokes the
+/// credentials that are bound to its name. The name is then free. Idempotent.
+public record UnregisterNamespace(long nowMillis, DeletedNamespace deleted) implements Command {
+  @Override
+  public Outcome execute(Overlay state) {
+    state.put(deleted);
+    state.get(Namespace.key(deleted.id())).ifPresent(row -> unregister(state, row));
+    MapVersions.bump(state);
+    return Outcome.done();
+  }
+
+  private void unregister(Overlay state, Namespace row) {
+    state.delete(row.key());
+    state.scanAll(RetiredKey.of(row.id())).forEach(key -> state.delete(key.key()));
+    MetadataGroups.resetIfUnused(state, row.group());
+    ReplicatedGroups.closeUnused(state);
+    for (AccessToken token : state.scanAll(RowRange.<AccessToken>all(Table.ACCESS_TOKEN))) {
+      if (token.scope().namespace().equals(row.name())) {
+        AccessTokens.revoke(state, token, nowMillis);
+      }
+    }
+    state.scanAll(Token.all()).stream()
+        .filter(it -> isOwnMirror(it.name()))
+        .forEach(it -> state.delete(it.key()));
+    state.scanAll(User.all()).stream()
+        .filter(it -> isOwnMirror(it.name()) && it.revokedAtMillis() == 0)
+        .forEach(it -> state.put(it.revokedAt(nowMillis)));
+  }
+
+  private boolean isOwnMirror(String account) {
+    return MirrorAccount.parse(account)
+        .filter(it -> it.namespace().equals(deleted.name()))
+        .isPresent();
+  }
+}

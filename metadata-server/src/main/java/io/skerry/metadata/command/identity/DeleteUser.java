@@ -1,0 +1,58 @@
+package io.skerry.metadata.command.identity;
+
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.DeletedAccount;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.cluster.FormatLevels;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
+
+/// Deletes a user with all credentials and grants, and the user's primary group unless it has other
+/// members. Files keep the uid.
+public record DeleteUser(long nowMillis, Caller caller, String name) implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    FormatLevels.requireDeletion(state);
+    User user =
+        state
+            .get(User.key(name))
+            .filter(row -> !row.isMirror())
+            .orElseThrow(() -> notFound("No such user: " + name));
+    requireRemainingAdministrator(state);
+    // A certificate that follows a revocation is dated to the next second at the earliest.
+    long issuedUntil = Math.max(nowMillis, (user.revokedAtMillis() / 1_000 + 1) * 1_000);
+    var _ = new RevokeUser(issuedUntil, caller, name).execute(state);
+    state.delete(user.key());
+    state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
+    Grants.requireRemainingOwners(state, List.of(user));
+    Grants.update(state, roles -> roles.withUser(user.uid(), NamespaceRole.NONE));
+    state
+        .get(UserGroup.key(name))
+        .filter(group -> group.gid() != 0 && DeleteUserGroup.members(state, group).isEmpty())
+        .ifPresent(group -> DeleteUserGroup.remove(state, group));
+    return Outcome.done();
+  }
+
+  /// Only certificates record who is an administrator, so the caller must be the one who remains,
+  /// even if two administrators delete each other at the same time.
+  private void requireRemainingAdministrator(Overlay state) throws RejectedException {
+    String self = caller.principal().substring(caller.principal().indexOf('/') + 1);
+    if (self.equals(name)) {
+      throw notPermitted(
+          "You cannot delete your own account; run the command as another administrator");
+    }
+    if (state.get(User.key(self)).isEmpty()) {
+      throw notPermitted("Your own account was deleted");
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.skerry.metadata.command.identity;
+
+import static io.skerry.metadata.state.RejectedException.notFound;
+import static io.skerry.metadata.state.RejectedException.notPermitted;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.DeletedAccount;
+import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.rules.cluster.FormatLevels;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
+
+/// Deletes a user group and its grants. Files keep the gid.
+///
+/// @param removeMembers whether the group may have supplementary members
+public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
+    implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    FormatLevels.requireDeletion(state);
+    UserGroup group =
+        state.get(UserGroup.key(name)).orElseThrow(() -> notFound("No such group: " + name));
+    if (group.gid() == 0) {
+      throw notPermitted("Group " + name + " has gid 0, which the cluster itself uses");
+    }
+    List<User> members = members(state, group);
+    for (User user : members) {
+      if (user.gid() == group.gid()) {
+        throw notPermitted(
+            "Group %s is a primary group; delete its user instead: skerry user delete %s"
+                .formatted(name, user.name()));
+      }
+      state.put(user.withGroups(user.groups().stream().filter(gid -> gid != group.gid()).toList()));
+    }
+    if (!members.isEmpty() && !removeMembers) {
+      throw notPermitted(
+          "Group %s has %d member(s); remove them first, or add --remove-members"
+              .formatted(name, members.size()));
+    }
+    Grants.requireRemainingOwners(state, members);
+    remove(state, group);
+    return Outcome.done();
+  }
+
+  static List<User> members(Overlay state, UserGroup group) {
+    return state.scanAll(User.all()).stream()
+        .filter(it -> it.gid() == group.gid() || it.groups().contains(group.gid()))
+        .toList();
+  }
+
+  static void remove(Overlay state, UserGroup group) {
+    state.delete(group.key());
+    state.put(DeletedAccount.of(group));
+    Grants.update(state, roles -> roles.withGroup(group.gid(), NamespaceRole.NONE));
+  }
+}

@@ -1,0 +1,129 @@
+package io.skerry.metadata.maintenance.gc;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.deletion.PurgeNamespaceRows;
+import io.skerry.metadata.command.gc.ExpireTrash;
+import io.skerry.metadata.command.gc.TrimFeed;
+import io.skerry.metadata.maintenance.repair.RepairState;
+import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.LockFence;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Reencryption;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.rules.cluster.Namespaces;
+import io.skerry.metadata.rules.quota.TrashEviction;
+import io.skerry.metadata.state.StateReader;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// Plans the bounded steps that remove what [InodePurger], [VersionExpiry] and [HistoryReclaimer]
+/// leave of a deleted namespace. Its positions only save work, so a new leader starts again. Not
+/// thread-safe.
+public final class NamespacePurgePlanner {
+  private final int namespace;
+  private final Map<Table, RowRange<Row>> positions = new EnumMap<>(Table.class);
+
+  public NamespacePurgePlanner(int namespace) {
+    this.namespace = namespace;
+  }
+
+  /// Returns whether a table's rows outlive the files and history of their namespace. The keys of
+  /// such a table must start with the namespace. A new table does not compile until it is listed.
+  private static boolean needsSweep(Table table) {
+    return switch (table) {
+      case FEED_TIMELINE, COMPACTION_CANDIDATE, QUOTA_SCAN, PENDING_REENCRYPTION -> true;
+      // Removed by a step of their own.
+      case TRASH, STAGED, FEED, COUNTER, REENCRYPTION, NAMESPACE, MIRROR -> false;
+      // Removed with the inodes.
+      case INODE, DENTRY, EXTENT, LINK_NAME, EXTENDED_ATTRIBUTE, DETACHED, DIRECTORY_QUOTA -> false;
+      // Removed with their last reference.
+      case ACL, FILE_KEY, CHUNK, INLINE_BYTES, MISSING_REPLICA, GARBAGE, RETAINED_CHUNK -> false;
+      // Removed with the snapshots and file versions.
+      case SNAPSHOT, FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT, SUCCESSOR -> false;
+      case HISTORY, HISTORY_INDEX, TOMBSTONE, DELETED_DIRECTORY, DELETED_DENTRY -> false;
+      // Removed with their session.
+      case SESSION, OUTCOME, ALLOCATION, LOCK, LOCK_FENCE -> false;
+      // Removed or revoked by UnregisterNamespace.
+      case RETIRED_KEY, ACCESS_TOKEN, TOKEN, USER -> false;
+      // Not part of a namespace.
+      case CLUSTER, MAP_VERSION, METADATA_GROUP, NODE, PEER, PLACEMENT_GROUP, SWEEP -> false;
+      case INCONSISTENCY, BACKUP, BACKUP_PINS, JOB_PAUSE, SYNC_JOB, USER_GROUP -> false;
+      case SECRET, MASTER_KEY, MAC_ROTATION, ISSUED_CREDENTIAL, REVOKED_TOKEN -> false;
+      case DELETED_NAMESPACE, DELETED_ACCOUNT -> false;
+    };
+  }
+
+  /// Returns the next step, or empty if none is left or garbage collection must advance first.
+  public Optional<Command> next(StateReader state, long nowNanos, int maxRows) {
+    if (!Namespaces.isDeleted(state, namespace) || state.get(Namespace.key(namespace)).isEmpty()) {
+      return Optional.empty();
+    }
+    if (!TrashEviction.isTrashEmpty(state, namespace)) {
+      return Optional.of(new ExpireTrash(nowNanos, namespace, Long.MAX_VALUE, maxRows));
+    }
+    if (state.counter(Counter.Kind.FEED, namespace)
+        > state.counter(Counter.Kind.FEED_TRIMMED, namespace)) {
+      return Optional.of(new TrimFeed(namespace, Long.MAX_VALUE));
+    }
+    List<RowKey<?>> keys =
+        isCollected(state) ? remainder(state, maxRows) : page(state, Table.STAGED, maxRows);
+    return keys.isEmpty() ? Optional.empty() : Optional.of(new PurgeNamespaceRows(nowNanos, keys));
+  }
+
+  private boolean isCollected(StateReader state) {
+    return Stream.of(
+                Counter.Kind.INODES_LIVE,
+                Counter.Kind.FILE_VERSIONS,
+                Counter.Kind.DELETED_RESTORE_POINTS)
+            .allMatch(kind -> state.counter(kind, namespace) == 0)
+        && page(state, Table.DELETED_DIRECTORY, 1).isEmpty();
+  }
+
+  /// The namespace's own row is last, because it marks the purge as unfinished.
+  private List<RowKey<?>> remainder(StateReader state, int maxRows) {
+    for (Table table : Table.values()) {
+      List<RowKey<?>> keys = needsSweep(table) ? page(state, table, maxRows) : List.of();
+      if (!keys.isEmpty()) {
+        return keys;
+      }
+    }
+    if (!sessions(state, namespace).isEmpty()) {
+      return List.of();
+    }
+    List<RowKey<?>> last =
+        new ArrayList<>(List.of(Reencryption.key(namespace), Namespace.key(namespace)));
+    Stream.of(Counter.Kind.values()).forEach(kind -> last.add(Counter.key(kind, namespace)));
+    return last;
+  }
+
+  private List<RowKey<?>> page(StateReader state, Table table, int maxRows) {
+    RowRange<Row> range = positions.getOrDefault(table, RowRange.inNamespace(table, namespace));
+    List<RowKey<?>> keys = state.scan(range, maxRows).stream().<RowKey<?>>map(Row::key).toList();
+    if (!keys.isEmpty()) {
+      positions.put(table, new RowRange<>(table, range.prefix(), keys.getFirst().bytes()));
+    }
+    return keys;
+  }
+
+  /// Returns the sessions that hold allocations or locks in a namespace.
+  public static Set<Long> sessions(StateReader state, int namespace) {
+    Set<Long> sessions = new TreeSet<>();
+    RepairState.rows(state, Allocation.all(), Allocation::key)
+        .filter(it -> it.namespace() == namespace)
+        .forEach(it -> sessions.add(it.session()));
+    RepairState.rows(state, RowRange.<LockFence>all(Table.LOCK_FENCE), LockFence::key)
+        .filter(it -> it.namespace() == namespace)
+        .forEach(it -> sessions.add(it.session()));
+    return sessions;
+  }
+}
