@@ -22,6 +22,7 @@ final class BackupRows {
         .setExpiresAtMillis(r.expiresAtMillis())
         .setCreatedBy(r.createdBy())
         .setComplete(r.complete())
+        .setLocation(r.location())
         .build();
   }
 
@@ -51,7 +52,8 @@ final class BackupRows {
         r.getCreatedAtMillis(),
         r.getExpiresAtMillis(),
         r.getCreatedBy(),
-        r.getComplete());
+        r.getComplete(),
+        r.getLocation());
   }
 
   static Row pins(BackupPinsRow r) {

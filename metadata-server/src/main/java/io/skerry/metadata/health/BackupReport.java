@@ -46,7 +46,7 @@ public final class BackupReport {
                 snapshot.backups().size(),
                 oldest.id(),
                 formatTime(oldest.createdAtMillis()),
-                formatTime(oldest.expiresAtMillis())));
+                oldest.isScheduled() ? "when superseded" : formatTime(oldest.expiresAtMillis())));
   }
 
   /// Reports retained data as a problem. Used when storage nodes are low on space.

@@ -1,5 +1,6 @@
 package io.skerry.metadata.health;
 
+import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -41,6 +42,7 @@ public final class HealthCheck {
   private final LocalGroups groups;
   private final RootGroupCache rootCache;
   private final HeartbeatTracker heartbeats;
+  private final BackupScheduler backups;
   private final InstantSource clock;
   private final AsyncSiteReport asyncSites;
   private final RepairProgress progress = new RepairProgress();
@@ -49,10 +51,12 @@ public final class HealthCheck {
       LocalGroups groups,
       RootGroupCache rootCache,
       HeartbeatTracker heartbeats,
+      BackupScheduler backups,
       InstantSource clock) {
     this.groups = groups;
     this.rootCache = rootCache;
     this.heartbeats = heartbeats;
+    this.backups = backups;
     this.clock = clock;
     this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
@@ -163,6 +167,7 @@ public final class HealthCheck {
   /// Returns a description of the data that backups retain, if any.
   private Optional<String> addBackupProblems(
       RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
+    backups.problem().ifPresent(problems::add);
     BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
     Optional<String> retention = BackupReport.describeRetention(snapshot, groups.data());
     retention

@@ -1,5 +1,6 @@
 package io.skerry.metadata.leader;
 
+import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
@@ -168,8 +169,8 @@ public final class BackgroundTasks {
   }
 
   /// Creates the health check and starts sampling repair progress for it.
-  public HealthCheck startHealth(HeartbeatTracker heartbeats) {
-    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, clock);
+  public HealthCheck startHealth(HeartbeatTracker heartbeats, BackupScheduler backups) {
+    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, backups, clock);
     runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
     return health;
   }

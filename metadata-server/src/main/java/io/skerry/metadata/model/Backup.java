@@ -6,9 +6,21 @@ package io.skerry.metadata.model;
 /// @param id increases with each backup
 /// @param createdBy the principal that took the backup
 /// @param complete whether the backup was read to the end; an incomplete one expires soon
+/// @param location `SERVER:PATH` of the file of a complete scheduled backup; otherwise empty
 public record Backup(
-    long id, long createdAtMillis, long expiresAtMillis, String createdBy, boolean complete)
+    long id,
+    long createdAtMillis,
+    long expiresAtMillis,
+    String createdBy,
+    boolean complete,
+    String location)
     implements Row {
+  /// Creates a backup without a location.
+  public Backup(
+      long id, long createdAtMillis, long expiresAtMillis, String createdBy, boolean complete) {
+    this(id, createdAtMillis, expiresAtMillis, createdBy, complete, "");
+  }
+
   public static RowKey<Backup> key(long id) {
     return new KeyBytes().int64(id).key(Table.BACKUP);
   }
@@ -20,7 +32,16 @@ public record Backup(
 
   /// Returns a copy that is marked complete and expires at `untilMillis`.
   public Backup completed(long untilMillis) {
-    return new Backup(id, createdAtMillis, untilMillis, createdBy, true);
+    return new Backup(id, createdAtMillis, untilMillis, createdBy, true, location);
+  }
+
+  public Backup withLocation(String file) {
+    return new Backup(id, createdAtMillis, expiresAtMillis, createdBy, complete, file);
+  }
+
+  /// Returns whether this is a complete backup that the schedule's retention applies to.
+  public boolean isScheduled() {
+    return !location.isEmpty();
   }
 
   @Override

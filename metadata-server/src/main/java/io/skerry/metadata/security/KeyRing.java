@@ -157,6 +157,10 @@ public final class KeyRing {
     return masterKeys.newest();
   }
 
+  public KeyStore masterKeys() {
+    return masterKeys;
+  }
+
   /// Rewraps a secret with another master key, or with the latest version of the same key.
   public byte[] rewrap(byte[] wrapped, MasterKey current, MasterKey target) {
     try {

@@ -12,6 +12,8 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.daemon.runtime.StatusPort;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.daemon.tls.ServerCredentials;
+import io.skerry.metadata.backup.BackupDirectory;
+import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.group.ImportedNamespaces;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
@@ -46,6 +48,7 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RpcDemultiplexer;
 import io.skerry.metadata.rpc.admin.BackupHandlers;
+import io.skerry.metadata.rpc.admin.BackupSource;
 import io.skerry.metadata.rpc.admin.ClusterHandlers;
 import io.skerry.metadata.rpc.admin.KeyHandlers;
 import io.skerry.metadata.rpc.admin.MirrorHandlers;
@@ -198,7 +201,7 @@ public final class MetadataServer implements AutoCloseable {
     Mutations mutations = new Mutations(calls, leases, clock);
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
-    HealthCheck health = tasks.startHealth(state.heartbeats());
+    HealthCheck health = tasks.startHealth(state.heartbeats(), startBackups(groups, keys));
     var inline = new InlineRecovery(groups, () -> peerChannels(state.peers(), transport));
     var shared = new HandlerDependencies(resolver, calls, mutations, keys, capabilities, inline);
     var describer = new ServerDescriber(config, state.peers(), transport.pings());
@@ -415,6 +418,18 @@ public final class MetadataServer implements AutoCloseable {
     tasks.startScrub(state.scrubber());
     tasks.startCaRetirement(heartbeats);
     return tasks;
+  }
+
+  /// Uses its own threads, so that a hung backup volume cannot delay other tasks.
+  private BackupScheduler startBackups(LocalGroups groups, KeyRing keys) {
+    var directory = BackupDirectory.of(config, keys.masterKeys());
+    var scheduler =
+        new BackupScheduler(
+            config.node(), groups.root(), directory, BackupSource.scheduled(groups, keys), clock);
+    PeriodicTaskRunner runner = register(new PeriodicTaskRunner());
+    runner.every(Duration.ofSeconds(1), "scheduled backups", scheduler::step);
+    runner.every(Duration.ofSeconds(1), "backup pruning", scheduler::prune);
+    return scheduler;
   }
 
   private RebalancePlanner.Rule rebalanceRule() {

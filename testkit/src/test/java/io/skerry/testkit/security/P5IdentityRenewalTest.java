@@ -140,7 +140,7 @@ class P5IdentityRenewalTest {
   }
 
   @Test
-  void syncCommandRenews(@TempDir Path home) throws Exception {
+  void syncAndCertCommandsRenew(@TempDir Path home) throws Exception {
     identity("alice", 30);
     Files.writeString(
         Files.createDirectories(home.resolve(".config/skerry")).resolve("config.yaml"),
@@ -155,6 +155,10 @@ class P5IdentityRenewalTest {
 
     new CliRun(home).succeed("sync", home.resolve("folder").toString(), "/demo");
 
+    assertTrue(load().tls().chain().getFirst().getNotAfter().toInstant().isAfter(inDays(89)));
+
+    identity(Role.OPERATOR, "alice", 30);
+    new CliRun(home).succeed("cert", "renew");
     assertTrue(load().tls().chain().getFirst().getNotAfter().toInstant().isAfter(inDays(89)));
   }
 

@@ -91,7 +91,7 @@ public final class Connections {
             .note(
                 "skerry: warning: your certificate expires at "
                     + skerry.credentialsExpireAt()
-                    + "; join again with a new token");
+                    + "; renew it with: skerry cert renew");
       }
       return skerry;
     } catch (IllegalArgumentException e) {

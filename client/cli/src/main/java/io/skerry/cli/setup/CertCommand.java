@@ -5,8 +5,8 @@ import picocli.CommandLine.Command;
 /// Parent of the certificate commands.
 @Command(
     name = "cert",
-    header = "Issue certificates offline to recover from expiry.",
-    subcommands = {CertIssue.class},
+    header = "Renew your certificate, or issue one offline after expiry.",
+    subcommands = {CertRenew.class, CertIssue.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry cert issue --offline admin admin /tmp/renewed --master-key /safe/master.key \\",

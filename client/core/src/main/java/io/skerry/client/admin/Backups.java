@@ -7,7 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /// Metadata backups. File data stays on the storage nodes; a backup contains its locations and its
-/// keys, wrapped by the master key. Requires the admin role. Thread-safe.
+/// keys, wrapped by the master key. Queries require the operator or admin role, and everything else
+/// the admin role. Thread-safe.
 public interface Backups {
   /// Writes an online backup with a consistent snapshot of each metadata group. The file is
   /// encrypted: without the master key, it reveals only its size and the cluster name.
@@ -29,6 +30,14 @@ public interface Backups {
   /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
   /// longer be restored from it.
   void release(long id) throws SkerryException;
+
+  /// Returns the schedule, or [BackupSchedule#OFF].
+  BackupSchedule schedule() throws SkerryException;
+
+  /// Replaces the schedule. Surplus backups are released when the next scheduled one is complete.
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if a value is out of range
+  void setSchedule(BackupSchedule schedule) throws SkerryException;
 
   /// Confirms a restore, allowing storage nodes to delete data that was written after the backup.
   void finalizeRestore() throws SkerryException;

@@ -8,9 +8,11 @@ import io.skerry.metadata.command.backup.BeginBackup;
 import io.skerry.metadata.command.backup.CompleteBackup;
 import io.skerry.metadata.command.backup.FinalizeRestore;
 import io.skerry.metadata.command.backup.ReleaseBackup;
+import io.skerry.metadata.command.backup.SetBackupSchedule;
 import io.skerry.metadata.health.BackupReport;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.ClusterIdentity;
+import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
@@ -26,6 +28,7 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
+import io.skerry.proto.rpc.BackupScheduleInfo;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
 import io.skerry.proto.rpc.CheckDataRequest;
@@ -40,6 +43,8 @@ import io.skerry.proto.rpc.ReadBackupRequest;
 import io.skerry.proto.rpc.ReleaseBackupReply;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.SetBackupScheduleReply;
+import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.HashSet;
@@ -70,6 +75,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         .unary(BackupServiceGrpc.getBeginMethod(), "BeginBackup", this::begin)
         .unary(BackupServiceGrpc.getCompleteMethod(), "CompleteBackup", this::complete)
         .unary(BackupServiceGrpc.getReleaseMethod(), "ReleaseBackup", this::release)
+        .unary(BackupServiceGrpc.getSetScheduleMethod(), "SetBackupSchedule", this::setSchedule)
         .unary(BackupServiceGrpc.getFinalizeRestoreMethod(), this::finalizeRestore)
         .unary(BackupServiceGrpc.getListMethod(), "ListBackups", _ -> list())
         .unary(BackupServiceGrpc.getReadMethod(), "ReadBackup", this::read)
@@ -111,6 +117,17 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     return ReleaseBackupReply.getDefaultInstance();
   }
 
+  private SetBackupScheduleReply setSchedule(SetBackupScheduleRequest request) {
+    long seconds = request.getSchedule().getIntervalSeconds();
+    int keep = request.getSchedule().getKeep();
+    var _ =
+        submitAudited(
+            "SetBackupSchedule every=" + seconds + "s keep=" + keep,
+            request.getId(),
+            caller -> new SetBackupSchedule(caller, seconds, keep));
+    return SetBackupScheduleReply.getDefaultInstance();
+  }
+
   private FinalizeRestoreReply finalizeRestore(FinalizeRestoreRequest request) {
     var _ = submitAudited("FinalizeRestore", request.getId(), FinalizeRestore::new);
     return FinalizeRestoreReply.getDefaultInstance();
@@ -141,7 +158,18 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
     calls
         .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
         .forEach(row -> reply.addBackups(toProto(row)));
-    return reply.setRetainedBytes(BackupReport.retainedBytes(resolver.groups().data())).build();
+    BackupScheduleInfo schedule =
+        calls.readApplied(
+            root,
+            view ->
+                BackupScheduleInfo.newBuilder()
+                    .setIntervalSeconds(view.counter(Counter.Kind.BACKUP_INTERVAL, 0))
+                    .setKeep((int) view.counter(Counter.Kind.BACKUP_KEEP, 0))
+                    .build());
+    return reply
+        .setSchedule(schedule)
+        .setRetainedBytes(BackupReport.retainedBytes(resolver.groups().data()))
+        .build();
   }
 
   static BackupInfo toProto(Backup row) {
@@ -151,6 +179,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
         .setExpiresAtMillis(row.expiresAtMillis())
         .setCreatedBy(row.createdBy())
         .setComplete(row.complete())
+        .setLocation(row.location())
         .build();
   }
 

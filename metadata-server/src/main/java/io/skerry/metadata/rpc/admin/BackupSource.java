@@ -3,6 +3,7 @@ package io.skerry.metadata.rpc.admin;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.backup.BackupHeader;
 import io.skerry.metadata.backup.BackupScan;
+import io.skerry.metadata.backup.BackupScheduler;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.group.LocalGroups;
@@ -19,12 +20,35 @@ import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.ReadBackupReply;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Produces the pages of a backup for `ReadBackup`.
-record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupReply> {
+public record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupReply> {
   private static final SecureRandom RANDOM = new SecureRandom();
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
+
+  /// Returns the source of scheduled backups, which waits for the data groups as a client would.
+  public static BackupScheduler.Source scheduled(LocalGroups groups, KeyRing keys) {
+    return backup -> {
+      long deadline = System.nanoTime() + READY_TIMEOUT.toNanos();
+      ClusterIdentity cluster = groups.root().readApplied(view -> view.clusterIdentity());
+      while (true) {
+        try {
+          return begin(groups, keys, cluster, backup).scan();
+        } catch (RpcException e) {
+          if (!e.code().retryable()
+              || !groups.root().isLeader()
+              || System.nanoTime() - deadline > 0) {
+            throw e;
+          }
+          Thread.sleep(RETRY_DELAY);
+        }
+      }
+    };
+  }
 
   /// Starts a backup of the current state of all metadata groups. The backup key is wrapped by the
   /// same master key as the secrets inside the backup.

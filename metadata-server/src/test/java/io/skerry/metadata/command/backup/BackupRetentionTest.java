@@ -17,6 +17,7 @@ import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -121,6 +122,27 @@ class BackupRetentionTest {
       assertEquals(id + 1 + i, next);
     }
     root.assertRejected(ErrorCode.QUOTA_EXCEEDED, new BeginBackup(1, ADMIN, 5));
+  }
+
+  @Test
+  void scheduleReleasesOnlyItsOwnSupersededAndAbandonedBackups() {
+    fixture.assertRejected(ErrorCode.NOT_PERMITTED, new SetBackupSchedule(ALICE, 60, 2));
+    fixture.runOk(new SetBackupSchedule(ADMIN, 60, 2));
+    fixture.runOk(new BeginBackup(1, ADMIN, 5));
+    for (long id = 2; id <= 4; id++) {
+      fixture.runOk(new BeginBackup(1, Caller.SERVICE, 5));
+      fixture.runOk(new CompleteScheduledBackup(id, 70, "m1:/file"));
+    }
+    fixture.runOk(new BeginBackup(1, Caller.SERVICE, 5));
+    fixture.runOk(new ReleaseAbandonedBackups());
+    fixture.assertRejected(ErrorCode.NOT_FOUND, new CompleteScheduledBackup(5, 70, "m1:/file"));
+    fixture.runOk(new BeginBackup(1, Caller.SERVICE, 5));
+    fixture.runOk(new SetBackupSchedule(ADMIN, 0, 0));
+    fixture.runOk(new CompleteScheduledBackup(6, 70, "m1:/file"));
+
+    assertEquals(
+        List.of(1L, 3L, 4L, 6L),
+        fixture.store().scanAll(Backup.all()).stream().map(Backup::id).toList());
   }
 
   @Test

@@ -59,6 +59,12 @@ public record MetadataConfig(
         Path dataDir,
     @Key(
             doc =
+                "Directory for scheduled backups, preferably on another machine's storage."
+                    + " Servers may share it. Its parent must exist.",
+            defaultValue = "backups")
+        Path backupDir,
+    @Key(
+            doc =
                 "Initial number of Raft groups that hold namespaces. Set by init; do not"
                     + " change it.",
             defaultValue = SharedKeys.DEFAULT_DATA_GROUPS,

@@ -10,6 +10,7 @@ import picocli.CommandLine.Command;
     header = "Back up and restore metadata.",
     subcommands = {
       BackupCreate.class,
+      BackupScheduleCommand.class,
       BackupList.class,
       BackupRelease.class,
       BackupRecover.class,

@@ -30,9 +30,15 @@ public final class BackupList extends AdminCommand {
       terminal().json(Json.object("backups", objects, "retainedBytes", retainedBytes));
       return;
     }
-    Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE");
+    Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE", "FILE");
     for (BackupStatus backup : backups) {
-      table.row(backup.id(), backup.created(), backup.expires(), backup.createdBy(), state(backup));
+      table.row(
+          backup.id(),
+          backup.created(),
+          backup.location().isPresent() ? "when superseded" : backup.expires(),
+          backup.createdBy(),
+          state(backup),
+          backup.location().orElse("-"));
     }
     table.print(terminal());
     printLine("deleted data retained for backups: " + Quantity.formatBytes(retainedBytes));
@@ -44,10 +50,17 @@ public final class BackupList extends AdminCommand {
 
   public static Map<String, Object> json(BackupStatus backup) {
     return Json.object(
-        "id", backup.id(),
-        "created", backup.created().toString(),
-        "expires", backup.expires().toString(),
-        "createdBy", backup.createdBy(),
-        "complete", backup.complete());
+        "id",
+        backup.id(),
+        "created",
+        backup.created().toString(),
+        "expires",
+        backup.expires().toString(),
+        "createdBy",
+        backup.createdBy(),
+        "complete",
+        backup.complete(),
+        "location",
+        backup.location());
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.client.internal.admin;
 
 import io.grpc.MethodDescriptor;
+import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.FsckFinding;
@@ -20,6 +21,7 @@ import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
 import io.skerry.proto.rpc.ReadBackupRequest;
 import io.skerry.proto.rpc.ReleaseBackupRequest;
+import io.skerry.proto.rpc.SetBackupScheduleRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -34,6 +36,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -107,7 +110,8 @@ final class BackupCalls implements Backups {
         Instant.ofEpochMilli(info.getCreatedAtMillis()),
         Instant.ofEpochMilli(info.getExpiresAtMillis()),
         info.getCreatedBy(),
-        info.getComplete());
+        info.getComplete(),
+        Optional.of(info.getLocation()).filter(it -> !it.isEmpty()));
   }
 
   private static void moveTo(Path file, Path tempFile) throws IOException {
@@ -182,6 +186,23 @@ final class BackupCalls implements Backups {
     calls.administer(
         BackupServiceGrpc.getReleaseMethod(),
         id -> ReleaseBackupRequest.newBuilder().setId(id).setBackup(backup).build());
+  }
+
+  @Override
+  public BackupSchedule schedule() throws SkerryException {
+    var schedule = listBackups().getSchedule();
+    return new BackupSchedule(
+        Duration.ofSeconds(schedule.getIntervalSeconds()), schedule.getKeep());
+  }
+
+  @Override
+  public void setSchedule(BackupSchedule schedule) throws SkerryException {
+    var request = SetBackupScheduleRequest.newBuilder();
+    request
+        .getScheduleBuilder()
+        .setIntervalSeconds(schedule.every().toSeconds())
+        .setKeep(schedule.keep());
+    calls.administer(BackupServiceGrpc.getSetScheduleMethod(), id -> request.setId(id).build());
   }
 
   @Override

@@ -1,0 +1,99 @@
+package io.skerry.cli.admin.backup;
+
+import io.skerry.cli.config.AdminRunner;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Quantity;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.admin.BackupSchedule;
+import io.skerry.client.admin.Backups;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/// Shows or changes the backup schedule.
+@Command(
+    name = "schedule",
+    header = "Show or change the schedule of automatic backups.",
+    description =
+        "The leading metadata server writes each backup to the backupDir of its"
+            + " configuration. Old backups are deleted only after a newer one is complete.",
+    footer = {
+      "  skerry --as admin backup schedule --every 1d --keep 7",
+      "  skerry --as admin backup schedule --off"
+    })
+public final class BackupScheduleCommand extends Subcommand {
+  private static final BackupSchedule INITIAL = new BackupSchedule(Duration.ofDays(1), 7);
+
+  @Option(
+      names = "--every",
+      paramLabel = "DURATION",
+      description = "Interval, from 1m to 31d (initially 1d).")
+  private Optional<String> every = Optional.empty();
+
+  @Option(
+      names = "--keep",
+      paramLabel = "COUNT",
+      description = "Number of backups to keep, from 1 to 90 (initially 7).")
+  private Optional<Integer> keep = Optional.empty();
+
+  @Option(names = "--off", description = "Stop taking backups, and keep the existing ones.")
+  private boolean off;
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Override
+  public Integer call() throws IOException {
+    Optional<Duration> interval = every.map(Quantity::parseDuration);
+    boolean change = interval.isPresent() || keep.isPresent();
+    if (off && change) {
+      throw CommandException.usage("--off cannot be combined with --every or --keep");
+    }
+    if (interval.filter(it -> it.toMinutes() < 1).isPresent()) {
+      throw CommandException.usage("--every must be at least 1m");
+    }
+    return AdminRunner.run(
+        context(),
+        cluster -> {
+          Backups backups = cluster.backups();
+          if (off) {
+            backups.setSchedule(BackupSchedule.OFF);
+            terminal().note("existing backups retain data until you run: skerry backup release ID");
+          } else if (change) {
+            BackupSchedule current = backups.schedule();
+            BackupSchedule base = current.equals(BackupSchedule.OFF) ? INITIAL : current;
+            backups.setSchedule(
+                new BackupSchedule(interval.orElse(base.every()), keep.orElse(base.keep())));
+            terminal()
+                .note(
+                    "unless backupDir is on other storage, copy the files off the metadata"
+                        + " servers; see: skerry backup list");
+          }
+          print(backups.schedule());
+        });
+  }
+
+  private void print(BackupSchedule schedule) {
+    boolean enabled = !schedule.equals(BackupSchedule.OFF);
+    if (json) {
+      terminal()
+          .json(
+              Json.object(
+                  "enabled",
+                  enabled,
+                  "everySeconds",
+                  schedule.every().toSeconds(),
+                  "keep",
+                  schedule.keep()));
+    } else if (enabled) {
+      printLine(
+          "scheduled backups: every %s, keeping %d"
+              .formatted(Quantity.formatDuration(schedule.every()), schedule.keep()));
+    } else {
+      printLine("scheduled backups: off");
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.skerry.metadata.backup;
+
+import io.skerry.metadata.command.backup.BeginBackup;
+import io.skerry.metadata.command.backup.CompleteScheduledBackup;
+import io.skerry.metadata.command.backup.ReleaseAbandonedBackups;
+import io.skerry.metadata.group.ServiceCommands;
+import io.skerry.metadata.membership.HealthProblem;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.metadata.rules.permission.Caller;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Takes scheduled backups on the root group leader, and prunes the backup directory on every
+/// server (ADR 0042). Any thread may call [#problem]; the other methods block, and each must not
+/// run concurrently with itself.
+public final class BackupScheduler {
+  private static final Logger LOG = LoggerFactory.getLogger(BackupScheduler.class);
+  private static final long MIN_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_RETRY_NANOS = Duration.ofMinutes(5).toNanos();
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
+
+  private final String server;
+  private final GroupReplica root;
+  private final BackupDirectory directory;
+  private final Source source;
+  private final InstantSource clock;
+  private volatile Optional<Failure> failure = Optional.empty();
+  private volatile OptionalLong runningSinceNanos = OptionalLong.empty();
+  private Optional<State> pruned = Optional.empty();
+
+  /// Opens the rows of a backup that has begun.
+  public interface Source {
+    BackupScan open(Backup backup) throws InterruptedException;
+  }
+
+  private record Failure(String reason, long atNanos, long retryNanos) {}
+
+  private record State(long intervalMillis, List<Backup> backups, long lastId) {
+    /// A backup that a wrong clock dated in the future does not suspend the schedule.
+    boolean isDue(long nowMillis) {
+      return intervalMillis > 0
+          && backups.reversed().stream()
+              .filter(Backup::isScheduled)
+              .limit(1)
+              .noneMatch(it -> Math.abs(nowMillis - it.createdAtMillis()) < intervalMillis);
+    }
+  }
+
+  public BackupScheduler(
+      String server,
+      GroupReplica root,
+      BackupDirectory directory,
+      Source source,
+      InstantSource clock) {
+    this.server = server;
+    this.root = root;
+    this.directory = directory;
+    this.source = source;
+    this.clock = clock;
+  }
+
+  /// Takes a backup if one is due. Failures are retried with exponential backoff.
+  public void step() throws InterruptedException, ExecutionException, TimeoutException {
+    if (root.isLeader()
+        && state().backups().stream().anyMatch(ReleaseAbandonedBackups::appliesTo)) {
+      ServiceCommands.submit(root, new ReleaseAbandonedBackups());
+    }
+    if (!root.isLeader() || !state().isDue(clock.millis())) {
+      failure = Optional.empty();
+      return;
+    }
+    if (failure.filter(it -> System.nanoTime() - it.atNanos() < it.retryNanos()).isPresent()) {
+      return;
+    }
+    runningSinceNanos = OptionalLong.of(System.nanoTime());
+    try {
+      backUp();
+      failure = Optional.empty();
+    } catch (IOException | ExecutionException | TimeoutException | RuntimeException e) {
+      long delay =
+          failure.map(it -> Math.min(2 * it.retryNanos(), MAX_RETRY_NANOS)).orElse(MIN_RETRY_NANOS);
+      failure = Optional.of(new Failure(reason(e), System.nanoTime(), delay));
+      LOG.atWarn().setCause(e).log("scheduled backup failed");
+    } finally {
+      runningSinceNanos = OptionalLong.empty();
+    }
+  }
+
+  private void backUp()
+      throws IOException, InterruptedException, ExecutionException, TimeoutException {
+    directory.prepare();
+    long now = clock.millis();
+    var begin = new BeginBackup(now, Caller.SERVICE, now + BackupRetention.INCOMPLETE.toMillis());
+    long id = ServiceCommands.submit(root, begin).ids().getFirst();
+    Backup backup =
+        root.readApplied(view -> view.get(Backup.key(id)))
+            .orElseThrow(() -> new IOException("backup " + id + " was released"));
+    Path file;
+    try (BackupScan scan = source.open(backup)) {
+      file = directory.write(backup, scan);
+    }
+    ServiceCommands.submit(
+        root,
+        new CompleteScheduledBackup(id, now + BackupRetention.MAX.toMillis(), server + ':' + file));
+    LOG.atInfo()
+        .addKeyValue("backup", id)
+        .addKeyValue("file", file)
+        .log("scheduled backup complete");
+  }
+
+  /// Deletes obsolete files if the list of backups has changed.
+  public void prune() throws IOException {
+    State state = state();
+    if (!pruned.equals(Optional.of(state))) {
+      directory.prune(state.backups(), state.lastId());
+      pruned = Optional.of(state);
+    }
+  }
+
+  /// Reports that the last attempt failed or that the current one is stalled.
+  public Optional<HealthProblem> problem() {
+    boolean stalled =
+        runningSinceNanos.stream().anyMatch(it -> System.nanoTime() - it > MAX_DURATION.toNanos());
+    Optional<String> symptom =
+        stalled
+            ? Optional.of("has been running for over an hour")
+            : failure.map(it -> "failed: " + it.reason());
+    return symptom.map(
+        it ->
+            new HealthProblem(
+                "scheduled backups",
+                "the backup to %s:%s %s".formatted(server, directory.path(), it),
+                "a failed backup is retried within five minutes; earlier backups are kept",
+                "check that the directory (backupDir in metadata.yaml) is mounted and writable and"
+                    + " has free space, and that every metadata group has a quorum"));
+  }
+
+  private State state() {
+    return root.readApplied(
+        view ->
+            new State(
+                TimeUnit.SECONDS.toMillis(view.counter(Counter.Kind.BACKUP_INTERVAL, 0)),
+                view.scanAll(Backup.all()),
+                view.counter(Counter.Kind.BACKUP, 0)));
+  }
+
+  private static String reason(Exception e) {
+    return switch (e) {
+      case NoSuchFileException _ -> "no such directory";
+      case FileAlreadyExistsException _ -> "a file exists at " + e.getMessage();
+      case AccessDeniedException _ -> "permission denied";
+      case TimeoutException _ -> "the root group did not respond in time";
+      default -> Objects.requireNonNullElse(e.getMessage(), e.toString());
+    };
+  }
+}

@@ -1,0 +1,29 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+
+/// Completes a scheduled backup and, in the same change, releases those that it supersedes.
+///
+/// @param location `SERVER:PATH` of the verified, durable file
+public record CompleteScheduledBackup(long id, long untilMillis, String location)
+    implements Command {
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Outcome outcome = new CompleteBackup(Caller.SERVICE, id, untilMillis).execute(state);
+    state.put(state.get(Backup.key(id)).orElseThrow().withLocation(location));
+    long keep = state.counter(Counter.Kind.BACKUP_KEEP, 0);
+    if (keep > 0) { // the schedule may have been removed during the backup
+      state.scanAll(Backup.all()).reversed().stream()
+          .filter(Backup::isScheduled)
+          .skip(keep)
+          .forEach(old -> state.delete(old.key()));
+    }
+    return outcome;
+  }
+}

@@ -1,0 +1,24 @@
+package io.skerry.metadata.command.backup;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.rules.cluster.MapVersions;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+
+/// Releases the scheduled backups that a failure or a leader change left incomplete.
+public record ReleaseAbandonedBackups() implements Command {
+  public static boolean appliesTo(Backup backup) {
+    return !backup.complete() && backup.createdBy().equals(Caller.SERVICE.principal());
+  }
+
+  @Override
+  public Outcome execute(Overlay state) {
+    state.scanAll(Backup.all()).stream()
+        .filter(ReleaseAbandonedBackups::appliesTo)
+        .forEach(backup -> state.delete(backup.key()));
+    MapVersions.bump(state);
+    return Outcome.done();
+  }
+}

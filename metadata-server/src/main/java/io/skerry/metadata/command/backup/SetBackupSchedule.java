@@ -1,0 +1,37 @@
+package io.skerry.metadata.command.backup;
+
+import static io.skerry.metadata.state.RejectedException.invalid;
+
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.RejectedException;
+import java.time.Duration;
+
+/// Sets the backup schedule, or removes it if both values are 0. Releases no backup.
+public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep) implements Command {
+  /// Leaves part of the limit for manual backups.
+  private static final int MAX_KEEP = BeginBackup.MAX_BACKUPS - 10;
+
+  private static final Duration MAX_INTERVAL = Duration.ofDays(31);
+
+  @Override
+  public Outcome execute(Overlay state) throws RejectedException {
+    Permissions.requireSuperuser(caller);
+    if (intervalSeconds != 0 || keep != 0) {
+      if (intervalSeconds < 1 || intervalSeconds > MAX_INTERVAL.toSeconds()) {
+        throw invalid(
+            "The backup interval must be positive and at most " + MAX_INTERVAL.toDays() + " days");
+      }
+      if (keep < 1 || keep > MAX_KEEP) {
+        throw invalid("The number of backups to keep must be between 1 and " + MAX_KEEP);
+      }
+    }
+    state.put(new Counter(Counter.Kind.BACKUP_INTERVAL, 0, intervalSeconds));
+    state.put(new Counter(Counter.Kind.BACKUP_KEEP, 0, keep));
+    return Outcome.done();
+  }
+}
