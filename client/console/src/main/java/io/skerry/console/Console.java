@@ -3,9 +3,12 @@ package io.skerry.console;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.api.FileRoutes;
+import io.skerry.console.api.NamespaceRoutes;
 import io.skerry.console.api.NodeRoutes;
 import io.skerry.console.api.OverviewRoutes;
 import io.skerry.console.api.SessionRoutes;
+import io.skerry.console.api.SyncRoutes;
+import io.skerry.console.api.UserRoutes;
 import io.skerry.console.http.ListenAddress;
 import io.skerry.console.http.Routes;
 import io.skerry.console.http.Sessions;
@@ -34,7 +37,9 @@ public final class Console implements AutoCloseable {
     new NodeRoutes(skerry).register(routes);
 
     new FileRoutes(skerry).register(routes);
-
+    new SyncRoutes(skerry).register(routes);
+    new NamespaceRoutes(skerry).register(routes);
+    new UserRoutes(skerry).register(routes);
     server = new WebServer(address, routes, sessions);
   }
 

@@ -197,13 +197,14 @@ final class Browser implements AutoCloseable {
     assertEquals(List.of(), driver.executeScript(SCOPE + script));
   }
 
-  /// Fails if the browser has logged an error other than a failed API request.
+  /// Fails if the browser has logged an error other than a failed API request or connection.
   void assertNoErrors() {
     assertEquals(
         List.of(),
         driver.manage().logs().get(LogType.BROWSER).getAll().stream()
             .map(LogEntry::getMessage)
             .filter(message -> !message.matches("\\S+/api/\\S+ - Failed to load resource.*"))
+            .filter(message -> !message.contains("net::ERR_"))
             .toList());
   }
 

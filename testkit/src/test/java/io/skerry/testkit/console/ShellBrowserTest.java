@@ -7,6 +7,8 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,6 +24,7 @@ class ShellBrowserTest {
       throws IOException {
     try (TestConsole console = new TestConsole(cluster, "admin")) {
       String link = console.console().newLoginUrl().toString();
+      browser.resize(1360, 860);
       browser.driver().get(link);
       browser.awaitText("Administrator");
       assertEquals(console.console().uri() + "#/overview", browser.driver().getCurrentUrl());
@@ -37,6 +40,27 @@ class ShellBrowserTest {
       browser.awaitText("already used");
       browser.screenshot("signed-out");
       browser.assertAccessible();
+    }
+  }
+
+  @Test
+  void pageRecoversWithoutReload(LocalCluster cluster, Browser browser) throws IOException {
+    try (TestConsole console = new TestConsole(cluster, "bob")) {
+      browser.signIn(console);
+      browser.driver().executeCdpCommand("Network.enable", Map.of());
+      try {
+        browser
+            .driver()
+            .executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of("*/api/*")));
+        browser.open("users");
+        browser.awaitText("The console is not responding");
+      } finally {
+        browser.driver().executeCdpCommand("Network.setBlockedURLs", Map.of("urls", List.of()));
+      }
+      browser.awaitRow("bob", "You");
+      browser.open("sync");
+      browser.awaitNoText("Loading");
+      browser.screenshot("sync-user");
     }
   }
 

@@ -10,6 +10,7 @@ import io.skerry.console.Console;
 import io.skerry.console.http.ListenAddress;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -118,6 +119,17 @@ final class TestConsole implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException(e);
+    }
+  }
+
+  /// Sends a GET request that an HTTP client would refuse or normalize, and closes the socket.
+  static int rawStatus(Socket socket, String host, String path) throws IOException {
+    try (socket) {
+      String request =
+          "GET " + path + " HTTP/1.1\r\nHost: " + host + "\r\nConnection: close\r\n\r\n";
+      socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+      String response = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      return Integer.parseInt(response.split(" ", 3)[1]);
     }
   }
 

@@ -28,26 +28,6 @@ final class LinkText {
         + (peer.address().isEmpty() ? peer.clusterId() : peer.address());
   }
 
-  static String state(MirrorLink link) {
-    MirrorReport report = link.status().report();
-    if (link.settings().paused()) {
-      return "paused";
-    }
-    if (link.status().sinceReport().isEmpty()) {
-      return "not-started";
-    }
-    if (link.status().silent()) {
-      return "silent";
-    }
-    if (!report.error().isEmpty()) {
-      return "failing";
-    }
-    if (report.divergent() > 0) {
-      return "divergent";
-    }
-    return report.lag().isZero() && report.backlogFiles() == 0 ? "in-sync" : "behind";
-  }
-
   static String schedule(MirrorLink.Settings settings) {
     long limit = settings.bytesPerSecond();
     return (settings.interval().isZero()
@@ -94,7 +74,7 @@ final class LinkText {
                 "address",
                 peer.address()),
         "principal", link.principal(),
-        "state", state(link),
+        "state", link.state(),
         "intervalSeconds", link.settings().interval().toSeconds(),
         "bytesPerSecond", link.settings().bytesPerSecond(),
         "options", link.settings().options(),

@@ -66,7 +66,7 @@ final class MirrorList extends Subcommand {
           link.namespace(),
           LinkText.role(link),
           LinkText.peer(link),
-          LinkText.state(link),
+          link.state(),
           LinkText.duration(link.status().report().lag()),
           LinkText.recoveryPoint(link));
     }

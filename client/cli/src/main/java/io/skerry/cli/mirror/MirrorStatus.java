@@ -47,7 +47,7 @@ final class MirrorStatus extends Subcommand {
 
   private void print(MirrorLink link) {
     MirrorReport report = link.status().report();
-    printLine(link.name() + ": " + LinkText.state(link));
+    printLine(link.name() + ": " + link.state());
     field(
         "this side",
         "/%s, %s, epoch %d".formatted(link.namespace(), LinkText.role(link), link.epoch()));

@@ -1,6 +1,5 @@
 package io.skerry.cli.mirror;
 
-import io.skerry.cli.admin.namespace.NamespaceCreate;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
@@ -25,8 +24,7 @@ final class Namespaces {
       throws IOException {
     if (cluster.namespaces().stream().noneMatch(namespace -> namespace.name().equals(name))) {
       NamespaceSpec spec = NamespaceSpec.of(name);
-      cluster.createNamespace(
-          NamespaceCreate.isSingleNode(cluster) ? spec.withReplicas(1, 1) : spec);
+      cluster.createNamespace(cluster.describe().isSingleNode() ? spec.withReplicas(1, 1) : spec);
       terminal.note("created /" + name + " with default settings");
     }
   }

@@ -82,6 +82,10 @@ public final class WebServer implements AutoCloseable {
 
   @Override
   public void close() {
+    boolean interrupted = Thread.interrupted(); // Jetty would abandon the shutdown
     LifeCycle.stop(server);
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -24,6 +25,13 @@ public record ClusterDescription(
     groups = List.copyOf(groups);
     nodes = List.copyOf(nodes);
     placementGroups = List.copyOf(placementGroups);
+  }
+
+  /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
+  public boolean isSingleNode() {
+    List<String> roles = nodes.stream().map(Node::role).toList();
+    return Collections.frequency(roles, "metadata") == 1
+        && Collections.frequency(roles, "storage") == 1;
   }
 
   /// One Raft group of the metadata service.

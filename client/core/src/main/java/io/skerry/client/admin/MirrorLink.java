@@ -125,6 +125,28 @@ public record MirrorLink(
   /// @param silent whether a report is overdue
   public record Status(MirrorReport report, Optional<Duration> sinceReport, boolean silent) {}
 
+  /// Returns the first that applies of `paused`, `not-started`, `silent`, `failing`, `divergent`,
+  /// `behind` and `in-sync`.
+  public String state() {
+    MirrorReport report = status.report();
+    if (settings.paused()) {
+      return "paused";
+    }
+    if (status.sinceReport().isEmpty()) {
+      return "not-started";
+    }
+    if (status.silent()) {
+      return "silent";
+    }
+    if (!report.error().isEmpty()) {
+      return "failing";
+    }
+    if (report.divergent() > 0) {
+      return "divergent";
+    }
+    return report.lag().isZero() && report.backlogFiles() == 0 ? "in-sync" : "behind";
+  }
+
   /// Returns a copy with a role other than FROZEN.
   public MirrorLink withRole(Role changed, long changedEpoch) {
     return copy(changed, Optional.empty(), changedEpoch, peer);

@@ -4,13 +4,11 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import java.io.IOException;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -121,7 +119,7 @@ public final class NamespaceCreate extends Subcommand {
               replicas.isEmpty()
                   && spec.minReplicas() <= 1
                   && spec.sites().isUnconstrained()
-                  && isSingleNode(cluster);
+                  && cluster.describe().isSingleNode();
           NamespaceStatus created =
               cluster.createNamespace(single ? spec.withReplicas(1, 1) : spec);
           String message =
@@ -143,12 +141,5 @@ public final class NamespaceCreate extends Subcommand {
     inlineThreshold.ifPresent(text -> NamespaceSetting.INLINE_THRESHOLD.parse(settings, text));
     compression.ifPresent(text -> NamespaceSetting.COMPRESSION.parse(settings, text));
     return settings.build();
-  }
-
-  /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
-  public static boolean isSingleNode(ClusterAdmin cluster) throws IOException {
-    List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
-    return Collections.frequency(roles, "metadata") == 1
-        && Collections.frequency(roles, "storage") == 1;
   }
 }

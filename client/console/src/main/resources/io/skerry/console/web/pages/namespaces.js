@@ -1,4 +1,70 @@
+import { session } from '../lib/api.js';
+import { bytes, count, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
-import { PageHeader } from '../ui/components.js';
+import { useQuery } from '../lib/query.js';
+import { href } from '../lib/router.js';
+import { changeAndReload } from '../ui/change.js';
+import { Async, Badge, Button, Card, Empty, Notice, PageHeader, Table } from '../ui/components.js';
+import { Field, FormDialog, openDialog } from '../ui/dialogs.js';
+import { NamespaceDetail } from './namespaces/detail.js';
+import { QuotaUsage } from './namespaces/quotas.js';
 
-export const NamespacesPage = () => html`<${PageHeader} title="Namespaces" />`;
+const COLUMNS = [
+  {
+    title: 'Name',
+    cell: ({ name, mirrorRoles }) => html`
+      <div class="row">
+        <a href=${href('namespaces', { name })}><strong>/${name}</strong></a>
+        ${[...new Set(Object.values(mirrorRoles))].map((role) => html`<${Badge}>Mirror ${role}<//>`)}
+      </div>`,
+  },
+  { title: 'Owner', cell: (it) => it.owner },
+  {
+    title: 'Redundancy',
+    cell: ({ replicas, erasureCoding: code }) =>
+      plural(replicas, 'replica') + (code ? `, then rs-${code.data}-${code.parity}` : ''),
+  },
+  { title: 'Inodes', kind: 'number', cell: ({ usage }) => (usage ? count(usage.inodes) : '–') },
+  { title: 'History', kind: 'number', cell: ({ usage }) => (usage ? bytes(usage.historyBytes) : '–') },
+  { title: 'Data', kind: 'number', cell: ({ usage }) => (usage ? bytes(usage.contentBytes) : '–') },
+  {
+    title: 'Quota',
+    cell: (it) => html`<${QuotaUsage} used=${it.usage?.contentBytes} limit=${it.quotaBytes} format=${bytes} />`,
+  },
+];
+
+function create(change) {
+  const submit = ({ name, owner, replicas }) =>
+    change('/api/namespaces/create', { name, owner, replicas: Number(replicas) }, `Created /${name}`);
+  openDialog(html`
+    <${FormDialog} title="New namespace" action="Create" onSubmit=${submit}>
+      <${Field} label="Name" name="name" required hint="The top-level directory, without the slash." />
+      <${Field} label="Owner" name="owner" placeholder=${session.get().user} />
+      <${Field} label="Replicas" name="replicas" type="number" min="1" max="9" placeholder="Default"
+        hint="3 by default, or 1 on a standalone server. Can only be raised later." />
+    <//>`);
+}
+
+export function NamespacesPage({ params: { name } }) {
+  const list = useQuery('/api/namespaces', {}, { every: 15_000 });
+  const usage = useQuery('/api/namespaces/usage', {}, { every: 60_000 });
+  const change = changeAndReload(list, usage);
+  const rows = list.data?.map(({ status, settings }) => ({ ...status, settings, usage: usage.data?.[status.id] }));
+  const selected = rows?.find((it) => it.name === name);
+  const empty = html`<${Empty} icon="layers" title="No namespaces">Create one to start storing files.<//>`;
+  return html`
+    ${rows && usage.error && html`<${Notice} tone="warn" title="Usage is unavailable">${usage.error.message}<//>`}
+    ${selected ? html`
+      <${Async} query=${list}>
+        ${() => html`<${NamespaceDetail} key=${selected.id} namespace=${selected} change=${change} />`}
+      <//>` : html`
+      <${PageHeader} title="Namespaces" description="Top-level directories with their own settings, quotas and grants.">
+        <${Button} kind="primary" icon="plus" onClick=${() => create(change)}>New namespace<//>
+      <//>
+      ${rows && name && html`<${Notice} tone="warn">The namespace /${name} does not exist.<//>`}
+      <${Card} flush>
+        <${Async} query=${list}>
+          ${() => html`<${Table} label="Namespaces" columns=${COLUMNS} rows=${rows} empty=${empty} />`}
+        <//>
+      <//>`}`;
+}

@@ -97,7 +97,7 @@ export function Field({ label, hint, options, initial, ...rest }) {
     </div>`;
 }
 
-function Confirmation({ message, typeName, danger = true, onConfirm, ...rest }) {
+export function Confirmation({ message, typeName, danger = true, onConfirm, ...rest }) {
   const [typed, setTyped] = useState('');
   return html`
     <${FormDialog} danger=${danger} disabled=${typeName && typed !== typeName} onSubmit=${onConfirm} ...${rest}>

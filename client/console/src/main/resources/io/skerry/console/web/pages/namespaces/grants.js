@@ -1,0 +1,57 @@
+import { capitalize } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { useQuery } from '../../lib/query.js';
+import { Async, Badge, Button, Card, Empty, Table } from '../../ui/components.js';
+import { confirm, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
+
+const ROLES = [
+  ['READER', 'Reader: list and read'],
+  ['WRITER', 'Writer: also change files'],
+  ['OWNER', 'Owner: also grant roles'],
+];
+
+const title = (grantee) => capitalize(grantee.replace(':', ' '));
+
+function GranteeField() {
+  const options = ({ users, groups }) =>
+    ['', 'everybody', ...groups.map((it) => `group:${it.name}`), ...users.map((it) => `user:${it.name}`)]
+      .map((grantee) => [grantee, title(grantee)]);
+  return html`
+    <${Async} query=${useQuery('/api/accounts')}>
+      ${(accounts) => html`<${Field} label="User or group" name="grantee" required options=${options(accounts)} />`}
+    <//>`;
+}
+
+export function Grants({ namespace: { name, roles }, change }) {
+  const grant = (fields) => change('/api/namespaces/grant', { name, ...fields }, `Updated the grants of /${name}`);
+  const edit = (grantee) => openDialog(html`
+    <${FormDialog} title=${grantee ? `${title(grantee)} in /${name}` : `Grant access to /${name}`} action="Grant"
+      onSubmit=${(fields) => grant({ grantee, ...fields })}>
+      <${Field} label="Role" name="role" options=${ROLES} initial=${roles[grantee]} />
+      ${!grantee && html`<${GranteeField} />`}
+    <//>`);
+  const remove = (grantee) => confirm({
+    title: 'Remove this grant?',
+    message: `${title(grantee)} loses access to /${name} within a minute, unless another grant applies.`,
+    action: 'Remove',
+    onConfirm: () => grant({ grantee, role: 'NONE' }),
+  });
+  const columns = [
+    { title: 'Grantee', cell: title },
+    { title: 'Role', cell: (grantee) => html`<${Badge}>${capitalize(roles[grantee].toLowerCase())}<//>` },
+    {
+      title: 'Actions',
+      kind: 'actions',
+      cell: (grantee) => html`
+        <${Button} small kind="ghost" icon="edit" label="Change ${grantee}" onClick=${() => edit(grantee)} />
+        <${Button} small kind="ghost" icon="trash" label="Remove ${grantee}" onClick=${() => remove(grantee)} />`,
+    },
+  ];
+  return html`
+    <${Card} flush title="Grants" description="The highest role applies. File permissions restrict it further."
+      actions=${html`<${Button} small icon="plus" onClick=${() => edit()}>Add grant<//>`}>
+      <${Table} label="Grants" columns=${columns} rowKey=${String}
+        rows=${Object.keys(roles).filter((grantee) => roles[grantee] !== 'NONE').sort()}
+        empty=${html`<${Empty} icon="lock" title="No grants" />`} />
+    <//>`;
+}

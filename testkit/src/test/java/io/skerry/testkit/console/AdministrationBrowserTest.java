@@ -1,0 +1,248 @@
+package io.skerry.testkit.console;
+
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorReport;
+import io.skerry.client.admin.MirrorSpec;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.Requires;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.openqa.selenium.Keys;
+
+@Tag("e2e")
+@Requires(Requires.Feature.BROWSER)
+@ExtendWith({SharedCluster.class, SharedBrowser.class})
+class AdministrationBrowserTest {
+  private TestConsole console;
+  private ClusterAdmin admin;
+  private FileSystem files;
+  private Browser browser;
+
+  @BeforeEach
+  void start(LocalCluster cluster, Browser shared) throws IOException {
+    console = new TestConsole(cluster, "admin");
+    admin = console.skerry().cluster();
+    files = console.skerry().files();
+    browser = shared;
+  }
+
+  @AfterEach
+  void stop() {
+    console.close();
+  }
+
+  @Test
+  void managesNamespaceFromCreationToDeletion(LocalCluster cluster) throws IOException {
+    browser.signIn(console);
+    browser.click("Namespaces");
+    submit("New namespace", "Create", "name", "genomics", "owner", "alice");
+    Contents.write(files, "/genomics/reads", Contents.of(1, 300 << 10));
+    files.createDirectory("/genomics/runs", 0755);
+    browser.click("/genomics");
+    submit("Set quota", "Save", "bytes", "1 MiB");
+    browser.awaitText("of 1 MiB");
+
+    try (Skerry bob = cluster.connect("bob")) {
+      submit("Remove everybody", "Remove");
+      await()
+          .untilAsserted(
+              () -> assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs")));
+      submit("Add grant", "Grant", "grantee", "user:bob", "role", "READER");
+      browser.awaitRow("User bob", "Reader");
+      await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
+    }
+
+    browser.fill("directory", "/genomics/runs" + Keys.ENTER);
+    submit("Set directory quota", "Save", "inodes", "50");
+    browser.awaitText("2% of 50");
+    browser.inspect("namespace");
+    browser.click("Namespaces");
+    browser.awaitRow("/genomics", "alice", "300 KiB");
+    browser.screenshot("namespaces");
+
+    browser.click("/genomics");
+    browser.click("Delete");
+    browser.awaitText("2 entries (300 KiB)");
+    browser.fill("confirmation", "genomic");
+    assertFalse(browser.find("[type=submit]").isEnabled());
+    browser.inspect("namespace-delete");
+    browser.press("s", Keys.ENTER);
+    browser.awaitText("New namespace");
+    assertEquals(Optional.empty(), namespace("genomics"));
+  }
+
+  @Test
+  void asksBeforeReducingRetention() throws IOException {
+    admin.createNamespace(NamespaceSpec.of("contracts"));
+    admin.updateNamespace("contracts", NamespaceUpdate.builder().versions(10).build());
+    browser.signIn(console);
+    browser.open("namespaces?name=contracts");
+    browser.click("Edit settings");
+    browser.fill("versions", "2");
+    browser.screenshot("namespace-settings");
+    browser.click("Save");
+    browser.awaitText("deleted permanently");
+    assertEquals(10, namespace("contracts").orElseThrow().versions().count());
+    browser.click("Change retention");
+    browser.awaitNoText("deleted permanently");
+    assertEquals(2, namespace("contracts").orElseThrow().versions().count());
+  }
+
+  @Test
+  void serverRefusesOrdinaryUserWhoUsesOnlyTheKeyboard(LocalCluster cluster) throws IOException {
+    try (TestConsole alice = new TestConsole(cluster, "alice")) {
+      String refusal =
+          assertThrows(
+                  SkerryException.class,
+                  () -> alice.skerry().cluster().createNamespace(NamespaceSpec.of("forbidden")))
+              .getMessage();
+      browser.signIn(alice);
+      browser.find("nav a[href='#/namespaces']").sendKeys(Keys.ENTER);
+      browser.awaitText("New namespace");
+      browser.press(Keys.TAB, Keys.ENTER);
+      browser.find("[name=name]:focus");
+      browser.press("forbidden", Keys.ENTER);
+      browser.awaitText(String.valueOf(refusal));
+      browser.screenshot("refused");
+      browser.press(Keys.ESCAPE);
+      assertEquals("New namespace", browser.find("main :focus").getText());
+      assertEquals(Optional.empty(), namespace("forbidden"));
+    }
+  }
+
+  @Test
+  void managesUsersAndGroups(@TempDir Path home) throws IOException {
+    browser.signIn(console);
+    browser.open("users?tab=groups");
+    submit("New group", "Create", "name", "curators");
+    browser.click("Users");
+    submit("New user", "Create", "name", "archivist");
+    submit("Groups of archivist", "Save", "groups", "curators");
+    browser.awaitRow("archivist", "curators");
+
+    browser.click("Join token for archivist");
+    browser.click("Create token");
+    String command = browser.find(".command code").getText();
+    new CliRun(home).succeed(command.substring("skerry ".length()).split(" ", -1));
+    browser.click("Close");
+    submit("Revoke archivist", "Revoke");
+    assertTrue(
+        admin.users().stream()
+            .anyMatch(it -> it.name().equals("archivist") && it.revokedAt().isPresent()));
+    browser.inspect("users");
+
+    submit("Delete user archivist", "Delete user", "confirmation", "archivist");
+    browser.click("Groups");
+    submit("Delete group curators", "Delete group", "confirmation", "curators");
+    assertTrue(admin.users().stream().noneMatch(it -> it.name().equals("archivist")));
+    assertTrue(admin.groups().stream().noneMatch(it -> it.name().equals("curators")));
+  }
+
+  @Test
+  void showsSyncProblemsAndPausesMirror() throws IOException {
+    admin.createNamespace(NamespaceSpec.of("footage"));
+    Mirrors mirrors = admin.mirrors();
+    MirrorLink.Peer peer = new MirrorLink.Peer("other", "footage", "paris.example.com:7400");
+    mirrors.create(
+        new MirrorSpec(
+            "footage",
+            "offsite",
+            "offsite",
+            MirrorLink.Role.PRIMARY,
+            peer,
+            "",
+            MirrorLink.Settings.DEFAULT,
+            false,
+            false));
+    try {
+      reportProblems(mirrors);
+      browser.signIn(console);
+      browser.click("Sync and mirrors");
+      browser.awaitRow("offsite", "Disk quota exceeded", "2 h", "3 GiB", "41 files");
+      browser.awaitRow("edits", "Attention", "3 h ago", "7", "9", "<b>a.mov</b>");
+      browser.inspect("sync");
+
+      submit("Pause offsite", "Pause");
+      assertTrue(mirrors.get("footage", "offsite").settings().paused());
+      browser.click("Resume offsite");
+      browser.find("[aria-label='Pause offsite']");
+      assertFalse(mirrors.get("footage", "offsite").settings().paused());
+
+      browser.resize(400, 800);
+      browser.screenshot("sync-narrow");
+      assertEquals(
+          400L, browser.driver().executeScript("return document.documentElement.scrollWidth"));
+      submit("Forget edits", "Forget");
+      browser.awaitNoText("a.mov");
+    } finally {
+      mirrors.delete("footage", "offsite");
+    }
+  }
+
+  private void reportProblems(Mirrors mirrors) throws IOException {
+    mirrors.acquire("footage", "offsite");
+    mirrors.report(
+        "footage",
+        "offsite",
+        new MirrorReport(
+            Duration.ofHours(2), 41, 3L << 30, 0, 0, List.of(), "Disk quota exceeded"));
+    admin
+        .syncJobs()
+        .report(
+            new SyncJobStatus(
+                "edits",
+                "edits",
+                "laptop",
+                "/footage",
+                SyncJobStatus.State.ATTENTION,
+                Optional.of(Duration.ofHours(3)),
+                Duration.ofDays(1),
+                12,
+                5 << 20,
+                7,
+                9,
+                "<b>a.mov</b> is unreadable"));
+  }
+
+  /// Opens a dialog, fills in alternating names and values, and waits until it has succeeded.
+  private void submit(String opener, String action, String... fields) {
+    browser.click(opener);
+    for (int i = 0; i < fields.length; i += 2) {
+      browser.fill(fields[i], fields[i + 1]);
+    }
+    browser.click(action);
+    browser.find("main"); // out of scope while a dialog is open
+    browser.driver().executeScript("document.querySelector('.toast button')?.click()");
+  }
+
+  private Optional<NamespaceStatus> namespace(String name) throws IOException {
+    return admin.namespaces().stream().filter(it -> it.name().equals(name)).findAny();
+  }
+}
