@@ -87,3 +87,98 @@ groups:
         annotations:
           summary: "A disk of {{ $labels.machine }} ({{ $labels.instance }}) has failed"
           description: "Run 'skerry health' to identify the disk. Replace it and restart the node."
+
+      - alert: SkerryQuorumAtRisk
+        expr: min by (group) (skerry_raft_voters_reachable <= skerry_raft_voters_required and skerry_raft_voters > 1)
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Metadata group {{ $labels.group }} loses its quorum if one more voter fails"
+          description: "Run 'skerry node list'. Start or add a metadata server, and do not restart the others."
+
+      - alert: SkerryClusterLowCapacity
+        expr: sum(skerry_storage_disk_free_bytes) / sum(skerry_storage_disk_capacity_bytes) < 0.2
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The storage nodes have {{ $value | humanizePercentage }} free space"
+          description: "Add storage nodes or delete data, so that there is space to repair a failed node."
+
+      - alert: SkerryMetadataLowFreeSpace
+        expr: skerry_metadata_disk_free_bytes / skerry_metadata_disk_capacity_bytes < 0.1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The metadata disk of {{ $labels.machine }} ({{ $labels.instance }}) has less than 10% free space"
+          description: "Free up space or enlarge the disk. A full server accepts only deletions."
+
+      - alert: SkerryNamespaceNearQuota
+        expr: >
+          max by (namespace) (skerry_namespace_used_bytes / skerry_namespace_quota_bytes > 0.9
+          or skerry_namespace_used_inodes / skerry_namespace_quota_inodes > 0.9)
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Namespace {{ $labels.namespace }} uses {{ $value | humanizePercentage }} of its quota"
+          description: "Delete data, or raise the quota with 'skerry namespace set'."
+
+      # The range bridges elections, during which no server reports a value.
+      - alert: SkerryBackupMissing
+        expr: max(max_over_time(skerry_backup_last_success_timestamp_seconds[5m])) == 0
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "The metadata has never been backed up"
+          description: "Run 'skerry backup create', and schedule backups."
+
+      - alert: SkerryBackupTooOld
+        expr: time() - max(skerry_backup_last_success_timestamp_seconds > 0) > 36 * 3600
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last metadata backup is more than 36 hours old"
+          description: "Run 'skerry health' and 'skerry backup list', and check the backup schedule."
+
+      - alert: SkerryMirrorLagging
+        expr: >
+          max by (namespace, link) (skerry_mirror_lag_seconds > 2 * skerry_mirror_interval_seconds + 300
+          and skerry_mirror_paused == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Mirror {{ $labels.link }} of {{ $labels.namespace }} is {{ $value | humanizeDuration }} behind"
+          description: "Run 'skerry mirror status', and check the mirror service and its bandwidth."
+
+      - alert: SkerrySyncJobsOverdue
+        expr: max(skerry_sync_jobs_overdue) > 0
+        for: 1h
+        labels: {severity: info}
+        annotations:
+          summary: "Overdue sync jobs: {{ $value }}"
+          description: "Run 'skerry sync status --all'. The usual cause is a device that is switched off."
+
+  - name: skerry-certificates
+    interval: 5m
+    rules:
+      - alert: SkerryServerCertificateExpiring
+        expr: skerry_certificate_expiry_timestamp_seconds{certificate="server"} - time() < 30 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.machine }} ({{ $labels.instance }}) expires within 30 days"
+          description: "Automatic renewal has failed. Check the server's log and that it can write its certificate."
+
+      - alert: SkerryCaExpiring
+        expr: min(skerry_certificate_expiry_timestamp_seconds{certificate="ca"}) - time() < 365 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster's certificate authority expires within a year"
+          description: "Run 'skerry key rotate --ca'."
+
+      # Servers forget the certificates when they restart, so the range covers a certificate's lifetime.
+      - alert: SkerryAdminCertificateExpiring
+        expr: max(max_over_time(skerry_admin_certificate_expiry_timestamp_seconds[90d]) > 0) - time() < 14 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "Every administrator certificate in use expires within 14 days"
+          description: "Renew an administrator's certificate, then run 'skerry health' with it."

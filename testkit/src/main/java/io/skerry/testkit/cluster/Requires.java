@@ -29,6 +29,7 @@ public @interface Requires {
     BROWSER,
     FUSE,
     FAKETIME,
+    PROMTOOL,
     ATTRIBUTE_TOOLS
   }
 
@@ -53,6 +54,7 @@ public @interface Requires {
         case LOOP_DEVICES -> Prerequisites.loopDevices();
         case BROWSER -> Prerequisites.programs("chromium", "chromedriver");
         case FUSE -> Prerequisites.fuse();
+        case PROMTOOL -> Prerequisites.programs("promtool");
         case FAKETIME -> Prerequisites.programs("faketime");
         case ATTRIBUTE_TOOLS -> Prerequisites.programs("getfacl", "setfacl", "setfattr", "setpriv");
       }

@@ -35,15 +35,18 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/// Checks the metrics reference and the alerts against the metrics that running servers export.
+/// Checks the metrics reference, alerts and dashboard against what running servers export.
 /// `-Dskerry.updateGolden=true` regenerates the reference.
 final class MetricsReferenceTest {
   private static final Path PAGE = Path.of("../docs/reference/metrics.md");
-  private static final Path ALERTS = Path.of("../deploy/src/dist/prometheus/skerry-alerts.yml");
+  private static final Path DISTRIBUTION = Path.of("../deploy/src/dist");
   private static final Pattern FAMILY =
       Pattern.compile("(?m)^(?:# HELP \\S+ (.*)\n)?# TYPE (skerry_\\w+) (\\w+)\n(.*)");
   private static final String INTRODUCTION =
@@ -62,12 +65,18 @@ final class MetricsReferenceTest {
       The series of an RPC method, mount operation or error code appear when it first occurs.
       Histograms have `_bucket`, `_count` and `_sum` series, with buckets from 25 µs to 30 s.
 
-      The distribution has alerting rules in `prometheus/skerry-alerts.yml`.
+      [Monitoring](../operations/monitoring.md) describes the alerts and the dashboard.
       """;
 
   private static final Map<String, List<Metric>> BY_ROLE = new LinkedHashMap<>();
 
   private record Metric(String name, String type, List<String> labels, String help) {
+    Stream<String> seriesNames() {
+      return type.equals("histogram")
+          ? Stream.of(name + "_bucket", name + "_count", name + "_sum")
+          : Stream.of(name);
+    }
+
     String row() {
       return "| `%s` | %s | %s | %s |\n".formatted(name, type, String.join(", ", labels), help);
     }
@@ -170,10 +179,11 @@ final class MetricsReferenceTest {
     }
   }
 
-  @Test
-  void alertsUseOnlyExportedMetrics() throws IOException {
-    List<String> used = findAll("\\bskerry_\\w+", Files.readString(ALERTS));
-    List<String> exported = all().stream().map(Metric::name).toList();
+  @ParameterizedTest
+  @ValueSource(strings = {"prometheus/skerry-alerts.yml", "grafana/skerry.json"})
+  void queriesUseOnlyExportedMetrics(String file) throws IOException {
+    List<String> used = findAll("\\bskerry_\\w+", Files.readString(DISTRIBUTION.resolve(file)));
+    List<String> exported = all().stream().flatMap(Metric::seriesNames).toList();
     assertTrue(used.size() > 5, used.toString());
     assertEquals(List.of(), used.stream().filter(name -> !exported.contains(name)).toList());
   }
