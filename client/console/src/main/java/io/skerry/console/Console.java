@@ -1,6 +1,8 @@
 package io.skerry.console;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Outage;
+import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.api.FileRoutes;
 import io.skerry.console.api.NamespaceRoutes;
@@ -17,6 +19,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
 /// A running web console. Every browser session acts with the identity of one client. Thread-safe.
 public final class Console implements AutoCloseable {
@@ -24,16 +28,29 @@ public final class Console implements AutoCloseable {
 
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final Routes routes = new Routes();
+  private final OverviewRoutes overview;
   private final WebServer server;
+
+  /// Starts a console whose recovery advice assumes that systemd runs the servers.
+  public Console(Skerry skerry, ClientConfig config, ListenAddress address) throws IOException {
+    this(skerry, config, address, report -> Outage.of(report, "skerry", /* dev= */ false));
+  }
 
   /// Starts a console without contacting the cluster.
   ///
   /// @param skerry the client for all calls; the caller closes it after the console
   /// @param config the configuration of that client
+  /// @param diagnosis supplies the advice for an outage; see [Outage#of]
   /// @throws IOException if the address cannot be bound
-  public Console(Skerry skerry, ClientConfig config, ListenAddress address) throws IOException {
+  public Console(
+      Skerry skerry,
+      ClientConfig config,
+      ListenAddress address,
+      Function<QuorumReport, Optional<Outage>> diagnosis)
+      throws IOException {
     new SessionRoutes(config).register(routes);
-    new OverviewRoutes(skerry).register(routes);
+    overview = new OverviewRoutes(skerry, diagnosis);
+    overview.register(routes);
     new NodeRoutes(skerry).register(routes);
 
     new FileRoutes(skerry).register(routes);
@@ -67,5 +84,6 @@ public final class Console implements AutoCloseable {
   @Override
   public void close() {
     server.close();
+    overview.close();
   }
 }

@@ -6,8 +6,6 @@ import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
-import io.skerry.metadata.maintenance.repair.RepairBacklog;
-import io.skerry.metadata.maintenance.repair.RepairProgress;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.maintenance.repair.SiteBacklog;
 import io.skerry.metadata.membership.HealthProblem;
@@ -15,11 +13,11 @@ import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.types.AsyncSiteStatus;
+import io.skerry.proto.types.DataMovement;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.InstantSource;
@@ -45,7 +43,7 @@ public final class HealthCheck {
   private final BackupScheduler backups;
   private final InstantSource clock;
   private final AsyncSiteReport asyncSites;
-  private final RepairProgress progress = new RepairProgress();
+  private final MovementTracker progress = new MovementTracker(System::nanoTime);
 
   public HealthCheck(
       LocalGroups groups,
@@ -86,6 +84,7 @@ public final class HealthCheck {
       long inconsistent,
       List<String> activities,
       List<String> warnings,
+      List<DataMovement> movements,
       SyncJobCounts syncJobs,
       MirrorHealth mirrors) {
     public Report {
@@ -97,15 +96,8 @@ public final class HealthCheck {
 
   /// Samples repair progress. Called periodically, never concurrently.
   public void sampleRepairProgress() {
-    RootGroupSnapshot snapshot = rootCache.current();
-    List<PlacementGroup> all = groups.root().isLeader() ? snapshot.placementGroups() : List.of();
-    RepairBacklog backlog =
-        new RepairBacklog(all, new RepairReport(groups, snapshot, heartbeats)::isInService);
-    if (backlog.isBackfilling()) {
-      progress.update(RepairState.of(groups.data(), backlog::estimateReplicas), System.nanoTime());
-    } else {
-      progress.markIdle();
-    }
+    RepairReport repair = new RepairReport(groups, rootCache.current(), heartbeats);
+    progress.sample(groups.root().isLeader() ? repair.work() : List.of());
   }
 
   /// Runs all checks against the current state.
@@ -137,6 +129,7 @@ public final class HealthCheck {
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
+    List<MovementTracker.Work> work = repair.work();
     return new Report(
         writable ? status : Status.FAILED,
         problems,
@@ -146,7 +139,7 @@ public final class HealthCheck {
                 pauses.activities().stream(),
                 syncJobs.note().stream(),
                 mirrors.activities().stream(),
-                progress.describe().filter(it -> !problems.isEmpty()).stream(),
+                progress.describe(work).stream().filter(it -> !problems.isEmpty()),
                 repair.describeRebalance().stream(),
                 repair.describeBlockingWriters().stream(),
                 RepairReport.describePoorSpread(snapshot).stream(),
@@ -154,6 +147,7 @@ public final class HealthCheck {
             .flatMap(lines -> lines)
             .toList(),
         warnings(snapshot),
+        work.stream().map(progress::movement).toList(),
         syncJobs,
         mirrors);
   }

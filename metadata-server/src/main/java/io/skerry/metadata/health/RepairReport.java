@@ -2,7 +2,9 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.health.MovementTracker.Work;
 import io.skerry.metadata.maintenance.repair.BlockingWriters;
+import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -68,6 +71,42 @@ final class RepairReport {
     return isStillNeeded(node)
         ? "verifying that all its data exists on other nodes"
         : "the node holds no data";
+  }
+
+  /// Returns the repair, rebalancing and drains in progress.
+  List<Work> work() {
+    List<Work> work = new ArrayList<>();
+    List<Node> draining =
+        snapshot.nodes().stream()
+            .filter(it -> it.adminState() == Node.AdminState.DRAINING)
+            .toList();
+    List<PlacementGroup> others =
+        groupsWhere(group -> draining.stream().noneMatch(it -> group.holders().contains(it.id())));
+    RepairBacklog repair = new RepairBacklog(others, this::isInService);
+    if (repair.isBackfilling()) {
+      work.add(new Work("repair", "", repair.placementGroups(), false, backlog(others)));
+    }
+    List<PlacementGroup> moving =
+        groupsWhere(PlacementGroup::isRebalancing).stream().map(RepairReport::afterMove).toList();
+    if (!moving.isEmpty()) {
+      work.add(new Work("rebalance", "", moving.size(), false, backlog(moving)));
+    }
+    for (Node node : draining) {
+      List<PlacementGroup> left = groupsNeeding(node);
+      work.add(new Work("drain", node.name(), left.size(), !isStillNeeded(node), backlog(left)));
+    }
+    return work;
+  }
+
+  /// Omits the moving members, so that the backlog counts the replicas that replace theirs.
+  static PlacementGroup afterMove(PlacementGroup group) {
+    return group.withMembers(
+        group.members().stream().filter(it -> it.state() != State.MOVING).toList());
+  }
+
+  private LongSupplier backlog(List<PlacementGroup> placementGroups) {
+    RepairBacklog backlog = new RepairBacklog(placementGroups, this::isInService);
+    return () -> RepairState.of(groups.data(), backlog::estimateReplicas);
   }
 
   /// Reports the remaining work for a draining node, if any.

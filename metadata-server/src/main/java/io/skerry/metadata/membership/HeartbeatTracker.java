@@ -38,6 +38,7 @@ public final class HeartbeatTracker {
   private final DuplicateIdentityDetector duplicates =
       new DuplicateIdentityDetector(System::nanoTime);
   private final NodeProbes probes = new NodeProbes(System::nanoTime);
+  private final TelemetryReports telemetry = new TelemetryReports();
   private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
   private final Duration lease;
@@ -123,6 +124,7 @@ public final class HeartbeatTracker {
     reachabilityReports.clear();
     stopped.clear();
     probes.clear();
+    telemetry.clear();
     termStartNanos = PauseAwareClock.nanos();
     lastNewNodeNanos = termStartNanos;
     term = newTerm;
@@ -182,6 +184,10 @@ public final class HeartbeatTracker {
 
   public boolean hasReportedTrust(String principal, String trustId) {
     return trustId.equals(trustIds.get(principal));
+  }
+
+  public TelemetryReports telemetry() {
+    return telemetry;
   }
 
   public NodeProbes probes() {

@@ -8,6 +8,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.security.AvailableMasterKeys;
+import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +71,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       AvailableMasterKeys keys,
       String corruption,
       PeerReachability reachability,
+      Telemetry telemetry,
       boolean stopping) {}
 
   /// The leader's response.
@@ -115,6 +118,8 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     Duration certificateTtl();
 
     AvailableMasterKeys keys();
+
+    Supplier<Telemetry> telemetry();
 
     /// Describes corrupt local rows; empty if none are known.
     String corruption();
@@ -176,7 +181,9 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       if (self.isRenewalDue()) {
         transport.report(self.address(), report(root)); // renew through the same RPC as followers
       }
-      heartbeats.recordTrust(Role.METADATA.label() + '/' + self.name(), self.trustId());
+      String principal = Role.METADATA.label() + '/' + self.name();
+      heartbeats.recordTrust(principal, self.trustId());
+      heartbeats.telemetry().record(principal, self.telemetry().get());
       return;
     }
     Optional<String> leader = root.leaderAddress().or(() -> leaderHint).or(this::nextCandidate);
@@ -208,6 +215,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         self.keys(),
         self.corruption(),
         probes.reachability(),
+        self.telemetry().get(),
         stopped);
   }
 

@@ -10,9 +10,11 @@ import io.skerry.metadata.membership.Peers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.rpc.Telemetry;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /// Supplies this server's identity and status to the peer heartbeat sender.
 ///
@@ -25,6 +27,7 @@ record LocalServerStatus(
     RemovalMarker removalMarker,
     CertificateRenewal certificate,
     MetadataScrubber scrubber,
+    Supplier<Telemetry> telemetry,
     Consumer<Throwable> fatal)
     implements PeerHeartbeatSender.LocalServer {
   /// Returns the fields included in every heartbeat.

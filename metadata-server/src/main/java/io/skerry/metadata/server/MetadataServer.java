@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.heartbeat.TelemetrySource;
 import io.skerry.daemon.runtime.LimitReporter;
 import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.ServerMetrics;
@@ -340,6 +341,7 @@ public final class MetadataServer implements AutoCloseable {
         removalMarker,
         certificate,
         state.scrubber(),
+        new TelemetrySource(rpcMetrics)::report,
         onFatal);
   }
 

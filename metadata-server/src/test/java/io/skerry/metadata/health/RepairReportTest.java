@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /// Tests the health reports about repair. Nodes 1 and 2 are full members; node 3 is leaving.
@@ -173,14 +174,40 @@ class RepairReportTest {
     RepairProgress progress = new RepairProgress();
     progress.update(4_000, 0);
     assertEquals(
-        Optional.of("repair: 0% done, about 4000 replicas remaining"), progress.describe());
+        Optional.of("repair: 0% done, about 4000 replicas remaining"), progress.describe("repair"));
     progress.markIdle();
     progress.update(3_000, Duration.ofSeconds(590).toNanos());
     assertEquals(
         Optional.of("repair: 25% done, about 3000 replicas remaining, ETA about 30 min"),
-        progress.describe());
+        progress.describe("repair"));
     progress.markIdle();
-    assertEquals(Optional.empty(), progress.describe());
+    assertEquals(Optional.empty(), progress.describe("repair"));
+  }
+
+  @Test
+  void rebalancingBacklogCountsTheMovingMembersChunks() {
+    for (int i = 1; i <= 40; i++) {
+      state.put(TestChunks.of(i, 1, 100));
+    }
+    PlacementGroup moving = RepairReport.afterMove(group(1, State.MOVING, State.BACKFILLING));
+    assertEquals(40, new RepairBacklog(List.of(moving), _ -> true).estimateReplicas(repairState));
+  }
+
+  @Test
+  void movementSurvivesOneIdleSampleAndKeepsItsTotalWhenCopied() {
+    MovementTracker tracker = new MovementTracker(() -> 0);
+    AtomicLong remaining = new AtomicLong(100);
+    var drain = new MovementTracker.Work("drain", "s3", 2, false, remaining::get);
+    assertEquals(100, tracker.movement(drain).remainingReplicas());
+    tracker.sample(List.of());
+    remaining.set(0);
+    tracker.sample(List.of(drain));
+    tracker.sample(List.of(drain));
+    assertEquals(100, tracker.movement(drain).copiedReplicas());
+
+    tracker.sample(List.of());
+    tracker.sample(List.of());
+    assertEquals(0, tracker.movement(drain).copiedReplicas());
   }
 
   @Test
@@ -190,7 +217,7 @@ class RepairReportTest {
       progress.update(i % 2 == 0 ? 4_000 : 3_920, Duration.ofSeconds(10L * i).toNanos());
     }
     assertEquals(
-        Optional.of("repair: 2% done, about 3920 replicas remaining"), progress.describe());
+        Optional.of("repair: 2% done, about 3920 replicas remaining"), progress.describe("repair"));
   }
 
   @Test

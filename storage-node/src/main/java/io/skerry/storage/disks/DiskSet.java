@@ -11,7 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
@@ -25,7 +28,7 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskSet.class);
 
   private final List<Disk> disks;
-  private final List<String> openErrors;
+  private final Map<Path, String> openErrors;
   private final MultiDiskStore store;
   private final HungDiskMonitor hungDiskMonitor;
 
@@ -46,9 +49,12 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       long timeoutSeconds,
       boolean bufferedWrites) {}
 
-  private DiskSet(List<Disk> disks, List<String> openErrors, long timeoutSeconds) {
+  /// The state of one configured disk. An offline disk has a failure and no space.
+  public record Status(Path directory, DiskSpace space, Optional<String> failure) {}
+
+  private DiskSet(List<Disk> disks, Map<Path, String> openErrors, long timeoutSeconds) {
     this.disks = List.copyOf(disks);
-    this.openErrors = List.copyOf(openErrors);
+    this.openErrors = openErrors;
     this.hungDiskMonitor = new HungDiskMonitor(this.disks, timeoutSeconds);
     if (disks.size() > 1) {
       disks.forEach(disk -> disk.store().isolate(disks.size()));
@@ -65,19 +71,20 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       DataDirectory.requireCompatible(directory);
     }
     List<Disk> disks = new ArrayList<>();
-    List<String> openErrors = new ArrayList<>();
+    Map<Path, String> openErrors = new LinkedHashMap<>();
     for (Path directory : spec.directories()) {
       try {
         disks.add(Disk.of(open(directory, spec, clock), spec));
       } catch (StartRefusedException e) {
-        openErrors.add(String.valueOf(e.getMessage()));
+        openErrors.put(directory, String.valueOf(e.getMessage()));
       }
     }
     if (disks.isEmpty()) {
-      throw new StartRefusedException(String.join("; ", openErrors));
+      throw new StartRefusedException(String.join("; ", openErrors.values()));
     }
-    openErrors.forEach(
-        reason -> log.atError().addKeyValue("error", reason).log("disk taken offline"));
+    openErrors
+        .values()
+        .forEach(reason -> log.atError().addKeyValue("error", reason).log("disk taken offline"));
     return new DiskSet(disks, openErrors, spec.timeoutSeconds());
   }
 
@@ -121,9 +128,25 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
         .orElseThrow();
   }
 
+  /// Returns every configured disk, ordered by path. Does not access offline disks, which may hang.
+  public List<Status> statuses() {
+    DiskSpace none = new DiskSpace(0, 0);
+    List<Status> all = new ArrayList<>();
+    for (Disk disk : disks) {
+      Optional<String> failure = disk.store().failure();
+      all.add(
+          new Status(
+              disk.data().directory(), failure.isEmpty() ? disk.space().get() : none, failure));
+    }
+    openErrors.forEach((path, reason) -> all.add(new Status(path, none, Optional.of(reason))));
+    all.sort(Comparator.comparing(Status::directory));
+    return all;
+  }
+
   /// Describes each offline disk and its failure.
   public List<String> failedDisks() {
-    return Stream.concat(openErrors.stream(), describe(disks, RocksChunkStore::failure)).toList();
+    return Stream.concat(openErrors.values().stream(), describe(disks, RocksChunkStore::failure))
+        .toList();
   }
 
   /// Describes any corruption in the chunk indexes of the disks in use.

@@ -1,5 +1,6 @@
 package io.skerry.storage.heartbeat;
 
+import io.skerry.proto.rpc.Telemetry;
 import io.skerry.storage.chunk.DiskSpace;
 import java.util.List;
 
@@ -8,4 +9,6 @@ import java.util.List;
 /// @param space capacity and free space of the disks in use
 /// @param failedDisks a description of each offline disk
 /// @param indexCorruption a description of corruption in the chunk indexes, or empty
-public record DiskReport(DiskSpace space, List<String> failedDisks, String indexCorruption) {}
+/// @param telemetry each disk and the node's traffic, for display
+public record DiskReport(
+    DiskSpace space, List<String> failedDisks, String indexCorruption, Telemetry telemetry) {}

@@ -62,6 +62,7 @@ public final class StorageMembership
             .setCapacityBytes(report.space().capacityBytes())
             .setFreeBytes(report.space().freeBytes())
             .addAllFailedDisks(report.failedDisks())
+            .setTelemetry(report.telemetry())
             .setCorruption(report.indexCorruption());
     probes.pollResult().ifPresent(request::setProbeResult);
     return request.build();

@@ -2,6 +2,7 @@ package io.skerry.storage.server;
 
 import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
+import io.skerry.proto.rpc.Telemetry;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.GroupHeartbeatLoops;
 import io.skerry.storage.heartbeat.TaskExecutor;
@@ -18,6 +19,23 @@ import java.util.function.LongSupplier;
 /// Defines the metrics of a storage node.
 final class NodeMetrics {
   private NodeMetrics() {}
+
+  /// Adds the transferred bytes and the disks to the call totals of a heartbeat.
+  static Telemetry telemetry(Telemetry calls, TrafficCounters counters, DiskSet disks) {
+    Telemetry.Builder report =
+        calls.toBuilder()
+            .setReadBytes(counters.bytesRead().sum())
+            .setWrittenBytes(counters.bytesWritten().sum());
+    for (DiskSet.Status disk : disks.statuses()) {
+      report
+          .addDisksBuilder()
+          .setPath(disk.directory().toAbsolutePath().normalize().toString())
+          .setCapacityBytes(disk.space().capacityBytes())
+          .setFreeBytes(disk.space().freeBytes())
+          .setFailure(disk.failure().orElse(""));
+    }
+    return report.build();
+  }
 
   static void bindTraffic(ServerMetrics metrics, TrafficCounters counters) {
     metrics.counter(

@@ -6,6 +6,7 @@ import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.heartbeat.PersistedServerList;
+import io.skerry.daemon.heartbeat.TelemetrySource;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.LimitReporter;
 import io.skerry.daemon.runtime.RpcMetrics;
@@ -92,6 +93,7 @@ public final class StorageServer implements Daemon.Server {
   private final PriorityScrubQueue suspects = new PriorityScrubQueue(System::nanoTime);
   private final ServerMetrics metrics;
   private final RpcMetrics rpcMetrics;
+  private final TelemetrySource telemetry;
   private final LimitReporter limitReporter;
   private final DiskSet disks;
   private final StorageMembership membership;
@@ -112,6 +114,7 @@ public final class StorageServer implements Daemon.Server {
       disks = register(DiskSet.open(diskSpec(config), Clock.systemUTC()));
       metrics = register(new ServerMetrics());
       rpcMetrics = new RpcMetrics(metrics);
+      telemetry = new TelemetrySource(rpcMetrics);
       limitReporter = new LimitReporter(metrics);
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
@@ -195,7 +198,11 @@ public final class StorageServer implements Daemon.Server {
             reason -> {
               throw new ChunkRefusedException(ErrorCode.NOT_SERVING, reason);
             });
-    return new DiskReport(disks.space(), disks.failedDisks(), disks.indexCorruption().orElse(""));
+    return new DiskReport(
+        disks.space(),
+        disks.failedDisks(),
+        disks.indexCorruption().orElse(""),
+        NodeMetrics.telemetry(telemetry.report(), counters, disks));
   }
 
   private static StalledStreamMonitor stallMonitor(

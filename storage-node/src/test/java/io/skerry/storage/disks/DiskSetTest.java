@@ -236,6 +236,11 @@ final class DiskSetTest {
       assertEquals(5, disks.newest());
       assertTrue(disks.failedDisks().get(0).contains("broken is missing its chunk store"));
       assertTrue(disks.failedDisks().get(1).contains("unmounted does not exist"));
+      assertEquals(
+          List.of("broken false", "good true", "unmounted false"),
+          disks.statuses().stream()
+              .map(it -> it.directory().getFileName() + " " + it.failure().isEmpty())
+              .toList());
       assertFalse(Files.exists(dir.resolve("unmounted")));
       store(disks, 1, 10);
     }

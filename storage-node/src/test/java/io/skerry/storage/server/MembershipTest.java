@@ -23,6 +23,7 @@ import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NodeAddress;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.RejectedSource;
+import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
@@ -182,7 +183,9 @@ final class MembershipTest {
                 new StorageMembership(
                     channels,
                     incarnations,
-                    () -> new DiskReport(new DiskSpace(1, 1), List.of(), ""),
+                    () ->
+                        new DiskReport(
+                            new DiskSpace(1, 1), List.of(), "", Telemetry.getDefaultInstance()),
                     failed::get)));
     heartbeats.start();
     assertTimeoutPreemptively(TIMEOUT, heartbeats::awaitRegistration);

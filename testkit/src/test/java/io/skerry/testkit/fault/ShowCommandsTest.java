@@ -1,5 +1,6 @@
 package io.skerry.testkit.fault;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -105,6 +106,13 @@ class ShowCommandsTest {
   void showsServersOfEachRole() throws IOException {
     assertEquals("metadata", json("node show m1").get("role").asText());
     assertTrue(text("node show s1").contains("storage"));
+  }
+
+  @Test
+  void disksAreHiddenFromUsers() throws IOException {
+    await().until(() -> text("node show s1").matches("(?s).*/s1/data .* online"));
+    assertTrue(json("node show s1").at("/disks/0/capacityBytes").asLong() > 0);
+    assertTrue(json("--as bob node show s1").get("disks").isNull());
   }
 
   @ParameterizedTest

@@ -15,6 +15,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
 import java.io.IOException;
@@ -82,7 +83,7 @@ public final class ExplainCommand extends Subcommand {
             .orElse(subject.replaceFirst("^namespace ", ""));
     Optional<Outage> outage;
     try (Skerry skerry = new Connections(context()).open(paths)) {
-      outage = Outage.detect(context(), skerry, paths);
+      outage = OutageOutput.detect(context(), skerry, paths);
       if (outage.isPresent() && outage.get().affects(namespace)) {
         emit(subject + ": details are unavailable without a quorum");
       } else if (path) {
@@ -109,7 +110,7 @@ public final class ExplainCommand extends Subcommand {
               "problems",
               problems,
               "outage",
-              outage.map(Outage::json));
+              outage.map(OutageOutput::new).map(OutageOutput::json));
       terminal().json(all);
     }
     return outage.isPresent() ? ExitCode.FAILED : ExitCode.DONE;
@@ -121,7 +122,7 @@ public final class ExplainCommand extends Subcommand {
       emit(problem.subject() + ": " + problem.description());
       emit("  operator action: " + problem.operatorAction());
     }
-    outage.lines().forEach(this::emit);
+    new OutageOutput(outage).lines().forEach(this::emit);
   }
 
   private void emit(String line) {

@@ -6,8 +6,8 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.Outage;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -30,19 +30,15 @@ public final class HealthCommand extends Subcommand {
     Optional<Outage> outage;
     Optional<HealthReport> report = Optional.empty();
     try (Skerry skerry = new Connections(context()).open()) {
-      outage = Outage.detect(context(), skerry, List.of());
+      outage = OutageOutput.detect(context(), skerry, List.of());
       if (outage.isEmpty() || outage.get().report().isRootAvailable()) {
         report = Optional.of(skerry.cluster().health());
       }
     }
     String status = outage.isPresent() ? "failed" : report.orElseThrow().status();
+    List<HealthReport.Problem> reported = report.map(HealthReport::problems).orElse(List.of());
     List<HealthReport.Problem> problems =
-        new ArrayList<>(outage.map(Outage::problems).orElse(List.of()));
-    List<String> diagnosed = problems.stream().map(HealthReport.Problem::subject).toList();
-    report.stream()
-        .flatMap(it -> it.problems().stream())
-        .filter(it -> !diagnosed.contains(it.subject()))
-        .forEach(problems::add);
+        outage.map(it -> it.problemsWith(reported)).orElse(reported);
     if (json) {
       terminal()
           .json(
@@ -53,12 +49,12 @@ public final class HealthCommand extends Subcommand {
                   "inconsistent", report.map(HealthReport::inconsistent),
                   "activities", report.map(HealthReport::activities).orElse(List.of()),
                   "warnings", report.map(HealthReport::warnings).orElse(List.of()),
-                  "outage", outage.map(Outage::json)));
+                  "outage", outage.map(OutageOutput::new).map(OutageOutput::json)));
     } else {
       printLine("status: " + status);
       report.ifPresent(this::printSummary);
       printProblems(problems);
-      outage.ifPresent(it -> it.lines().forEach(this::printLine));
+      outage.ifPresent(it -> new OutageOutput(it).lines().forEach(this::printLine));
     }
     return status.equals("failed") ? ExitCode.FAILED : ExitCode.DONE;
   }

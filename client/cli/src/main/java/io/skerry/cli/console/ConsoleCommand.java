@@ -8,6 +8,8 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.Outage;
+import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.console.Console;
 import io.skerry.console.http.ListenAddress;
@@ -19,7 +21,9 @@ import java.net.BindException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -109,13 +113,16 @@ public final class ConsoleCommand extends Subcommand {
 
   private Console start(Skerry skerry, ClientConfig config, ListenAddress address)
       throws IOException {
+    boolean dev = new Connections(context()).local(List.of()).isPresent();
+    Function<QuorumReport, Optional<Outage>> diagnosis =
+        report -> Outage.of(report, context().command(), dev);
     try {
-      return new Console(skerry, config, address);
+      return new Console(skerry, config, address, diagnosis);
     } catch (IOException e) {
       if (listen.isPresent() || !(e.getCause() instanceof BindException)) {
         throw e;
       }
-      return new Console(skerry, config, address.withFreePort());
+      return new Console(skerry, config, address.withFreePort(), diagnosis);
     }
   }
 

@@ -7,6 +7,7 @@ import io.skerry.client.ContentLocation;
 import io.skerry.client.admin.ClusterDescription;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class FileReplicasTest {
   private static ClusterDescription.Node node(String name, String state) {
     return new ClusterDescription.Node(
-        1, name, "storage", "a", "r1", "", state, 0, 0, Duration.ZERO, "");
+        1, name, "storage", "a", "r1", "", state, 0, 0, Duration.ZERO, "", Optional.empty());
   }
 
   private static ContentLocation location(long length, String... nodes) {

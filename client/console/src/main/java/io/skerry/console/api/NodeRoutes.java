@@ -1,18 +1,66 @@
 package io.skerry.console.api;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.types.Role;
+import java.time.Duration;
 
-/// The API of the Nodes page.
+/// The changes that the Nodes page can make, and the background jobs.
 public final class NodeRoutes {
-  private final Skerry skerry;
+  private static final Duration TOKEN_LIFETIME = Duration.ofHours(1);
+
+  private final ClusterAdmin cluster;
+
+  record NewNode(String role, String name, String site, String rack) {}
+
+  record Token(String token, Duration lifetime) {}
+
+  record Target(String name) {}
+
+  record Removal(String name, boolean lost) {}
+
+  record Window(String name, int minutes) {}
 
   public NodeRoutes(Skerry skerry) {
-    this.skerry = skerry;
+    this.cluster = skerry.cluster();
   }
 
   /// Adds the endpoints.
   public void register(Routes routes) {
-    routes.get("/api/nodes", _ -> skerry.cluster().describe());
+    routes.post("/api/nodes/add", call -> token(call.json(NewNode.class)));
+    routes.action("/api/nodes/drain", call -> cluster.drainNode(call.json(Target.class).name()));
+    routes.action("/api/nodes/resume", call -> cluster.resumeNode(call.json(Target.class).name()));
+    routes.action("/api/nodes/maintenance", call -> maintain(call.json(Window.class)));
+    routes.action("/api/nodes/remove", call -> remove(call.json(Removal.class)));
+    routes.get("/api/jobs", _ -> cluster.jobs());
+    routes.action("/api/jobs/pause", call -> pause(call.json(Window.class)));
+  }
+
+  private Token token(NewNode node) throws SkerryException {
+    if (Role.parse(node.role()).filter(Role::isServer).isEmpty()) {
+      throw ApiException.badRequest("The role must be storage, metadata or worker");
+    }
+    // A token for an existing name would give a second machine that node's identity.
+    if (cluster.describe().nodes().stream().anyMatch(it -> it.name().equals(node.name()))) {
+      throw ApiException.badRequest(node.name() + " already exists; choose a new name");
+    }
+    return new Token(
+        cluster.createJoinToken(node.role(), node.name(), node.site(), node.rack(), TOKEN_LIFETIME),
+        TOKEN_LIFETIME);
+  }
+
+  private void maintain(Window window) throws SkerryException {
+    cluster.startNodeMaintenance(window.name(), Duration.ofMinutes(window.minutes()));
+  }
+
+  private void remove(Removal removal) throws SkerryException {
+    cluster.removeNode(removal.name(), removal.lost());
+  }
+
+  private void pause(Window window) throws SkerryException {
+    cluster.pauseJob(window.name(), Duration.ofMinutes(window.minutes()));
   }
 }

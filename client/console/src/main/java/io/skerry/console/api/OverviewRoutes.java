@@ -1,18 +1,67 @@
 package io.skerry.console.api;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.Outage;
+import io.skerry.client.admin.QuorumReport;
+import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Routes;
+import io.skerry.console.traffic.TrafficSampler;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 
-/// The API of the Overview page.
-public final class OverviewRoutes {
-  private final Skerry skerry;
+/// The state of the cluster, for the Overview and Nodes pages.
+public final class OverviewRoutes implements AutoCloseable {
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(3);
 
-  public OverviewRoutes(Skerry skerry) {
-    this.skerry = skerry;
+  private final ClusterAdmin cluster;
+  private final Function<QuorumReport, Optional<Outage>> diagnosis;
+  private final TrafficSampler traffic;
+
+  /// Without the root group, there is no health report, and there are no nodes or groups.
+  record Overview(
+      String status,
+      List<HealthReport.Problem> problems,
+      Optional<Outage> outage,
+      Optional<HealthReport> health,
+      List<ClusterDescription.Node> nodes,
+      List<ClusterDescription.MetadataGroup> groups) {}
+
+  public OverviewRoutes(Skerry skerry, Function<QuorumReport, Optional<Outage>> diagnosis) {
+    this.cluster = skerry.cluster();
+    this.diagnosis = diagnosis;
+    this.traffic = new TrafficSampler(cluster);
   }
 
   /// Adds the endpoints.
   public void register(Routes routes) {
-    routes.get("/api/overview", _ -> skerry.cluster().health());
+    routes.get("/api/overview", _ -> overview());
+    routes.get("/api/traffic", _ -> traffic.snapshot());
+  }
+
+  private Overview overview() throws SkerryException {
+    Optional<Outage> outage = diagnosis.apply(cluster.quorum(PROBE_TIMEOUT));
+    if (outage.isPresent() && !outage.get().report().isRootAvailable()) {
+      return new Overview(
+          "failed", outage.get().problems(), outage, Optional.empty(), List.of(), List.of());
+    }
+    HealthReport health = cluster.health();
+    ClusterDescription description = cluster.describe();
+    return new Overview(
+        outage.isPresent() ? "failed" : health.status(),
+        outage.map(it -> it.problemsWith(health.problems())).orElse(health.problems()),
+        outage,
+        Optional.of(health),
+        description.nodes(),
+        description.groups());
+  }
+
+  @Override
+  public void close() {
+    traffic.close();
   }
 }

@@ -55,6 +55,8 @@ public record ClusterDescription(
   /// @param lastSeenAgo time since the last heartbeat
   /// @param adminState serving, draining or in maintenance; for metadata servers serving, joining
   ///   or leaving
+  /// @param telemetry disclosed only to administrators and operators; empty for workers, and for
+  ///   servers that are down or have not yet reported to the current leader
   public record Node(
       int id,
       String name,
@@ -66,7 +68,8 @@ public record ClusterDescription(
       long capacityBytes,
       long freeBytes,
       Duration lastSeenAgo,
-      String adminState) {
+      String adminState,
+      Optional<NodeTelemetry> telemetry) {
     /// Returns whether the node's data is being moved to other nodes.
     public boolean isDraining() {
       return adminState.equals("draining");

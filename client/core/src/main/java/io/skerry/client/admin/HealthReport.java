@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.DataMovement;
 import java.util.List;
 
 /// The current health of the cluster.
@@ -11,17 +12,20 @@ import java.util.List;
 /// @param activities routine background work, such as rebalancing; one line each
 /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
 ///   status
+/// @param movements the progress of repair, rebalancing and drains
 public record HealthReport(
     String status,
     List<Problem> problems,
     long missingReplicas,
     long inconsistent,
     List<String> activities,
-    List<String> warnings) {
+    List<String> warnings,
+    List<DataMovement> movements) {
   public HealthReport {
     problems = List.copyOf(problems);
     activities = List.copyOf(activities);
     warnings = List.copyOf(warnings);
+    movements = List.copyOf(movements);
   }
 
   /// One health problem.

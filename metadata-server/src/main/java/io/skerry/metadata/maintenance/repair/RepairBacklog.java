@@ -48,7 +48,15 @@ public final class RepairBacklog {
     return degraded.values().stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty());
   }
 
+  /// Returns the number of placement groups below full size.
+  public int placementGroups() {
+    return degraded.size();
+  }
+
   public long estimateReplicas(RepairState repairState) {
+    if (degraded.isEmpty()) {
+      return 0;
+    }
     long replicas = Math.round(repairState.groups().stream().mapToDouble(this::unscheduled).sum());
     return replicas + repairState.countBackfillReplicas(degraded.values(), MAX_MISSING_REPLICAS);
   }

@@ -18,7 +18,7 @@ public final class RepairProgress {
   private boolean idle;
 
   public synchronized void update(long replicas, long nowNanos) {
-    if (remaining == 0 || replicas > peak) {
+    if ((remaining == 0 && replicas > 0) || replicas > peak) {
       peak = replicas;
       peakNanos = nowNanos;
     }
@@ -27,30 +27,42 @@ public final class RepairProgress {
     idle = false;
   }
 
-  /// Records that no member is backfilling. Progress resets only on the second consecutive call,
-  /// because the first may fall between two batches.
-  public synchronized void markIdle() {
-    remaining = idle ? 0 : remaining;
+  /// Records that no member is backfilling, and returns whether that was already the case.
+  public synchronized boolean markIdle() {
+    boolean wasIdle = idle;
     idle = true;
+    return wasIdle;
   }
 
-  /// Returns a progress line, or empty if no repair is running.
-  public synchronized Optional<String> describe() {
+  public synchronized long remaining() {
+    return remaining;
+  }
+
+  public synchronized long copied() {
+    return peak - remaining;
+  }
+
+  /// Returns the estimated time left, or empty if there is too little progress to tell.
+  public synchronized Optional<Duration> eta() {
+    return remaining == 0 || 100 * copied() / peak < NOISE_PERCENT
+        ? Optional.empty()
+        : Optional.of(
+            Duration.ofNanos(updatedNanos - peakNanos).multipliedBy(remaining).dividedBy(copied()));
+  }
+
+  /// Returns a progress line, or empty if nothing is being copied.
+  public synchronized Optional<String> describe(String label) {
     if (idle || remaining == 0) {
       return Optional.empty();
     }
-    long copied = peak - remaining;
-    long percent = 100 * copied / peak;
-    String line = "repair: %d%% done, about %d replicas remaining".formatted(percent, remaining);
-    if (percent < NOISE_PERCENT) {
+    String line =
+        "%s: %d%% done, about %d replicas remaining"
+            .formatted(label, 100 * copied() / peak, remaining);
+    Optional<Duration> eta = eta();
+    if (eta.isEmpty()) {
       return Optional.of(line);
     }
-    long minutes =
-        Duration.ofNanos(updatedNanos - peakNanos)
-                .multipliedBy(remaining)
-                .dividedBy(copied)
-                .toMinutes()
-            + 1;
+    long minutes = eta.get().toMinutes() + 1;
     return Optional.of(
         line + ", ETA about " + (minutes < MAX_MINUTES ? minutes + " min" : minutes / 60 + " h"));
   }

@@ -61,6 +61,7 @@ import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.List;
 import java.util.function.Function;
@@ -148,8 +149,12 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private DescribeClusterReply describeCluster(RootGroupSnapshot rows) {
-    return ClusterReplies.cluster(
-        rows, resolver.groups().all(), status.servers(), status.heartbeats());
+    DescribeClusterReply reply =
+        ClusterReplies.cluster(
+            rows, resolver.groups().all(), status.servers(), status.heartbeats());
+    return RequestResolver.identity().role() == Role.ADMIN || RequestResolver.isOperator()
+        ? ClusterReplies.withTelemetry(reply, status.heartbeats().telemetry())
+        : reply;
   }
 
   private HealthReply health() {

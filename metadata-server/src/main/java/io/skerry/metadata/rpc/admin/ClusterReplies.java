@@ -5,6 +5,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
+import io.skerry.metadata.membership.TelemetryReports;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
@@ -31,6 +32,7 @@ import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.AsyncSiteStatus;
+import io.skerry.proto.types.DataMovement;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
@@ -66,6 +68,18 @@ final class ClusterReplies {
     rows.placementGroups().stream()
         .filter(group -> !group.isTombstone())
         .forEach(group -> reply.addPlacementGroups(placementGroup(group)));
+    return reply.build();
+  }
+
+  /// Adds the telemetry of the servers that are up.
+  static DescribeClusterReply withTelemetry(
+      DescribeClusterReply cluster, TelemetryReports reports) {
+    DescribeClusterReply.Builder reply = cluster.toBuilder();
+    for (NodeInfo.Builder node : reply.getNodesBuilderList()) {
+      if (node.getState().equals("up")) {
+        reports.get(node.getRole() + '/' + node.getName()).ifPresent(node::setTelemetry);
+      }
+    }
     return reply.build();
   }
 
@@ -140,6 +154,17 @@ final class ClusterReplies {
             .setInconsistent(report.inconsistent())
             .addAllActivities(report.activities())
             .addAllWarnings(report.warnings());
+    for (DataMovement movement : report.movements()) {
+      reply
+          .addMovementsBuilder()
+          .setKind(movement.kind())
+          .setNode(movement.node())
+          .setCopiedReplicas(movement.copiedReplicas())
+          .setRemainingReplicas(movement.remainingReplicas())
+          .setPlacementGroups(movement.placementGroups())
+          .setEtaSeconds(movement.etaSeconds())
+          .setComplete(movement.complete());
+    }
     for (HealthProblem problem : report.problems()) {
       reply.addProblems(
           Problem.newBuilder()

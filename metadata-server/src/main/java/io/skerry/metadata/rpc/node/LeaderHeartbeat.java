@@ -112,6 +112,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
         .setMasterKeyVersion(report.keys().version())
         .setMacVersion(report.keys().macVersion())
         .setMasterKeyError(report.keys().problem())
+        .setTelemetry(report.telemetry())
         .setCorruption(report.corruption())
         .addAllReachablePeers(report.reachability().reachable())
         .addAllUnreachablePeers(report.reachability().unreachable())

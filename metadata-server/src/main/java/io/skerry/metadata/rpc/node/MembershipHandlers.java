@@ -124,6 +124,7 @@ public final class MembershipHandlers implements BindableService {
             formatLevel(request));
     if (metadata) {
       HeartbeatReply reply = peers.reply(request, report);
+      recordTelemetry(request, identity);
       return peers.isJoining(request.getName())
           ? reply
           : certificates.withRenewal(request, identity, reply);
@@ -133,11 +134,18 @@ public final class MembershipHandlers implements BindableService {
     }
     int node = recordNode(root, request, identity.role(), space);
     leader.heartbeats().recordHeartbeat(node, report);
+    recordTelemetry(request, identity);
     HeartbeatReply.Builder reply = reply(node, identity.role());
     if (identity.role() == Role.STORAGE) {
       probe(request).ifPresent(reply::setProbe);
     }
     return certificates.withRenewal(request, identity, reply.build());
+  }
+
+  private void recordTelemetry(HeartbeatRequest request, PeerIdentity identity) {
+    if (request.hasTelemetry()) {
+      leader.heartbeats().telemetry().record(identity.principal(), request.getTelemetry());
+    }
   }
 
   private void checkIdentity(HeartbeatRequest request, PeerIdentity identity) {

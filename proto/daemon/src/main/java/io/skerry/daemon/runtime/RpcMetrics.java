@@ -13,6 +13,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.transport.metrics.OperationStatistics;
 import io.skerry.transport.security.AuthorizationInterceptor;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -72,11 +73,13 @@ public final class RpcMetrics implements ServerInterceptor {
   /// Returns the totals of a service's methods, without long polls.
   ///
   /// @param service a simple name, such as `NamespaceService` or `ChunkService`
-  public Totals totals(String service) {
+  /// @param names the methods to include; none means all
+  public Totals totals(String service, String... names) {
     long calls = 0;
     long nanos = 0;
     for (Method method : methods.values()) {
-      if (method.service().equals(service) && !WAITING.contains(method.name())) {
+      boolean selected = names.length == 0 || List.of(names).contains(method.name());
+      if (selected && method.service().equals(service) && !WAITING.contains(method.name())) {
         calls += method.statistics().latency().count();
         nanos += method.statistics().latency().sumNanos();
       }

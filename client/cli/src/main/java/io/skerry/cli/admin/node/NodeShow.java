@@ -2,10 +2,17 @@ package io.skerry.cli.admin.node;
 
 import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NodeTelemetry;
+import io.skerry.client.admin.NodeTelemetry.Disk;
 import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -13,7 +20,8 @@ import picocli.CommandLine.Parameters;
 /// Shows one server.
 @Command(
     name = "show",
-    header = "Show the location, state and capacity of a server.",
+    header = "Show the location, state, capacity and disks of a server.",
+    description = "Disks are shown to administrators and operators while the node is up.",
     footer = {"  skerry node show s1", "  skerry node show s1 --json"})
 public final class NodeShow extends AdminCommand {
   @Parameters(paramLabel = "NAME", description = "Name of the server.")
@@ -31,8 +39,11 @@ public final class NodeShow extends AdminCommand {
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of(name + ": no such server; see: skerry node list"));
+    Optional<List<Disk>> disks = node.telemetry().map(NodeTelemetry::disks);
     if (json) {
-      terminal().json(NodeList.json(node));
+      Map<String, Object> fields = new LinkedHashMap<>(NodeList.json(node));
+      fields.put("disks", disks.map(all -> all.stream().map(NodeShow::json).toList()));
+      terminal().json(fields);
       return;
     }
     new Table("node:", node.name())
@@ -44,5 +55,31 @@ public final class NodeShow extends AdminCommand {
         .row("size:", NodeList.formatSize(node.capacityBytes()))
         .row("free:", NodeList.formatSize(node.freeBytes()))
         .print(terminal());
+    disks.filter(all -> !all.isEmpty()).ifPresent(this::printDisks);
+  }
+
+  private static Object json(Disk disk) {
+    return Json.object(
+        "path",
+        disk.path(),
+        "capacityBytes",
+        disk.capacityBytes(),
+        "freeBytes",
+        disk.freeBytes(),
+        "failure",
+        disk.failure());
+  }
+
+  private void printDisks(List<Disk> disks) {
+    Table table = new Table("DISK", "SIZE", "FREE", "STATE");
+    for (Disk disk : disks) {
+      table.row(
+          disk.path(),
+          NodeList.formatSize(disk.capacityBytes()),
+          NodeList.formatSize(disk.freeBytes()),
+          disk.failure().map(reason -> "failed: " + reason).orElse("online"));
+    }
+    printLine("");
+    table.print(terminal());
   }
 }

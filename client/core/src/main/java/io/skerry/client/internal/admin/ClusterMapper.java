@@ -9,21 +9,27 @@ import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.HealthReport.Problem;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.client.admin.NodeTelemetry;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.rpc.AccessTokenInfo;
 import io.skerry.proto.rpc.AsyncSiteInfo;
+import io.skerry.proto.rpc.CallTotals;
+import io.skerry.proto.rpc.DataMovementInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
+import io.skerry.proto.rpc.DiskInfo;
 import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.RoleGrant;
+import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.DataMovement;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
@@ -83,7 +89,43 @@ final class ClusterMapper {
         node.getCapacityBytes(),
         node.getFreeBytes(),
         Duration.ofMillis(node.getLastSeenMillisAgo()),
-        node.getAdminState());
+        node.getAdminState(),
+        node.hasTelemetry() ? Optional.of(telemetry(node.getTelemetry())) : Optional.empty());
+  }
+
+  private static NodeTelemetry telemetry(Telemetry report) {
+    return new NodeTelemetry(
+        report.getInstanceId(),
+        Duration.ofMillis(report.getUptimeMillis()),
+        report.getReadBytes(),
+        report.getWrittenBytes(),
+        calls(report.getReads()),
+        calls(report.getWrites()),
+        calls(report.getRequests()),
+        report.getDisksList().stream().map(ClusterMapper::disk).toList());
+  }
+
+  private static NodeTelemetry.Calls calls(CallTotals totals) {
+    return new NodeTelemetry.Calls(totals.getCount(), totals.getMicros() / 1e6);
+  }
+
+  private static NodeTelemetry.Disk disk(DiskInfo disk) {
+    return new NodeTelemetry.Disk(
+        disk.getPath(),
+        disk.getCapacityBytes(),
+        disk.getFreeBytes(),
+        Optional.of(disk.getFailure()).filter(it -> !it.isEmpty()));
+  }
+
+  private static DataMovement movement(DataMovementInfo info) {
+    return new DataMovement(
+        info.getKind(),
+        info.getNode(),
+        info.getCopiedReplicas(),
+        info.getRemainingReplicas(),
+        info.getPlacementGroups(),
+        info.getEtaSeconds(),
+        info.getComplete());
   }
 
   static HealthReport health(HealthReply reply) {
@@ -101,7 +143,8 @@ final class ClusterMapper {
         reply.getMissingReplicas(),
         reply.getInconsistent(),
         reply.getActivitiesList(),
-        reply.getWarningsList());
+        reply.getWarningsList(),
+        reply.getMovementsList().stream().map(ClusterMapper::movement).toList());
   }
 
   static NamespaceStatus namespace(NamespaceInfo namespace) {

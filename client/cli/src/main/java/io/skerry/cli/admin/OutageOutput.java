@@ -5,11 +5,12 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.HealthReport.Problem;
+import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.admin.QuorumReport.Group;
 import io.skerry.client.admin.QuorumReport.Replica;
 import io.skerry.client.admin.QuorumReport.Server;
+import io.skerry.client.admin.RecoveryOption;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -22,7 +23,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /// What `health` and `explain` show if a metadata group has no quorum or no server is reachable.
-record Outage(QuorumReport report, List<RecoveryOption> recovery) {
+record OutageOutput(Outage outage) {
   /// Leaves time to start the JVM and still answer within five seconds.
   private static final int TIMEOUT_SECONDS = 3;
 
@@ -33,56 +34,8 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
       throws IOException {
     int seconds = context.globals().timeoutSeconds().orElse(TIMEOUT_SECONDS);
     QuorumReport report = skerry.cluster().quorum(Duration.ofSeconds(seconds));
-    if (!report.isOutage()) {
-      return Optional.empty();
-    }
     boolean dev = new Connections(context).local(paths).isPresent();
-    return Optional.of(new Outage(report, RecoveryOption.all(report, context.command(), dev)));
-  }
-
-  /// Returns whether the root group or the group of this namespace is unavailable.
-  boolean affects(String namespace) {
-    return !report.isRootAvailable()
-        || report.lostGroups().stream().anyMatch(it -> it.namespaces().contains(namespace));
-  }
-
-  List<Problem> problems() {
-    if (report.groups().isEmpty()) {
-      return List.of(
-          new Problem(
-              "cluster",
-              "no metadata server responded; they are down, stalled or cut off from this host",
-              "",
-              "check from another host; on a very slow network, wait longer with --timeout 30"));
-    }
-    return report.lostGroups().stream()
-        .map(
-            it ->
-                new Problem(
-                    "metadata group " + it.group(),
-                    describe(it),
-                    "a leader is elected as soon as a majority of the voters is connected",
-                    "choose one of the ways to recover"))
-        .toList();
-  }
-
-  private static String describe(Group group) {
-    long responding =
-        group.replicas().stream().map(Replica::server).filter(group.voters()::contains).count();
-    int majority = group.voters().size() / 2 + 1;
-    String namespaces =
-        group.namespaces().isEmpty()
-            ? "its namespaces"
-            : "/" + String.join(", /", group.namespaces());
-    return "no quorum: %d of %d voters (%s) reachable, %s; unavailable: %s"
-        .formatted(
-            responding,
-            group.voters().size(),
-            String.join(", ", group.voters()),
-            responding < majority
-                ? "a majority is " + majority
-                : "but they cannot reach each other",
-            group.group() == 0 ? "the whole cluster" : namespaces);
+    return Outage.of(report, context.command(), dev);
   }
 
   /// Returns the text that follows the problems.
@@ -98,8 +51,8 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
               servers.forEach(server -> lines.addAll(lines(server)));
             });
     lines.addAll(List.of("", "ways to recover (see docs/operations/backup.md):"));
-    for (int i = 0; i < recovery.size(); i++) {
-      RecoveryOption option = recovery.get(i);
+    for (int i = 0; i < outage.recovery().size(); i++) {
+      RecoveryOption option = outage.recovery().get(i);
       lines.add((i + 1) + ". " + option.action() + '.');
       lines.add("   data loss: " + option.dataLoss());
       option.commands().forEach(command -> lines.add("     " + command));
@@ -117,7 +70,7 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
                 server.name(),
                 server.name().equals(server.address()) ? "" : " at " + server.address(),
                 server.failure().map(it -> "unreachable (" + it + ')').orElse("reachable")));
-    for (Group group : report.lostGroups()) {
+    for (Group group : outage.report().lostGroups()) {
       for (Replica replica : group.replicas()) {
         if (metadata && replica.server().equals(server.name())) {
           lines.add(
@@ -138,7 +91,7 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
   }
 
   private Map<String, List<Server>> sites() {
-    return report.servers().stream()
+    return outage.report().servers().stream()
         .collect(Collectors.groupingBy(Server::site, TreeMap::new, Collectors.toList()));
   }
 
@@ -154,9 +107,14 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
                 sites.add(Json.object("site", site, "reachable", reachable(servers) > 0)));
     return Json.object(
         "sites", sites,
-        "servers", report.servers().stream().map(Outage::serverJson).toList(),
-        "groups", report.groups().stream().map(Outage::groupJson).toList(),
-        "recovery", recovery.stream().map(RecoveryOption::json).toList());
+        "servers", outage.report().servers().stream().map(OutageOutput::serverJson).toList(),
+        "groups", outage.report().groups().stream().map(OutageOutput::groupJson).toList(),
+        "recovery", outage.recovery().stream().map(OutageOutput::optionJson).toList());
+  }
+
+  private static Object optionJson(RecoveryOption option) {
+    return Json.object(
+        "action", option.action(), "dataLoss", option.dataLoss(), "commands", option.commands());
   }
 
   private static Object serverJson(Server server) {
@@ -175,7 +133,7 @@ record Outage(QuorumReport report, List<RecoveryOption> recovery) {
         "state", group.state().name().toLowerCase(Locale.ROOT).replace('_', '-'),
         "voters", group.voters(),
         "namespaces", group.namespaces(),
-        "replicas", group.replicas().stream().map(Outage::replicaJson).toList());
+        "replicas", group.replicas().stream().map(OutageOutput::replicaJson).toList());
   }
 
   private static Object replicaJson(Replica replica) {

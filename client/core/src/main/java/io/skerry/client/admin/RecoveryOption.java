@@ -1,7 +1,5 @@
-package io.skerry.cli.admin;
+package io.skerry.client.admin;
 
-import io.skerry.cli.shell.Json;
-import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.admin.QuorumReport.Server;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,7 +8,11 @@ import java.util.stream.Stream;
 /// One way to recover from the loss of a quorum.
 ///
 /// @param commands shell lines in order; values that are not known appear in capitals
-record RecoveryOption(String action, String dataLoss, List<String> commands) {
+public record RecoveryOption(String action, String dataLoss, List<String> commands) {
+  public RecoveryOption {
+    commands = List.copyOf(commands);
+  }
+
   /// Returns the options in order of preference.
   ///
   /// @param skerry the command that starts the CLI
@@ -122,9 +124,5 @@ record RecoveryOption(String action, String dataLoss, List<String> commands) {
 
   private static String quote(String word) {
     return word.matches("[\\w./:=@-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
-  }
-
-  Object json() {
-    return Json.object("action", action, "dataLoss", dataLoss, "commands", commands);
   }
 }

@@ -1,0 +1,72 @@
+import { useState } from 'preact/hooks';
+import { capitalize, count, duration, plural } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { Button, Card, Empty, Meter } from '../../ui/components.js';
+import { Icon } from '../../ui/icons.js';
+
+const COLLAPSED_ITEMS = 4;
+
+/** Capitalizes a server's message, unless it starts with a command or what may be a name. */
+const sentence = (text) => (/^(?!skerry)[a-z-]+([ ,:;]|$)/.test(text) ? capitalize(text) : text);
+
+function Findings({ title, items }) {
+  const [expanded, setExpanded] = useState(false);
+  const toggle = items.length > COLLAPSED_ITEMS && html`
+    <${Button} small aria-expanded=${expanded} onClick=${() => setExpanded(!expanded)}>
+      ${expanded ? 'Show fewer' : `Show all ${items.length}`}
+    <//>`;
+  return items.length > 0 && html`
+    <${Card} flush title=${title} actions=${toggle}>
+      <ul class="findings">${expanded ? items : items.slice(0, COLLAPSED_ITEMS)}</ul>
+    <//>`;
+}
+
+const finding = (tone, icon, body) => html`<li class="tone-${tone}"><${Icon} name=${icon} /><div>${body}</div></li>`;
+
+const advice = (title, text) =>
+  text && html`<dl><dt class="muted small">${title}</dt><dd>${sentence(text)}</dd></dl>`;
+
+export function Problems({ status, problems }) {
+  const items = problems.map((problem) => finding(status === 'failed' ? 'danger' : 'warn', 'alert', html`
+    <div class="problem">
+      <div><h3>${sentence(problem.subject)}</h3><p>${sentence(problem.description)}</p></div>
+      ${advice('Automatic action', problem.automaticAction)}
+      ${advice('Operator action', problem.operatorAction || 'none needed')}
+    </div>`));
+  return html`<${Findings} title="Problems" items=${items} />`;
+}
+
+export const Warnings = ({ health }) => html`
+  <${Findings} title="Warnings" items=${health.warnings.map((text) => finding('warn', 'info', sentence(text)))} />`;
+
+export const Activities = ({ health }) => html`
+  <${Findings} title="Background activity"
+    items=${health.activities.map((text) => finding('neutral', 'clock', sentence(text)))} />`;
+
+function phase({ complete, remainingReplicas, placementGroups, etaSeconds }) {
+  if (complete) return 'Complete. The node can be removed.';
+  if (placementGroups === 0) return 'Verifying the new replicas';
+  const groups = plural(placementGroups, 'placement group');
+  if (remainingReplicas === 0) return `Waiting to hand over ${groups}`;
+  const eta = etaSeconds ? ` · about ${duration(etaSeconds * 1000, Math.ceil)} left` : '';
+  return `About ${plural(remainingReplicas, 'replica')} to copy in ${groups}${eta}`;
+}
+
+function movement(item) {
+  const title = item.node ? `Drain of ${item.node}` : sentence(item.kind);
+  const total = item.copiedReplicas + item.remainingReplicas;
+  const copied = item.complete ? total : item.copiedReplicas;
+  return finding(item.complete ? 'ok' : 'info', item.complete ? 'ok' : 'sync', html`
+    <div class="spread">
+      <h3>${title}</h3>
+      ${total > 0 && html`<span>${count(copied)} of ${plural(total, 'replica')} copied</span>`}
+    </div>
+    ${total > 0 && html`<${Meter} label=${title} value=${copied} max=${total} tone=${item.complete ? 'ok' : 'info'} />`}
+    <p class="muted small">${phase(item)}</p>`);
+}
+
+/** Shows nothing while no data is moving, unless `always` is set. */
+export const Movements = ({ movements, always }) =>
+  movements.length === 0 && always
+    ? html`<${Card} flush title="Data movement"><${Empty} icon="ok" title="No repair, rebalancing or drain" /><//>`
+    : html`<${Findings} title="Data movement" items=${movements.map(movement)} />`;

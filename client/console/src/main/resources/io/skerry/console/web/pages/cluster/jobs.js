@@ -1,0 +1,43 @@
+import { post } from '../../lib/api.js';
+import { capitalize, duration } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { useQuery } from '../../lib/query.js';
+import { Async, Badge, Button, Card, Table } from '../../ui/components.js';
+import { FormDialog, openDialog, toastError } from '../../ui/dialogs.js';
+import { DurationField } from './node-actions.js';
+
+const PAUSE_EFFECTS = {
+  repair: 'Until then, missing replicas are not restored.',
+  gc: 'Until then, the space of deleted files is not freed.',
+};
+
+function JobAction({ job: { name, pausedFor }, onChange }) {
+  const pause = ({ minutes }) => post('/api/jobs/pause', { name, minutes: Number(minutes) }).then(onChange);
+  const resume = () => pause({ minutes: 0 }).catch(toastError);
+  const ask = () => openDialog(html`
+    <${FormDialog} title="Pause ${name}" action="Pause" onSubmit=${pause}>
+      <p>The job resumes automatically after this time. ${PAUSE_EFFECTS[name]}</p>
+      <${DurationField} />
+    <//>`);
+  const [title, icon, onClick] = pausedFor ? ['Resume', 'play', resume] : ['Pause', 'pause', ask];
+  return html`<${Button} small kind="ghost" icon=${icon} label="${title} ${name}" onClick=${onClick}>${title}<//>`;
+}
+
+const state = ({ pausedFor }) =>
+  pausedFor ? html`<${Badge} tone="warn">Paused for ${duration(pausedFor)}<//>` : html`<${Badge} tone="ok">Enabled<//>`;
+
+export function Jobs() {
+  const query = useQuery('/api/jobs', {}, { every: 10_000 });
+  const columns = [
+    { title: 'Job', cell: (job) => html`<strong>${job.name}</strong>` },
+    { title: 'Purpose', cell: (job) => capitalize(job.description) },
+    { title: 'State', cell: state },
+    { title: 'Actions', kind: 'actions', cell: (job) => html`<${JobAction} job=${job} onChange=${query.reload} />` },
+  ];
+  return html`
+    <${Card} flush title="Background jobs">
+      <${Async} query=${query}>
+        ${(jobs) => html`<${Table} label="Background jobs" columns=${columns} rows=${jobs} />`}
+      <//>
+    <//>`;
+}

@@ -1,0 +1,62 @@
+package io.skerry.metadata.membership;
+
+import io.skerry.proto.rpc.CallTotals;
+import io.skerry.proto.rpc.DiskInfo;
+import io.skerry.proto.rpc.Telemetry;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// The latest telemetry of each server, in the memory of the root group leader. Thread-safe.
+public final class TelemetryReports {
+  private static final int MAX_DISKS = 128;
+  private static final int MAX_TEXT_CHARS = 300;
+
+  private final Map<String, Telemetry> reports = new ConcurrentHashMap<>();
+
+  /// Stores a bounded copy of an untrusted report, without its unknown fields.
+  public void record(String principal, Telemetry report) {
+    reports.put(
+        principal,
+        Telemetry.newBuilder()
+            .setInstanceId(report.getInstanceId())
+            .setUptimeMillis(report.getUptimeMillis())
+            .setReadBytes(report.getReadBytes())
+            .setWrittenBytes(report.getWrittenBytes())
+            .setReads(copy(report.getReads()))
+            .setWrites(copy(report.getWrites()))
+            .setRequests(copy(report.getRequests()))
+            .addAllDisks(
+                report.getDisksList().stream()
+                    .limit(MAX_DISKS)
+                    .map(TelemetryReports::copy)
+                    .toList())
+            .build());
+  }
+
+  /// Returns empty if the server has not reported in the current term.
+  public Optional<Telemetry> get(String principal) {
+    return Optional.ofNullable(reports.get(principal));
+  }
+
+  void clear() {
+    reports.clear();
+  }
+
+  private static CallTotals copy(CallTotals calls) {
+    return CallTotals.newBuilder().setCount(calls.getCount()).setMicros(calls.getMicros()).build();
+  }
+
+  private static DiskInfo copy(DiskInfo disk) {
+    return DiskInfo.newBuilder()
+        .setPath(oneLine(disk.getPath()))
+        .setCapacityBytes(disk.getCapacityBytes())
+        .setFreeBytes(disk.getFreeBytes())
+        .setFailure(oneLine(disk.getFailure()))
+        .build();
+  }
+
+  private static String oneLine(String text) {
+    return text.substring(0, Math.min(text.length(), MAX_TEXT_CHARS)).replaceAll("\\p{Cc}", " ");
+  }
+}
