@@ -47,6 +47,8 @@
 
     <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
     <class-path.phase>none</class-path.phase>
+    <!-- Library modules set this to "package" to get source and Javadoc jars in the profile release. -->
+    <library.phase>none</library.phase>
 
     <!-- Options for Maven and other short-lived JVMs: reduced inlining for faster JIT warm-up, and transparent huge
          pages where supported. -->
@@ -550,6 +552,10 @@
           <version>3.5.1</version>
         </plugin>
         <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+        </plugin>
+        <plugin>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.5.0</version>
         </plugin>
@@ -560,6 +566,10 @@
         <plugin>
           <artifactId>maven-site-plugin</artifactId>
           <version>3.21.0</version>
+        </plugin>
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
         </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
@@ -573,6 +583,11 @@
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.6.4</version>
+        </plugin>
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <!-- 4.x and later need Maven 3.9. -->
@@ -914,7 +929,7 @@
       </properties>
     </profile>
 
-    <!-- -Dquick: no dependency checks, distribution archive or shaded jar. -->
+    <!-- -Dquick: no dependency checks or shaded jar. -->
     <profile>
       <id>quick</id>
       <activation>
@@ -1011,6 +1026,45 @@
             <configuration>
               <skip>true</skip>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- mvn package -Prelease: also source and Javadoc jars, and the packages in deploy/target/packages. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-source-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>${library.phase}</phase>
+                <goals>
+                  <goal>jar-no-fork</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-javadoc-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>${library.phase}</phase>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <!-- The generated protobuf classes are documented in the .proto files. -->
+                  <excludePackageNames>*.internal:*.internal.*:*.rpc:*.stored:*.proto.mirror</excludePackageNames>
+                  <doclint>none</doclint>
+                  <detectOfflineLinks>false</detectOfflineLinks>
+                  <quiet>true</quiet>
+                  <additionalOptions>--no-fonts</additionalOptions>
+                  <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

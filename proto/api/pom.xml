@@ -18,6 +18,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <library.phase>package</library.phase>
   </properties>
 
   <dependencies>

@@ -5,7 +5,6 @@
   <id>distribution</id>
   <formats>
     <format>dir</format>
-    <format>tar.gz</format>
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
   <dependencySets>

@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry server standalone --dir ~/skerry-data",
-      "  skerry server standalone --dir /var/lib/skerry --host files.example.org"
+      "  skerry server standalone --dir /srv/skerry --host files.example.org"
     })
 public final class Main {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);

@@ -7,7 +7,7 @@ import io.skerry.proto.types.FileType;
 public interface TransferListener {
   /// Reports that an entry was not copied, or lacks an attribute that should have been preserved.
   ///
-  /// @param failure a [FileAlreadyExistsException] if a different file is in the way
+  /// @param failure a [java.nio.file.FileAlreadyExistsException] if a different file is in the way
   void failed(Throwable failure);
 
   /// Reports an intentional difference between a copy and its source.

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
         "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other"
             + " JVM options.",
     footer = {
-      "  skerry server standalone --dir /var/lib/skerry     (see: skerry server standalone --help)",
+      "  skerry server standalone --dir /srv/skerry     (see: skerry server standalone --help)",
       "  skerry server metadata --config /etc/skerry/m1/conf/metadata.yaml",
       "  skerry server storage --config /etc/skerry/s1/conf/storage.yaml"
     })

@@ -18,7 +18,7 @@ import java.util.Set;
 /// Synchronizes two endpoints. Thread-safe; all calls except [#cancel] and [#watch] wait for a
 /// running pass. The process may end at any time without losing an edit.
 ///
-/// Calls throw [OfflineException] if they need an endpoint that is unreachable, another
+/// Calls throw `OfflineException` if they need an endpoint that is unreachable, another
 /// `IOException` if a root or the state is unusable, and `CancellationException` after [#cancel].
 public final class SyncPair implements SyncLoop.Target {
   private static final String GROUP = "pair";

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 /// certificates and reports to both clusters. It makes only outbound connections, and the process
 /// may end at any time. One thread runs the service; any thread may [#stop] it.
 public final class MirrorService implements Closeable {
-  /// The key of a two-way link's conflict rules in [MirrorLink.Settings#options]. The value has one
+  /// The key of a two-way link's conflict rules in `MirrorLink.Settings.options`. The value has one
   /// rule per line, as [io.skerry.sync.plan.ConflictRules] accepts them.
   public static final String CONFLICT_RULES = "conflict";
 

@@ -1,0 +1,159 @@
+"""Trims the libraries of a distribution, and describes them in an SBOM and in third-party notices.
+
+Usage: components.py MAVEN_BOM TREE
+
+Maven's BOM describes the artifacts that were resolved. The SBOM describes the files that are shipped: it has their
+locations and digests, and adds the unpacked native libraries and the Java runtime.
+"""
+
+import base64
+import hashlib
+import io
+import json
+import os
+import re
+import sys
+import uuid
+import zipfile
+from pathlib import Path
+from urllib.parse import parse_qs, quote, urlsplit
+
+# RocksDB and SQLite include 90 MB of libraries for other platforms. Other jars keep theirs, and their original digests.
+FOREIGN_LIBRARY = re.compile(r"librocksdbjni-(?!linux64\.so)|org/sqlite/native/(?!Linux/x86_64/)")
+LEGAL_FILE = re.compile(r"(^|/)((licen[cs]e|notice|copying)[^/]*|[^/]*-(license|notice)|about\.html)(?<!\.class)$", re.I)
+
+
+def sha256(data):
+    return {"alg": "SHA-256", "content": hashlib.sha256(data).hexdigest()}
+
+
+def occurrences(tree, paths):
+    return {"occurrences": [{"location": str(path.relative_to(tree))} for path in paths]}
+
+
+def describe_file(tree, path):
+    return {"type": "file", "name": str(path.relative_to(tree)), "hashes": [sha256(path.read_bytes())]}
+
+
+def jar_name(component):
+    classifier = parse_qs(urlsplit(component["purl"]).query).get("classifier", [])
+    return "-".join([component["name"], component["version"], *classifier]) + ".jar"
+
+
+def link_duplicates(tree):
+    """Replaces copies of a jar with symbolic links. Returns the paths for each name, starting with the regular file."""
+    jars = {}
+    for path in sorted(tree.glob("lib/*/*.jar")):
+        jars.setdefault(path.name, []).append(path)
+    for original, *copies in jars.values():
+        for copy in copies:
+            if copy.read_bytes() != original.read_bytes():
+                sys.exit(f"{copy} differs from {original}")
+            copy.unlink()
+            copy.symlink_to(os.path.relpath(original, copy.parent))
+    return jars
+
+
+def repack(jar):
+    """Returns a jar without foreign libraries and without timestamps."""
+    result = io.BytesIO()
+    with zipfile.ZipFile(result, "w") as output:
+        for name in jar.namelist():
+            if not FOREIGN_LIBRARY.match(name):
+                output.writestr(zipfile.ZipInfo(name), jar.read(name), zipfile.ZIP_DEFLATED)
+    return result.getvalue()
+
+
+def package_jar(tree, component, paths):
+    """Trims a jar and updates its component. Returns the license and notice texts that it contains."""
+    data = paths[0].read_bytes()
+    jar = zipfile.ZipFile(io.BytesIO(data))
+    original = [digest for digest in component.get("hashes", []) if digest["alg"] == "SHA-256"]
+    if original != [sha256(data)] or any(map(FOREIGN_LIBRARY.match, jar.namelist())):
+        data = repack(jar)
+        paths[0].write_bytes(data)
+        ancestor = {key: component[key] for key in ("type", "group", "name", "version", "purl")}
+        component["pedigree"] = {
+            "ancestors": [{**ancestor, "hashes": original}],
+            "notes": "Repacked without signatures and without native libraries for other platforms.",
+        }
+    component.update(hashes=[sha256(data)], evidence=occurrences(tree, paths))
+    names = {os.path.basename(name) for name in jar.namelist()}
+    nested = [describe_file(tree, path) for path in sorted(tree.glob("lib/native/*")) if path.name in names]
+    if component["group"] in ("org.webjars.npm", "org.mvnpm"):
+        # Vulnerability databases list web assets under their npm names.
+        name, version = component["name"], component["version"]
+        nested.append({"type": "library", "name": name, "version": version, "purl": f"pkg:npm/{name}@{version}"})
+    if nested:
+        component["components"] = nested
+    return [jar.read(name).decode(errors="replace") for name in sorted(jar.namelist()) if LEGAL_FILE.search(name)]
+
+
+def describe_runtime(tree):
+    release = dict(re.findall(r'(\w+)="(.*)"', (tree / "runtime/release").read_text()))
+    purl = "pkg:generic/openjdk@" + quote(release["JAVA_RUNTIME_VERSION"])
+    return {
+        "type": "platform",
+        "bom-ref": purl,
+        "publisher": release["IMPLEMENTOR"],
+        "name": "openjdk",
+        "version": release["JAVA_RUNTIME_VERSION"],
+        "description": "Java runtime with the modules " + release["MODULES"],
+        "licenses": [{"expression": "GPL-2.0-only WITH Classpath-exception-2.0"}],
+        "purl": purl,
+        "cpe": f"cpe:2.3:a:oracle:openjdk:{release['JAVA_VERSION']}:*:*:*:*:*:*:*",
+        "externalReferences": [{"type": "vcs", "url": release.get("SOURCE_REPO", "https://openjdk.org")}],
+        "components": [describe_file(tree, path) for path in sorted(tree.glob("runtime/**/*")) if path.is_file()],
+    }
+
+
+def take_license_texts(component):
+    """Removes the texts of a component's licenses, which belong in the notices, and returns them."""
+    texts = [choice.get("license", {}).pop("text", None) for choice in component.get("licenses", [])]
+    return [base64.b64decode(text["content"]).decode() for text in texts if text]
+
+
+def format_notices(components, texts):
+    """Lists the third-party components, followed by each distinct text once."""
+    lines = ["Skerry includes the following software. The notices of the Java runtime are in runtime/legal.", ""]
+    numbers = {}
+    for component in components:
+        if component.get("group") == "io.skerry":
+            continue
+        if not component.get("licenses"):
+            sys.exit(f"{component['purl']} declares no license")
+        lines.append(" ".join(component[key] for key in ("group", "name", "version") if key in component))
+        if "publisher" in component:
+            lines.append("  Publisher: " + component["publisher"])
+        for choice in component["licenses"]:
+            lines.append("  License: " + " ".join(choice.get("license", choice).values()))
+        lines += ["  Source: " + it["url"] for it in component.get("externalReferences", []) if it["type"] == "vcs"]
+        own = {numbers.setdefault(text.strip(), len(numbers) + 1) for text in texts.get(component["bom-ref"], [])}
+        lines += [f"  See text {number} below." for number in sorted(own)] + [""]
+    for text, number in numbers.items():
+        lines += [f" Text {number} ".center(80, "="), "", *text.splitlines(), ""]
+    return "\n".join(lines)
+
+
+def main(bom, tree):
+    jars = link_duplicates(tree)
+    resolved = {jar_name(component): component for component in bom["components"]}
+    if jars.keys() != resolved.keys():
+        sys.exit(f"the distribution and the dependencies in deploy/pom.xml differ in {jars.keys() ^ resolved.keys()}")
+    texts = {
+        component["bom-ref"]: package_jar(tree, component, jars[name]) + take_license_texts(component)
+        for name, component in resolved.items()
+    }
+    runtime = describe_runtime(tree)
+    bom["components"] = sorted([runtime, *resolved.values()], key=lambda component: component["purl"])
+    product = bom["metadata"]["component"]
+    take_license_texts(product)
+    product.update(name="skerry", description="A distributed file system")
+    next(it for it in bom["dependencies"] if it["ref"] == product["bom-ref"])["dependsOn"].append(runtime["bom-ref"])
+    bom["serialNumber"] = uuid.uuid5(uuid.NAMESPACE_URL, json.dumps(bom["components"])).urn
+    (tree / "sbom.cdx.json").write_text(json.dumps(bom, indent=2) + "\n")
+    (tree / "THIRD-PARTY-NOTICES").write_text(format_notices(bom["components"], texts))
+
+
+if __name__ == "__main__":
+    main(json.loads(Path(sys.argv[1]).read_text()), Path(sys.argv[2]))
