@@ -96,6 +96,12 @@ public interface FileSystem {
   /// fails if the directory cannot be listed.
   DirectoryListing list(String path) throws SkerryException;
 
+  /// Like [#list(String)], but resumes a listing and lets the caller choose how much is fetched.
+  ///
+  /// @param after the name after which to start, which need not exist; empty for the beginning
+  /// @param pageSize the maximum number of entries per request; must be positive
+  DirectoryListing list(String path, String after, int pageSize) throws SkerryException;
+
   /// Lists a directory for a depth-first traversal, prefetching subdirectories concurrently with
   /// bounded memory. The iterator need not be closed.
   ///

@@ -12,7 +12,13 @@ public interface Trash {
   /// Lists the entries deleted at or below a path, newest first. The first page is fetched eagerly.
   /// If a later page fails, the iterator throws an {@link java.io.UncheckedIOException} that wraps
   /// a [SkerryException].
-  Iterable<TrashedFile> list(String path) throws SkerryException;
+  default Iterable<TrashedFile> list(String path) throws SkerryException {
+    return list(path, Long.MAX_VALUE);
+  }
+
+  /// Like [#list(String)], but only the entries whose [TrashedFile#id] is below `before`, which
+  /// must be positive. Older entries have lower IDs.
+  Iterable<TrashedFile> list(String path, long before) throws SkerryException;
 
   /// Restores an entry to its original path. A directory is restored with the subtree it had when
   /// deleted.
@@ -29,4 +35,9 @@ public interface Trash {
   ///
   /// @return the number of entries deleted
   long purge(String namespace, List<TrashedFile> files) throws SkerryException;
+
+  /// Like [#purge], for all entries deleted at or below a path. Not atomic.
+  ///
+  /// @return the number of entries deleted
+  long empty(String path) throws SkerryException;
 }

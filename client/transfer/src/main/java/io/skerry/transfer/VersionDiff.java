@@ -18,7 +18,48 @@ public final class VersionDiff {
   /// Maximum size of a file that is compared line by line, which happens in memory.
   public static final int MAX_TEXT_BYTES = 4 << 20;
 
-  private VersionDiff() {}
+  /// The result of a comparison. All but `EQUAL` mean that the contents differ.
+  public enum Kind {
+    EQUAL,
+    BINARY,
+    TOO_LARGE,
+    TEXT
+  }
+
+  private final Kind kind;
+  private final byte[] before;
+  private final byte[] after;
+
+  private VersionDiff(Kind kind, byte[] before, byte[] after) {
+    this.kind = kind;
+    this.before = before;
+    this.after = after;
+  }
+
+  /// Compares two open files, which the caller must close. Large files of equal size are read up to
+  /// their first difference.
+  public static VersionDiff of(FileReader first, FileReader second) throws IOException {
+    try (InputStream oldData = first.stream();
+        InputStream newData = second.stream()) {
+      byte[] before = oldData.readNBytes(MAX_TEXT_BYTES + 1);
+      byte[] after = newData.readNBytes(MAX_TEXT_BYTES + 1);
+      Kind kind = Kind.TEXT;
+      if (first.size() == second.size()
+          && Arrays.equals(before, after)
+          && hasSameRest(oldData, newData)) {
+        kind = Kind.EQUAL;
+      } else if (isBinary(before) || isBinary(after)) {
+        kind = Kind.BINARY;
+      } else if (Math.max(before.length, after.length) > MAX_TEXT_BYTES) {
+        kind = Kind.TOO_LARGE;
+      }
+      return new VersionDiff(kind, before, after);
+    }
+  }
+
+  public Kind kind() {
+    return kind;
+  }
 
   /// Writes a unified diff that `patch` accepts, or nothing if the contents are equal. Binary files
   /// and files over [#MAX_TEXT_BYTES] that differ get a single line.
@@ -30,34 +71,36 @@ public final class VersionDiff {
       FileVersions versions, String path, String from, String to, OutputStream out)
       throws IOException {
     try (FileReader first = versions.open(path, from);
-        FileReader second = versions.open(path, to);
-        InputStream oldData = first.stream();
-        InputStream newData = second.stream()) {
-      byte[] before = oldData.readNBytes(MAX_TEXT_BYTES + 1);
-      byte[] after = newData.readNBytes(MAX_TEXT_BYTES + 1);
-      if (first.status().size() == second.status().size()
-          && Arrays.equals(before, after)
-          && (from.equals(to) || hasSameRest(oldData, newData))) {
+        FileReader second = versions.open(path, to)) {
+      if (from.equals(to)) {
         return;
       }
+      VersionDiff diff = of(first, second);
       String pair = "%s (%s) and %s (%s)".formatted(path, from, path, to);
-      if (isBinary(before) || isBinary(after)) {
-        print(out, "Binary files " + pair + " differ");
-      } else if (Math.max(before.length, after.length) > MAX_TEXT_BYTES) {
-        print(out, "Files " + pair + " differ; they are too large to compare line by line");
-      } else {
-        print(out, "--- " + path + '\t' + from);
-        print(out, "+++ " + path + '\t' + to);
-        writeHunks(new RawText(before), new RawText(after), out);
+      switch (diff.kind) {
+        case EQUAL -> {}
+        case BINARY -> print(out, "Binary files " + pair + " differ");
+        case TOO_LARGE ->
+            print(out, "Files " + pair + " differ; they are too large to compare line by line");
+        case TEXT -> {
+          print(out, "--- " + path + '\t' + from);
+          print(out, "+++ " + path + '\t' + to);
+          diff.writeHunks(out);
+        }
       }
     }
   }
 
-  private static void writeHunks(RawText before, RawText after, OutputStream out)
-      throws IOException {
+  /// Writes a unified diff without its header, or nothing unless the kind is [Kind#TEXT].
+  public void writeHunks(OutputStream out) throws IOException {
+    if (kind != Kind.TEXT) {
+      return;
+    }
+    RawText oldText = new RawText(before);
+    RawText newText = new RawText(after);
     try (DiffFormatter formatter = new DiffFormatter(out)) {
       formatter.format(
-          new HistogramDiff().diff(RawTextComparator.DEFAULT, before, after), before, after);
+          new HistogramDiff().diff(RawTextComparator.DEFAULT, oldText, newText), oldText, newText);
     }
   }
 
@@ -72,7 +115,8 @@ public final class VersionDiff {
     return true;
   }
 
-  private static boolean isBinary(byte[] data) {
+  /// Returns whether data counts as binary, which it does if it contains a NUL byte.
+  public static boolean isBinary(byte[] data) {
     return IntStream.range(0, data.length).anyMatch(i -> data[i] == 0);
   }
 

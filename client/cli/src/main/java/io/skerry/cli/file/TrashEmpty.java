@@ -2,10 +2,7 @@ package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
 import io.skerry.client.FileSystem;
-import io.skerry.client.TrashedFile;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -22,8 +19,6 @@ import picocli.CommandLine.Parameters;
     },
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
 public final class TrashEmpty extends PathCommand {
-  private static final int BATCH_ENTRIES = 1_000;
-
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
@@ -36,15 +31,7 @@ public final class TrashEmpty extends PathCommand {
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {
-    long purged = 0;
-    Iterator<TrashedFile> entries = files.trash().list(path.path()).iterator();
-    while (entries.hasNext()) {
-      List<TrashedFile> batch = new ArrayList<>();
-      while (batch.size() < BATCH_ENTRIES && entries.hasNext()) {
-        batch.add(entries.next());
-      }
-      purged += files.trash().purge(path.names().getFirst(), batch);
-    }
+    long purged = files.trash().empty(path.path());
     printLine(path + ": " + purged + " permanently deleted");
   }
 }

@@ -179,17 +179,26 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public DirectoryListing list(String path) throws SkerryException {
-    RemotePath directory = RemotePath.parse(path);
-    return new PagedListing(after -> list(directory, after, /* namesOnly= */ false));
+    return list(path, "", PAGE_SIZE);
   }
 
-  private DirectoryPage list(RemotePath directory, String after, boolean namesOnly)
+  @Override
+  public DirectoryListing list(String path, String after, int pageSize) throws SkerryException {
+    if (pageSize <= 0) {
+      throw new IllegalArgumentException("invalid page size: " + pageSize);
+    }
+    RemotePath directory = RemotePath.parse(path);
+    int limit = Math.min(pageSize, PAGE_SIZE);
+    return new PagedListing(after, last -> list(directory, last, limit, /* namesOnly= */ false));
+  }
+
+  private DirectoryPage list(RemotePath directory, String after, int limit, boolean namesOnly)
       throws SkerryException {
     if (directory.isClusterRoot()) {
       return listNamespaces(after);
     }
     ListRequest request =
-        DirectoryPage.request(directory, after).setLimit(PAGE_SIZE).setNamesOnly(namesOnly).build();
+        DirectoryPage.request(directory, after).setLimit(limit).setNamesOnly(namesOnly).build();
     return DirectoryPage.of(directory, after, calls.query(directory, CacheableQuery.LIST, request));
   }
 
@@ -219,7 +228,7 @@ final class RemoteFileSystem implements FileSystem {
           RemotePath parsed = RemotePath.parse(directory);
           return withLocations && !parsed.isClusterRoot()
               ? listWithLocations(parsed, after)
-              : list(parsed, after, /* namesOnly= */ false);
+              : list(parsed, after, PAGE_SIZE, /* namesOnly= */ false);
         };
     return new TreeWalk(pages, levels, TreeWalk.THREADS).begin(path);
   }
@@ -239,7 +248,7 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public DirectoryListing listNames(String path) throws SkerryException {
     RemotePath directory = parseInNamespace(path);
-    return new PagedListing(after -> list(directory, after, /* namesOnly= */ true));
+    return new PagedListing("", after -> list(directory, after, PAGE_SIZE, /* namesOnly= */ true));
   }
 
   private FileStatus makeDirectory(RemotePath path, int mode, int umask) throws SkerryException {

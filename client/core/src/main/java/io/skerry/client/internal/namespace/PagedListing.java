@@ -14,9 +14,9 @@ public final class PagedListing implements DirectoryListing {
   private final DirectoryPage first;
   private final Pages pages;
 
-  /// Fetches the first page.
-  public PagedListing(Pages pages) throws SkerryException {
-    this.first = pages.after("");
+  /// Fetches the first page after the name `start`.
+  public PagedListing(String start, Pages pages) throws SkerryException {
+    this.first = pages.after(start);
     this.pages = pages;
   }
 

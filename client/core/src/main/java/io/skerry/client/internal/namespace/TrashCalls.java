@@ -34,13 +34,13 @@ public final class TrashCalls implements Trash {
   }
 
   @Override
-  public Iterable<TrashedFile> list(String path) throws SkerryException {
+  public Iterable<TrashedFile> list(String path, long before) throws SkerryException {
     RemotePath root = RemotePath.parseInNamespace(path);
-    Page first = page(root, 0);
+    Page first = page(root, before);
     return () -> new EntryIterator(root, first);
   }
 
-  /// @param before `next` of the previous page; 0 for the first page
+  /// @param before exclusive upper bound of the entry IDs
   private Page page(RemotePath root, long before) throws SkerryException {
     ListTrashReply reply =
         calls.query(
@@ -117,6 +117,23 @@ public final class TrashCalls implements Trash {
     for (int i = 0; i < ids.size(); i += PAGE_SIZE) {
       int end = Math.min(ids.size(), i + PAGE_SIZE);
       purged += purgeBatch(namespace, ids.subList(i, end));
+    }
+    return purged;
+  }
+
+  @Override
+  public long empty(String path) throws SkerryException {
+    RemotePath root = RemotePath.parseInNamespace(path);
+    long purged = 0;
+    List<TrashedFile> batch = new ArrayList<>();
+    for (long before = Long.MAX_VALUE; before != 0; ) {
+      Page page = page(root, before);
+      batch.addAll(page.files());
+      before = page.next();
+      if (before == 0 || batch.size() >= PAGE_SIZE) {
+        purged += purge(root.namespace(), batch);
+        batch.clear();
+      }
     }
     return purged;
   }
