@@ -4,13 +4,13 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.console.api.FileRoutes;
 import io.skerry.console.api.NamespaceRoutes;
 import io.skerry.console.api.NodeRoutes;
 import io.skerry.console.api.OverviewRoutes;
 import io.skerry.console.api.SessionRoutes;
 import io.skerry.console.api.SyncRoutes;
 import io.skerry.console.api.UserRoutes;
+import io.skerry.console.files.FileRoutes;
 import io.skerry.console.http.ListenAddress;
 import io.skerry.console.http.Routes;
 import io.skerry.console.http.Sessions;
@@ -29,6 +29,7 @@ public final class Console implements AutoCloseable {
   private final Sessions sessions = new Sessions(InstantSource.system());
   private final Routes routes = new Routes();
   private final OverviewRoutes overview;
+  private final FileRoutes files;
   private final WebServer server;
 
   /// Starts a console whose recovery advice assumes that systemd runs the servers.
@@ -53,10 +54,12 @@ public final class Console implements AutoCloseable {
     overview.register(routes);
     new NodeRoutes(skerry).register(routes);
 
-    new FileRoutes(skerry).register(routes);
     new SyncRoutes(skerry).register(routes);
     new NamespaceRoutes(skerry).register(routes);
     new UserRoutes(skerry).register(routes);
+    files = new FileRoutes(skerry);
+    files.register(routes);
+
     server = new WebServer(address, routes, sessions);
   }
 
@@ -85,5 +88,6 @@ public final class Console implements AutoCloseable {
   public void close() {
     server.close();
     overview.close();
+    files.close();
   }
 }

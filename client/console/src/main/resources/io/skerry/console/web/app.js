@@ -5,6 +5,7 @@ import { html } from './lib/html.js';
 import { href, route } from './lib/router.js';
 import { theme, toggleTheme } from './lib/theme.js';
 import { FilesPage } from './pages/files.js';
+import { UploadPanel } from './pages/files/uploads.js';
 import { NamespacesPage } from './pages/namespaces.js';
 import { NodesPage } from './pages/nodes.js';
 import { OverviewPage } from './pages/overview.js';
@@ -73,6 +74,7 @@ function Shell({ identity, page, params }) {
       <${Sidebar} page=${page} identity=${identity} />
       <main ref=${main} class="stack" tabindex="-1"><${Page} key=${page} view=${view} params=${params} /></main>
     </div>
+    <${UploadPanel} />
     <${Overlays} />`;
 }
 

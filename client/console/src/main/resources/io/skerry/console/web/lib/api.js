@@ -9,7 +9,8 @@ export const session = createStore();
 
 export class ApiError extends Error {
   constructor(status, { code, message }) {
-    super(message);
+    // Messages quote file names, which must not reorder the text around them.
+    super(message.replace(/\p{Bidi_Control}/gu, '\uFFFD'));
     this.status = status;
     this.code = code;
   }

@@ -27,6 +27,7 @@ const PATHS = {
   pause: 'M8 5v14M16 5v14',
   play: 'M7 5l12 7-12 7z',
   plus: 'M12 5v14M5 12h14',
+  refresh: 'M20 4v5h-5M19.5 9a8 8 0 1 0 0 6',
   restore: 'M4 4v5h5M4.5 9a8 8 0 1 1 0 6',
   server: 'M3 4h18v6H3zM3 14h18v6H3zM7 7v.1M7 17v.1',
   sun: 'M8 12a4 4 0 1 0 8 0 4 4 0 1 0-8 0M12 2v2M12 20v2M2 12h2M20 12h2M5 5l1 1M18 18l1 1M5 19l1-1M18 6l1-1',

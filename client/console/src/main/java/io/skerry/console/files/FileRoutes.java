@@ -1,0 +1,32 @@
+package io.skerry.console.files;
+
+import io.skerry.client.Skerry;
+import io.skerry.console.http.Routes;
+
+/// The API of the Files page. Thread-safe.
+public final class FileRoutes implements AutoCloseable {
+  private final Skerry skerry;
+  private final RestoreRoutes restores;
+
+  public FileRoutes(Skerry skerry) {
+    this.skerry = skerry;
+    this.restores = new RestoreRoutes(skerry);
+  }
+
+  /// Adds the endpoints.
+  public void register(Routes routes) {
+    new DirectoryRoutes(skerry).register(routes);
+    new TransferRoutes(skerry).register(routes);
+    new TextRoutes(skerry.files()).register(routes);
+    new VersionRoutes(skerry).register(routes);
+    new SnapshotRoutes(skerry.files().snapshots()).register(routes);
+    new TrashRoutes(skerry).register(routes);
+    restores.register(routes);
+  }
+
+  /// Interrupts the snapshot restores in progress.
+  @Override
+  public void close() {
+    restores.stopAll();
+  }
+}

@@ -1,0 +1,98 @@
+package io.skerry.console.files;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.Trash;
+import io.skerry.client.TrashedFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.Call;
+import io.skerry.console.http.Routes;
+import io.skerry.proto.types.ErrorCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/// Lists, restores and purges the trash of a namespace.
+final class TrashRoutes {
+  record Item(String id, FileEntry file, Instant deleted, String deletedBy, boolean parentExists) {
+    static Item of(TrashedFile it) {
+      return new Item(
+          Long.toString(it.id()),
+          FileEntry.of(it.status()),
+          it.removedAt(),
+          it.removedBy(),
+          it.parentExists());
+    }
+  }
+
+  /// @param retention zero if the trash is disabled
+  record Listing(Duration retention, Page<Item> page) {}
+
+  /// @param target empty for the original location
+  record Restore(String namespace, String id, String target) {}
+
+  record Purge(String namespace, String id) {}
+
+  record Empty(String namespace) {}
+
+  private final Skerry skerry;
+  private final Trash trash;
+
+  TrashRoutes(Skerry skerry) {
+    this.skerry = skerry;
+    this.trash = skerry.files().trash();
+  }
+
+  void register(Routes routes) {
+    routes.get("/api/trash", this::list);
+    routes.post("/api/trash/restore", call -> restore(call.json(Restore.class)));
+    routes.action("/api/trash/purge", call -> purge(call.json(Purge.class)));
+    routes.post(
+        "/api/trash/empty",
+        call -> Map.of("deleted", trash.empty(root(call.json(Empty.class).namespace()).text())));
+  }
+
+  private Listing list(Call call) throws SkerryException {
+    ClusterPath root = root(call.query("namespace"));
+    long cursor = call.optionalQuery("after").map(Long::parseLong).orElse(Long.MAX_VALUE);
+    return new Listing(
+        Duration.ofSeconds(root.settings(skerry).trashSeconds()),
+        Page.of(olderThan(root, cursor).map(Item::of), Item::id));
+  }
+
+  private FileEntry restore(Restore request) throws SkerryException {
+    TrashedFile file = find(request.namespace(), request.id());
+    return FileEntry.of(
+        request.target().isEmpty()
+            ? trash.restore(file)
+            : trash.restore(file, ClusterPath.parse(request.target()).text()));
+  }
+
+  private void purge(Purge request) throws SkerryException {
+    TrashedFile file = find(request.namespace(), request.id());
+    if (trash.purge(file.namespace(), List.of(file)) == 0) {
+      throw SkerryException.of(ErrorCode.PERMISSION_DENIED, file.path());
+    }
+  }
+
+  private TrashedFile find(String namespace, String id) throws SkerryException {
+    long number = Long.parseLong(id);
+    return olderThan(root(namespace), number + 1)
+        .findFirst()
+        .filter(file -> file.id() == number)
+        .orElseThrow(
+            () ->
+                new SkerryException(
+                    ErrorCode.NOT_FOUND, "", "This item is no longer in the trash"));
+  }
+
+  private Stream<TrashedFile> olderThan(ClusterPath root, long id) throws SkerryException {
+    return StreamSupport.stream(trash.list(root.text(), id).spliterator(), false);
+  }
+
+  private static ClusterPath root(String namespace) {
+    return new ClusterPath(List.of(namespace));
+  }
+}

@@ -1,0 +1,57 @@
+package io.skerry.console.files;
+
+import io.skerry.client.FileVersions;
+import io.skerry.client.Skerry;
+import io.skerry.client.VersionedName;
+import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.Call;
+import io.skerry.console.http.Routes;
+import java.time.Instant;
+import java.util.List;
+
+/// Lists and restores file versions.
+final class VersionRoutes {
+  record Version(String id, Instant time, String author, long size, boolean current) {}
+
+  /// @param enabled whether the namespace keeps versions
+  record History(boolean enabled, List<Version> versions) {}
+
+  record Restore(String path, String id) {}
+
+  private final Skerry skerry;
+  private final FileVersions versions;
+
+  VersionRoutes(Skerry skerry) {
+    this.skerry = skerry;
+    this.versions = skerry.files().versions();
+  }
+
+  void register(Routes routes) {
+    routes.get("/api/versions", call -> history(ClusterPath.of(call)));
+    routes.get("/api/versions/deleted", this::deleted);
+    routes.action(
+        "/api/versions/restore",
+        call -> {
+          Restore request = call.json(Restore.class);
+          versions.restore(ClusterPath.parse(request.path()).text(), request.id());
+        });
+  }
+
+  private History history(ClusterPath path) throws SkerryException {
+    return new History(
+        path.settings(skerry).versions().isEnabled(),
+        versions.list(path.text()).stream()
+            .map(it -> new Version(it.id(), it.time(), it.author(), it.size(), it.current()))
+            .toList());
+  }
+
+  /// The cursor is a position, because a name can occur both as a file and as a directory.
+  private Page<VersionedName> deleted(Call call) throws SkerryException {
+    long start = call.optionalQuery("after").map(Long::parseLong).orElse(0L);
+    return Page.of(
+        versions.listDirectory(ClusterPath.of(call).text()).stream()
+            .filter(VersionedName::deleted)
+            .skip(start),
+        _ -> Long.toString(start + Page.SIZE));
+  }
+}

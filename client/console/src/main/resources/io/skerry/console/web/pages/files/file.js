@@ -1,0 +1,37 @@
+import { bytes, dateTime, plural } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { Button, Card, Empty, Properties } from '../../ui/components.js';
+import { Icon } from '../../ui/icons.js';
+import { downloadFile } from './controls.js';
+import { link } from './paths.js';
+import { Preview } from './text.js';
+
+function permissions({ mode, hasAcl }) {
+  const letters = [...'rwxrwxrwx'].map((letter, index) => (mode & (0o400 >> index) ? letter : '-')).join('');
+  return html`<code>${letters} (${mode.toString(8).padStart(4, '0')})</code>${hasAcl && ' with an ACL'}`;
+}
+
+export function FileView({ entry, place: { path, snapshot } }) {
+  const regular = entry.type === 'REGULAR';
+  const details = [
+    ['Size', html`<span title=${plural(entry.size, 'byte')}>${bytes(entry.size)}</span>`],
+    ['Modified', dateTime(entry.modified)],
+    ['Owner', entry.owner],
+    ['Group', entry.group],
+    ['Permissions', permissions(entry)],
+    ['Version', html`<code>${entry.version}</code>`],
+  ];
+  const actions = html`
+    ${!snapshot && html`
+      <a class="button small" href=${link(path, { view: 'history' })}><${Icon} name="clock" />Version history</a>`}
+    <${Button} small kind="primary" icon="download" onClick=${() => downloadFile(path)}>Download<//>`;
+  return html`
+    <div class="file-panes">
+      <${Card} flush title="Preview" actions=${regular && actions}>
+        ${regular
+          ? html`<${Preview} path=${path} />`
+          : html`<${Empty} icon="file" title="No preview">A special file can be opened only through a mount.<//>`}
+      <//>
+      <${Card} title="Details"><${Properties} items=${details} /><//>
+    </div>`;
+}

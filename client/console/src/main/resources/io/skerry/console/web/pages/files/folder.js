@@ -1,0 +1,163 @@
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { get, post } from '../../lib/api.js';
+import { bytes, dateTime, duration } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { useQuery } from '../../lib/query.js';
+import { navigate } from '../../lib/router.js';
+import { Async, Button, Card, Empty, Table } from '../../ui/components.js';
+import { confirm, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
+import { Icon } from '../../ui/icons.js';
+import { downloadFile, Pager, RowAction } from './controls.js';
+import { EntryName, Name, printable } from './names.js';
+import { link, locate } from './paths.js';
+import { previewRestore } from './restore.js';
+import { enqueue, onUploaded } from './uploads.js';
+
+const isFolder = (entry) => entry.type === 'DIRECTORY';
+
+function createFolder(parent, reload) {
+  openDialog(html`
+    <${FormDialog} title="New folder" action="Create"
+      onSubmit=${({ name }) => post('/api/files/mkdir', { parent, name }).then(reload)}>
+      <${Field} label="Name" name="name" required />
+    <//>`);
+}
+
+function rename({ path, inode, name: oldName }, reload) {
+  async function submit({ name }) {
+    if (name !== oldName) await post('/api/files/rename', { path, inode, name }).finally(reload);
+  }
+  openDialog(html`
+    <${FormDialog} title=${html`Rename <${Name} text=${oldName} />`} action="Rename" onSubmit=${submit}>
+      <${Field} label="New name" name="name" initial=${oldName} required onFocus=${(event) => event.target.select()} />
+    <//>`);
+}
+
+function describeDeletion({ type }, { effect, retention, versioned }) {
+  if (effect === 'UNLINK') return 'The file remains under its other hard links. This name does not go to the trash.';
+  const subject = { DIRECTORY: 'The folder and everything in it', SYMBOLIC_LINK: 'Only the link' }[type] ?? 'The file';
+  if (effect === 'TRASH') return `${subject} will move to the trash and stay there for up to ${duration(retention)}.`;
+  const recovery = versioned && type !== 'SYMBOLIC_LINK'
+    ? 'Content that has a file version can be recovered under “Deleted files” until that version expires.'
+    : 'Only an existing snapshot can bring it back.';
+  return `${subject} will be deleted. This namespace has no trash. ${recovery}`;
+}
+
+async function remove(entry, reload) {
+  const { path, inode, name } = entry;
+  const plan = await get('/api/files/deletion-plan', { path });
+  const trashed = plan.effect === 'TRASH';
+  confirm({
+    title: html`Delete <${Name} text=${name} />?`,
+    message: describeDeletion(entry, plan),
+    action: trashed ? 'Move to trash' : 'Delete',
+    async onConfirm() {
+      await post('/api/files/delete', { path, inode, effect: plan.effect }).finally(reload);
+      toast(trashed ? `Moved ${printable(name)} to the trash` : `Deleted ${printable(name)}`);
+    },
+  });
+}
+
+function Actions({ entry, snapshot, reload }) {
+  const { path, name } = entry;
+  const regular = entry.type === 'REGULAR';
+  const action = (icon, verb, onClick) => html`<${RowAction} ...${{ icon, verb, name, onClick }} />`;
+  const download = regular && action('download', 'Download', () => downloadFile(path));
+  if (snapshot) return [download, action('restore', 'Restore', () => previewRestore(snapshot, locate(path).livePath))];
+  return [
+    download,
+    regular && action('clock', 'Version history of', () => navigate('files', { path, view: 'history' })),
+    action('edit', 'Rename', () => rename(entry, reload)),
+    action('trash', 'Delete', () => remove(entry, reload).catch(toastError)),
+  ];
+}
+
+function Listing({ page, snapshot, params, reload }) {
+  const nameCell = ({ type, name, path, target }) => html`
+    <${EntryName} type=${type} name=${name} href=${link(path)}>
+      ${target && html`<div class="muted small">Link to <${Name} text=${target} /></div>`}
+    <//>`;
+  const columns = [
+    { title: 'Name', cell: nameCell },
+    { title: 'Size', kind: 'number', cell: (entry) => (entry.type === 'REGULAR' ? bytes(entry.size) : '–') },
+    { title: 'Modified', cell: (entry) => dateTime(entry.modified) },
+    { title: 'Owner', cell: (entry) => entry.owner },
+    { title: 'Actions', kind: 'actions', cell: (entry) => html`<${Actions} ...${{ entry, snapshot, reload }} />` },
+  ];
+  // Only a listing that fits on one page can depart from the server's order.
+  const rows = params.after || page.next ? page.entries : page.entries.toSorted((a, b) => isFolder(b) - isFolder(a));
+  const empty = params.prefix || params.after
+    ? html`<${Empty} icon="folder" title="No matching names">The filter is case-sensitive.<//>`
+    : html`<${Empty} icon="folder" title="This folder is empty">${!snapshot && 'Drop files here to upload them.'}<//>`;
+  return html`<div class="listing"><${Table} label="Files" columns=${columns} rows=${rows} empty=${empty} /></div>`;
+}
+
+/** Uploads the files that are dropped anywhere in the window. */
+function DropTarget({ path }) {
+  const [depth, setDepth] = useState(0);
+  useLayoutEffect(() => {
+    const listeners = new AbortController();
+    const on = (type, handle) => addEventListener(type, (event) => {
+      if (!event.dataTransfer.types.includes('Files')) return;
+      event.preventDefault();
+      handle(event.dataTransfer);
+    }, { signal: listeners.signal });
+    on('dragenter', () => setDepth((value) => value + 1));
+    on('dragleave', () => setDepth((value) => Math.max(0, value - 1)));
+    on('dragover', (transfer) => (transfer.dropEffect = 'copy'));
+    on('drop', (transfer) => {
+      setDepth(0);
+      const items = [...transfer.items].filter((item) => item.kind === 'file');
+      const files = items.filter((item) => !item.webkitGetAsEntry()?.isDirectory);
+      if (files.length < items.length) toast('Folders were skipped. Upload them with "skerry put -r".', 'danger');
+      enqueue(path, files.map((item) => item.getAsFile()));
+    });
+    return () => listeners.abort();
+  }, [path]);
+  return depth > 0 && html`
+    <div class="drop-target"><${Empty} icon="upload" title="Drop files to upload"><${Name} text=${path} /><//></div>`;
+}
+
+function UploadButton({ path }) {
+  const picker = useRef();
+  function pick() {
+    enqueue(path, [...picker.current.files]);
+    picker.current.value = '';
+  }
+  return html`
+    <input type="file" multiple hidden ref=${picker} onChange=${pick} />
+    <${Button} kind="primary" icon="upload" onClick=${() => picker.current.click()}>Upload<//>`;
+}
+
+function PrefixFilter({ path, prefix = '' }) {
+  // Not a controlled input, because the URL follows the keyboard with a delay.
+  const input = useRef();
+  useLayoutEffect(() => {
+    if (document.activeElement !== input.current) input.current.value = prefix;
+  }, [prefix]);
+  return html`
+    <input type="search" name="prefix" ref=${input} placeholder="Name starts with…" aria-label="Name starts with"
+      autocomplete="off" onInput=${() => location.replace(link(path, { prefix: input.current.value || null }))} />`;
+}
+
+export function Folder({ place: { path, snapshot }, params }) {
+  const query = useQuery('/api/files/list', { path, after: params.after, prefix: params.prefix });
+  const { reload } = query;
+  useLayoutEffect(() => onUploaded(path, reload), [path]);
+  return html`
+    <div class="row spread">
+      <${PrefixFilter} path=${path} prefix=${params.prefix} />
+      ${!snapshot && html`
+        <div class="row">
+          <${Button} kind="ghost" icon="refresh" label="Refresh" onClick=${reload} />
+          <a class="button ghost" href=${link(path, { view: 'deleted' })}><${Icon} name="clock" />Deleted files</a>
+          <${Button} icon="plus" onClick=${() => createFolder(path, reload)}>New folder<//>
+          <${UploadButton} path=${path} />
+          <${DropTarget} path=${path} />
+        </div>`}
+    </div>
+    <${Card} flush>
+      <${Async} query=${query}>${(page) => html`<${Listing} ...${{ page, snapshot, params, reload }} />`}<//>
+      <${Pager} page=${query.data} params=${params} />
+    <//>`;
+}

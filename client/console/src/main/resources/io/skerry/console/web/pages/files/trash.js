@@ -1,0 +1,98 @@
+import { post } from '../../lib/api.js';
+import { bytes, duration, plural } from '../../lib/format.js';
+import { html } from '../../lib/html.js';
+import { useQuery } from '../../lib/query.js';
+import { Async, Button, Card, Empty, Table, Time } from '../../ui/components.js';
+import { confirm, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
+import { Pager, RowAction } from './controls.js';
+import { EntryName, Name, printable } from './names.js';
+import { parentOf } from './paths.js';
+
+const PURGE_NOTE = 'This cannot be undone. Snapshots and file versions keep their copies.';
+
+function restore(namespace, { id, file, parentExists }, reload) {
+  async function submit({ target }) {
+    const restored = await post('/api/trash/restore', { namespace, id, target }).finally(reload);
+    toast(`Restored ${printable(restored.path)}`);
+  }
+  const askForTarget = (reason, suggestion) => openDialog(html`
+    <${FormDialog} title=${html`Restore <${Name} text=${file.name} />`} action="Restore" onSubmit=${submit}>
+      <p>${reason}</p>
+      <${Field} label="Restore as" name="target" initial=${suggestion} required />
+    <//>`);
+  if (!parentExists) {
+    askForTarget('Its folder was also deleted. Restore that first, or choose a path.', `/${namespace}/${file.name}`);
+    return;
+  }
+  submit({ target: '' }).catch((error) => {
+    if (error.code !== 'ALREADY_EXISTS') toastError(error);
+    else askForTarget('Its original name is in use.', file.path.replace(/((?<!\/)\.[^./]+)?$/, ' (restored)$&'));
+  });
+}
+
+const purge = (namespace, { id, file }, reload) =>
+  confirm({
+    title: html`Permanently delete <${Name} text=${file.name} />?`,
+    message: PURGE_NOTE,
+    action: 'Delete permanently',
+    onConfirm: () => post('/api/trash/purge', { namespace, id }).finally(reload),
+  });
+
+const emptyTrash = (namespace, reload) =>
+  confirm({
+    title: `Empty the trash of ${namespace}?`,
+    message: `Every item that you may delete will be deleted, including those of other users. ${PURGE_NOTE}`,
+    action: 'Empty trash',
+    typeName: namespace,
+    async onConfirm() {
+      const { deleted } = await post('/api/trash/empty', { namespace }).finally(reload);
+      toast(`Permanently deleted ${plural(deleted, 'item')}`);
+    },
+  });
+
+function Items({ namespace, listing: { retention, page }, reload }) {
+  const nameCell = ({ file }) => html`
+    <${EntryName} type=${file.type} name=${file.name}>
+      <div class="muted small">In <${Name} text=${parentOf(file.path)} /></div>
+    <//>`;
+  const actions = (item) => html`
+    <${Button} small label="Restore ${printable(item.file.name)}" onClick=${() => restore(namespace, item, reload)}>
+      Restore
+    <//>
+    <${RowAction} icon="trash" verb="Permanently delete" name=${item.file.name}
+      onClick=${() => purge(namespace, item, reload)} />`;
+  const columns = [
+    { title: 'Name', cell: nameCell },
+    { title: 'Size', kind: 'number', cell: ({ file }) => (file.type === 'REGULAR' ? bytes(file.size) : '–') },
+    { title: 'Deleted', cell: ({ deleted }) => html`<${Time} value=${deleted} />` },
+    { title: 'Deleted by', cell: ({ deletedBy }) => deletedBy },
+    { title: 'Actions', kind: 'actions', cell: actions },
+  ];
+  const empty = retention
+    ? html`<${Empty} icon="trash" title="Nothing in the trash">Deleted items that you may restore appear here.<//>`
+    : html`
+      <${Empty} icon="trash" title="The trash is disabled">
+        <p>An administrator can enable it under <a href="#/namespaces">Namespaces</a>.</p>
+      <//>`;
+  return html`
+    <div class="listing">
+      <${Table} label="Trash" columns=${columns} rows=${page.entries} rowKey=${({ id }) => id} empty=${empty} />
+    </div>`;
+}
+
+export function Trash({ place: { namespace }, params }) {
+  const query = useQuery('/api/trash', { namespace, after: params.after });
+  const { data, reload } = query;
+  return html`
+    ${data?.retention !== 0 && html`
+      <div class="row spread">
+        <p class="muted">${data && `Items stay for up to ${duration(data.retention)} and count toward the quota.`}</p>
+        <${Button} icon="trash" disabled=${!data?.page.entries.length} onClick=${() => emptyTrash(namespace, reload)}>
+          Empty trash
+        <//>
+      </div>`}
+    <${Card} flush>
+      <${Async} query=${query}>${(listing) => html`<${Items} ...${{ namespace, listing, reload }} />`}<//>
+      <${Pager} page=${data?.page} params=${params} />
+    <//>`;
+}
