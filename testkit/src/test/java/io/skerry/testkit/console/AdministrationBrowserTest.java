@@ -34,11 +34,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.Keys;
 
 @Tag("e2e")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith({SharedCluster.class, SharedBrowser.class})
+@ResourceLock(SharedBrowser.LOCK)
 class AdministrationBrowserTest {
   private TestConsole console;
   private ClusterAdmin admin;

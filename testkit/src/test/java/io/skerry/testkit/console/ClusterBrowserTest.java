@@ -28,11 +28,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Follows one cluster on the Overview and Nodes pages, from normal operation to a total outage.
 @Tag("e2e")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith(SharedBrowser.class)
+@ResourceLock(SharedBrowser.LOCK)
 class ClusterBrowserTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 

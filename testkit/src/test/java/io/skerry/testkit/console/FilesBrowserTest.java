@@ -22,12 +22,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.chromium.ChromiumNetworkConditions;
 
 @Tag("e2e")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith({SharedCluster.class, SharedBrowser.class})
+@ResourceLock(SharedBrowser.LOCK)
 class FilesBrowserTest {
   private static final String DRAFT =
       "# Launch plan\n\nDate: 3 March\nBudget: 40,000\n\n- Book the venue\n";

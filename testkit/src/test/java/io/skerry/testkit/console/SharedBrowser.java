@@ -9,6 +9,9 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /// Injects the one [Browser] of this JVM. After each test, it fails on JavaScript errors and CSP
 /// violations, and saves a screenshot if the test has failed.
 final class SharedBrowser implements ParameterResolver, AfterTestExecutionCallback {
+  /// Test classes run concurrently, so each must declare this `@ResourceLock`.
+  static final String LOCK = "browser";
+
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
     return parameter.getParameter().getType() == Browser.class;

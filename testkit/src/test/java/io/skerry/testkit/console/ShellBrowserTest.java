@@ -13,11 +13,13 @@ import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.ResourceLock;
 import org.openqa.selenium.WebDriverException;
 
 @Tag("e2e")
 @Requires(Requires.Feature.BROWSER)
 @ExtendWith({SharedCluster.class, SharedBrowser.class})
+@ResourceLock(SharedBrowser.LOCK)
 class ShellBrowserTest {
   @Test
   void loginLinkWorksOnceAndSessionLastsUntilSignOut(LocalCluster cluster, Browser browser)
