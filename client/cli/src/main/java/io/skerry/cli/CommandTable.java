@@ -49,6 +49,7 @@ import io.skerry.cli.setup.ServerCommand;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.snapshot.SnapshotCommand;
+import io.skerry.cli.support.SupportBundleCommand;
 import io.skerry.cli.sync.SyncCommand;
 import io.skerry.cli.sync.jobs.JobSubcommand;
 import io.skerry.cli.transfer.CopyCommand;
@@ -136,6 +137,7 @@ final class CommandTable {
                   new Entry("node", NodeCommand::new),
                   new Entry("job", JobCommand::new),
                   new Entry("fsck", FsckCommand::new),
+                  new Entry("support-bundle", CommandTable::supportBundle),
                   new Entry("backup", BackupCommand::new),
                   new Entry("mirror", MirrorCommand::new),
                   new Entry("upgrade", UpgradeCommand::new))),
@@ -210,6 +212,10 @@ final class CommandTable {
 
   private static QuickstartCommand quickstart() {
     return new QuickstartCommand((inner, args) -> new CommandLineRunner(inner).run(args));
+  }
+
+  private static SupportBundleCommand supportBundle() {
+    return new SupportBundleCommand((inner, args) -> new CommandLineRunner(inner).run(args));
   }
 
   private WarmCommand warm() {

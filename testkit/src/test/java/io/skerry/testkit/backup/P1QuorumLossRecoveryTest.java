@@ -80,6 +80,8 @@ class P1QuorumLossRecoveryTest {
         "no quorum: 1 of 3 voters",
         "\"leaderContactSecondsAgo\":null",
         "--from " + data(cluster, "m3"));
+    String omitted = cli.succeed("support-bundle", "--json");
+    assertTrue(omitted.contains("no quorum") && !omitted.contains("cluster/health"), omitted);
     cluster.kill("m3");
   }
 
