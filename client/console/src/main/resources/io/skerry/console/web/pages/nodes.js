@@ -3,7 +3,7 @@ import { capitalize, plural } from '../lib/format.js';
 import { html } from '../lib/html.js';
 import { href, navigate } from '../lib/router.js';
 import { Async, Button, Card, Empty, PageHeader, Table, Tabs } from '../ui/components.js';
-import { Activities, Movements } from './cluster/health.js';
+import { Activities, Movements, NoMovement } from './cluster/health.js';
 import { Jobs } from './cluster/jobs.js';
 import { sorted, stateOf, useCluster } from './cluster/model.js';
 import { addNode, NodeActions } from './cluster/node-actions.js';
@@ -86,9 +86,9 @@ export function NodesPage({ params }) {
     <${Tabs} label="Sections" tabs=${TABS} current=${work ? 'work' : 'nodes'} />
     <${WithCluster} query=${query}>
       ${(cluster) => html`
-        <${Movements} movements=${cluster.health.movements} always=${work} />
+        <${Movements} movements=${cluster.health.movements} />
         ${work
-          ? html`<${Activities} health=${cluster.health} /><${Jobs} />`
+          ? html`<${NoMovement} health=${cluster.health} /><${Activities} health=${cluster.health} /><${Jobs} />`
           : html`<${NodeList} cluster=${cluster} onChange=${query.reload} />`}`}
     <//>`;
 }

@@ -7,7 +7,7 @@ import { Icon } from '../../ui/icons.js';
 const COLLAPSED_ITEMS = 4;
 
 /** Capitalizes a server's message, unless it starts with a command or what may be a name. */
-const sentence = (text) => (/^(?!skerry)[a-z-]+([ ,:;]|$)/.test(text) ? capitalize(text) : text);
+const sentence = (text) => (/^(?!skerry)[a-z-]+([ ,:;(]|$)/.test(text) ? capitalize(text) : text);
 
 function Findings({ title, items }) {
   const [expanded, setExpanded] = useState(false);
@@ -65,8 +65,13 @@ function movement(item) {
     <p class="muted small">${phase(item)}</p>`);
 }
 
-/** Shows nothing while no data is moving, unless `always` is set. */
-export const Movements = ({ movements, always }) =>
-  movements.length === 0 && always
-    ? html`<${Card} flush title="Data movement"><${Empty} icon="ok" title="No repair, rebalancing or drain" /><//>`
-    : html`<${Findings} title="Data movement" items=${movements.map(movement)} />`;
+export const Movements = ({ movements }) =>
+  html`<${Findings} title="Data movement" items=${movements.map(movement)} />`;
+
+/** Replicas can be missing without any movement, such as the writes that a node missed while it was down. */
+export const NoMovement = ({ health: { movements, missingReplicas } }) => movements.length === 0 && html`
+  <${Card} flush title="Data movement">
+    <${Empty} icon=${missingReplicas ? 'clock' : 'ok'} title="No node is being replaced, rebalanced or drained">
+      ${missingReplicas > 0 && `${plural(missingReplicas, 'missing replica')} will be fetched by the assigned nodes.`}
+    <//>
+  <//>`;
