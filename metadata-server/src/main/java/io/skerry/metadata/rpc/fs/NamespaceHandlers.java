@@ -127,6 +127,10 @@ public final class NamespaceHandlers implements BindableService {
   }
 
   private StatFileSystemReply statFileSystem(StatFileSystemRequest request) {
+    if (request.hasBelow() && RequestResolver.isOperator()) {
+      throw new RpcException(
+          ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
+    }
     RequestResolver.Location location = resolver.locate(request.getNamespace());
     resolver.caller();
     FileSystemSpace.Space space = space(request, location);
@@ -147,10 +151,6 @@ public final class NamespaceHandlers implements BindableService {
     int namespace = location.namespace().id();
     if (!request.hasBelow()) {
       return calls.read(location.replica(), new FileSystemSpace(namespace)::execute);
-    }
-    if (RequestResolver.isOperator()) {
-      throw new RpcException(
-          ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
     }
     FileCalls.ResolvedFile resolved = files.resolve(request.getBelow());
     DirectorySpace query =
