@@ -60,6 +60,12 @@
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
+      <!-- support-bundle parses the servers' configuration files. -->
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-yaml</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>me.tongfei</groupId>
       <artifactId>progressbar</artifactId>
     </dependency>

@@ -22,7 +22,7 @@
       <artifactId>skerry-client</artifactId>
     </dependency>
     <dependency>
-      <!-- For configuration templates only; keeps Jackson and Logback out of the command line. -->
+      <!-- For configuration templates only; keeps Logback out of the command line. -->
       <groupId>io.skerry</groupId>
       <artifactId>skerry-daemon</artifactId>
       <exclusions>
