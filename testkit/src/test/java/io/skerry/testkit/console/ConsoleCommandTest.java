@@ -112,6 +112,7 @@ class ConsoleCommandTest {
     assertRefused("not a PEM certificate", "--tls-cert", key, "--tls-key", key);
     assertRefused("PKCS #8", "--tls-cert", certificate, "--tls-key", certificate);
     assertRefused("not the RSA or EC key of", "--tls-cert", certificate, "--tls-key", otherKey);
+    assertRefused("directory is missing", "--link-file", "no/link");
     Path notes = Files.writeString(home.resolve("notes"), "keep");
     assertRefused("is not a login link", "--link-file", "notes");
     assertEquals("keep", Files.readString(notes));

@@ -21,6 +21,9 @@ final class LinkFile implements AutoCloseable {
   private Instant replaceAt = Instant.MIN;
 
   LinkFile(Path file, Console console) throws IOException {
+    if (!Files.isWritable(file.resolveSibling("."))) {
+      throw CommandException.of(file + ": its directory is missing or not writable");
+    }
     if (Files.exists(file) && !isReplaceable(file)) {
       throw CommandException.of(file + ": exists and is not a login link; choose another file");
     }
