@@ -55,7 +55,7 @@ function Browse({ place, params }) {
   return html`
     ${snapshot && html`
       <${Notice}>
-        <div class="row spread">
+        <div class="row toolbar">
           <span>You are viewing the read-only snapshot <strong><${Name} text=${snapshot} /></strong>.</span>
           <${Button} small icon="restore" onClick=${() => previewRestore(snapshot, livePath)}>
             Restore this ${folder ? 'folder' : 'file'}

@@ -36,7 +36,7 @@ export function Pager({ page, params }) {
   }
   const paged = after || page.next;
   return html`
-    <div class="pager row spread">
+    <div class="pager row toolbar">
       <span class="muted small">${page && plural(page.entries.length, 'item') + (paged ? ' on this page' : '')}</span>
       ${paged && html`
         <nav class="row" aria-label="Pages">

@@ -145,7 +145,7 @@ export function Folder({ place: { path, snapshot }, params }) {
   const { reload } = query;
   useLayoutEffect(() => onUploaded(path, reload), [path]);
   return html`
-    <div class="row spread">
+    <div class="row toolbar">
       <${PrefixFilter} path=${path} prefix=${params.prefix} />
       ${!snapshot && html`
         <div class="row">

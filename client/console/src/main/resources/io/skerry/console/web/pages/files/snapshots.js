@@ -54,7 +54,7 @@ export function Snapshots({ place: { namespace, root, snapshots } }) {
   ];
   const empty = html`<${Empty} icon="camera" title="No snapshots">Take one before a risky change.<//>`;
   return html`
-    <div class="row spread">
+    <div class="row toolbar">
       <p class="muted">Read-only images of the whole namespace.</p>
       <${Button} kind="primary" icon="camera" onClick=${() => create(namespace, query.reload)}>New snapshot<//>
     </div>

@@ -85,7 +85,7 @@ export function Trash({ place: { namespace }, params }) {
   const { data, reload } = query;
   return html`
     ${data?.retention !== 0 && html`
-      <div class="row spread">
+      <div class="row toolbar">
         <p class="muted">${data && `Items stay for up to ${duration(data.retention)} and count toward the quota.`}</p>
         <${Button} icon="trash" disabled=${!data?.page.entries.length} onClick=${() => emptyTrash(namespace, reload)}>
           Empty trash
