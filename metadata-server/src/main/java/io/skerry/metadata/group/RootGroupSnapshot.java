@@ -56,7 +56,7 @@ public final class RootGroupSnapshot {
   private final Map<String, Long> deletedUsers = new HashMap<>();
   private final Set<Integer> deletedUids = new HashSet<>();
   private final Set<Integer> deletedGids = new HashSet<>();
-  private final List<DeletedNamespace> deletedNamespaces;
+  private final Map<Integer, DeletedNamespace> deletedNamespaces = new TreeMap<>();
   private final Map<Integer, User> usersByUid = new HashMap<>();
   private final Map<String, UserGroup> groups = new TreeMap<>();
   private final Map<Integer, String> groupNames = new HashMap<>();
@@ -87,7 +87,7 @@ public final class RootGroupSnapshot {
     accounts.forEach(user -> (user.isMirror() ? mirrorIdentities : users).put(user.name(), user));
     users.values().forEach(user -> usersByUid.put(user.uid(), user));
     loadRevocations(state, accounts);
-    deletedNamespaces = List.copyOf(all(state, DeletedNamespace.all()));
+    all(state, DeletedNamespace.all()).forEach(row -> deletedNamespaces.put(row.id(), row));
     for (UserGroup group : all(state, UserGroup.all())) {
       groups.put(group.name(), group);
       groupNames.put(group.gid(), group.name());
@@ -202,8 +202,12 @@ public final class RootGroupSnapshot {
     return deletedUids.contains(uid) && !usersByUid.containsKey(uid);
   }
 
+  public boolean isDeletedNamespace(int id) {
+    return deletedNamespaces.containsKey(id);
+  }
+
   public List<DeletedNamespace> deletedNamespaces() {
-    return deletedNamespaces;
+    return List.copyOf(deletedNamespaces.values());
   }
 
   /// Returns the access tokens revoked within the last certificate lifetime, oldest first.

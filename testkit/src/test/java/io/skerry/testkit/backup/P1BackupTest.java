@@ -60,7 +60,7 @@ class P1BackupTest {
         assertEquals(ErrorCode.ROLE_REFUSED, refused.errorCode());
         CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
         acknowledged = backUpUnderLoad(cli, admin, backup);
-        admin.files().delete("/lake/f");
+        deleteAndPurgeLake(admin);
         modifyAfterBackup(alice);
         collectGarbage(cluster, alice);
         assertTrue(admin.cluster().backups().retainedBytes() > 0);
@@ -126,6 +126,13 @@ class P1BackupTest {
     }
     admin.cluster().createNamespace(NamespaceSpec.of("lake").withDedicatedGroup(true));
     Contents.write(admin.files(), "/lake/f", content(1));
+  }
+
+  private static void deleteAndPurgeLake(Skerry admin) throws IOException {
+    admin.cluster().deleteNamespace("lake", /* recursive= */ true);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> !admin.cluster().health().activities().toString().contains("being purged"));
   }
 
   private static String path(int i) {

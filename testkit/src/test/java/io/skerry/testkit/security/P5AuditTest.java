@@ -46,6 +46,17 @@ class P5AuditTest {
             });
   }
 
+  private static void assertDeletionsAudited(LocalCluster cluster) throws IOException {
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().deleteNamespace("demo", /* recursive= */ true);
+      admin.cluster().deleteUser("bob");
+      assertThrows(SkerryException.class, () -> admin.cluster().deleteGroup("alice"));
+    }
+    assertAuditedOnce(cluster, "admin", "DeleteNamespace demo recursive", "done");
+    assertAuditedOnce(cluster, "admin", "DeleteUser bob", "done");
+    assertAuditedOnce(cluster, "admin", "DeleteGroup alice", "NOT_PERMITTED");
+  }
+
   @Test
   void requestsAreAuditedWithPathsAndResults() throws Exception {
     ClusterSpec spec = new ClusterSpec(1, 0, 1, "192m").withProcesses().withSetting("audit", "all");
@@ -76,6 +87,7 @@ class P5AuditTest {
       files.snapshots().create("demo", "s");
       assertAuditedOnce(cluster, "alice", "CreateSnapshot namespace=demo name=s", "done");
       assertFalse(auditLines(cluster).toString().contains("hidden"));
+      assertDeletionsAudited(cluster);
     }
   }
 }

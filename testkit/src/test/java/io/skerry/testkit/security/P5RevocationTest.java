@@ -6,29 +6,43 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
+import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
+import io.skerry.proto.rpc.OpenSessionRequest;
+import io.skerry.proto.rpc.RenewSessionRequest;
+import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.RawBlockRead;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
+import io.skerry.transport.security.ServerNames;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -78,6 +92,90 @@ class P5RevocationTest {
         awaitRefused(() -> carol.files().list("/demo"));
       }
     }
+  }
+
+  @Test
+  void newUserInheritsNothingFromDeletedUserOfSameName(LocalCluster cluster) throws Exception {
+    try (Skerry admin = cluster.connect("admin")) {
+      ClusterAdmin accounts = admin.cluster();
+      int uid = accounts.createUser("leaver", 0, List.of()).uid();
+      Callable<String> invite = () -> accounts.createJoinToken("user", "leaver", "", "", TOKEN_TTL);
+      ClientConfig first = join(cluster, invite.call());
+      String unused = invite.call();
+      String access = accounts.createAccessToken("leaver", "", TOKEN_TTL).text();
+      admin.files().create("/demo/left", CreateOptions.defaults().withMode(0600)).close();
+      admin.files().setOwner("/demo/left", Optional.of("leaver"), Optional.empty());
+      try (Skerry old = Skerry.connect(first)) {
+        Contents.overwrite(old.files(), "/demo/left", Contents.of(1, 200_000));
+        RawBlockRead rawRead = RawBlockRead.open(first, cluster, "left");
+        rawRead.awaitServed();
+
+        accounts.deleteUser("leaver");
+        awaitRejectedByStorageNode(rawRead);
+        accounts.createUser("leaver", 0, List.of());
+        awaitRefused(() -> old.files().stat("/demo/left"));
+      }
+      assertFails(ErrorCode.TOKEN_REFUSED, () -> join(cluster, unused));
+      assertFails(ErrorCode.TOKEN_REFUSED, () -> TokenLogin.login(access, REVOCATION_BOUND));
+      assertFails(
+          ErrorCode.NOT_PERMITTED,
+          () -> admin.files().impersonate(new PosixUser(uid, uid, List.of())).stat("/demo/left"));
+      try (Skerry successor = Skerry.connect(join(cluster, invite.call()))) {
+        assertEquals(Integer.toString(uid), successor.files().stat("/demo/left").owner());
+        assertFails(ErrorCode.PERMISSION_DENIED, () -> successor.files().open("/demo/left"));
+      }
+    }
+  }
+
+  @Test
+  void newUserCannotKeepSessionOfDeletedUser(LocalCluster cluster) throws Exception {
+    try (Skerry admin = cluster.connect("admin")) {
+      ClusterAdmin accounts = admin.cluster();
+      Callable<ClientConfig> create =
+          () -> {
+            accounts.createUser("twice", 0, List.of());
+            return join(cluster, accounts.createJoinToken("user", "twice", "", "", TOKEN_TTL));
+          };
+      var open = OpenSessionRequest.getDefaultInstance();
+      long session = callRoot(cluster, create.call(), stub -> stub.openSession(open)).getSession();
+      accounts.deleteUser("twice");
+
+      ClientConfig successor = create.call();
+      var renew = RenewSessionRequest.newBuilder().setSession(session).build();
+      await()
+          .atMost(REVOCATION_BOUND)
+          .untilAsserted(
+              () -> {
+                var failure =
+                    assertThrows(
+                        StatusRuntimeException.class,
+                        () -> callRoot(cluster, successor, stub -> stub.renewSession(renew)));
+                assertEquals(
+                    ErrorCode.SESSION_LOST.number(),
+                    ErrorTrailer.detail(failure).orElseThrow().getCode());
+              });
+    }
+  }
+
+  private static <R> R callRoot(
+      LocalCluster cluster,
+      ClientConfig config,
+      Function<SessionServiceGrpc.SessionServiceBlockingStub, R> call)
+      throws IOException {
+    int leader = Integer.parseInt(cluster.awaitLeader(0).substring(1)) - 1;
+    ManagedChannel channel =
+        RawBlockRead.channel(
+            config, cluster.metadataServers().get(leader), ServerNames.ofRole(Role.METADATA));
+    try {
+      return call.apply(
+          SessionServiceGrpc.newBlockingStub(channel).withDeadlineAfter(REVOCATION_BOUND));
+    } finally {
+      channel.shutdownNow();
+    }
+  }
+
+  private static void assertFails(ErrorCode expected, Callable<?> call) {
+    assertEquals(expected, assertThrows(SkerryException.class, call::call).errorCode());
   }
 
   @Test

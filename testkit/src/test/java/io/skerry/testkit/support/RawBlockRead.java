@@ -114,7 +114,7 @@ public record RawBlockRead(ClientConfig config, OpenFileReply opened) {
     }
   }
 
-  private static ManagedChannel channel(ClientConfig config, String address, String name)
+  public static ManagedChannel channel(ClientConfig config, String address, String name)
       throws IOException {
     return NettyChannelBuilder.forTarget(address)
         .sslContext(config.tls().clientContext())

@@ -70,7 +70,7 @@ final class DeletionCalls {
     Caller caller = resolver.requireAdmin();
     int id = request.getNamespaceId();
     RootGroupSnapshot rows = resolver.linearizableSnapshot();
-    if (!isUnregistered(rows, id)) {
+    if (!rows.isDeletedNamespace(id)) {
       Namespace namespace =
           rows.namespace(request.getNamespace())
               .filter(it -> it.id() == id)
@@ -90,17 +90,13 @@ final class DeletionCalls {
 
   private void awaitUnregistered(Namespace namespace) {
     long deadline = System.nanoTime() + UNREGISTER_TIMEOUT.toNanos();
-    while (!isUnregistered(resolver.snapshot(), namespace.id())) {
+    while (!resolver.snapshot().isDeletedNamespace(namespace.id())) {
       if (System.nanoTime() - deadline >= 0 || Thread.currentThread().isInterrupted()) {
         throw RpcException.retry(
             "/" + namespace.name() + " is deleted, but its name is not free yet");
       }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
-  }
-
-  private static boolean isUnregistered(RootGroupSnapshot rows, int id) {
-    return rows.deletedNamespaces().stream().anyMatch(it -> it.id() == id);
   }
 
   MutationReply deleteUser(DeleteUserRequest request) {

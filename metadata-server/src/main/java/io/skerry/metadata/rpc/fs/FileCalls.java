@@ -131,6 +131,9 @@ final class FileCalls {
           ErrorCode.HANDLE_RETIRED, "the MAC secret was rotated; open the file again");
     }
     ReadHandles.VerifiedHandle opened = handles.verify(file.getHandle(), caller.principal(), macs);
+    if (resolver.snapshot().isDeletedNamespace(opened.namespace())) {
+      throw RpcException.namespaceDeleted();
+    }
     if (opened.namespace() != target.namespace() || !opened.inode().equals(target.base())) {
       throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for another file");
     }

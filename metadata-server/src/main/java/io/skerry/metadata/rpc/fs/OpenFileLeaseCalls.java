@@ -146,6 +146,9 @@ final class OpenFileLeaseCalls {
   private ReadHandles.VerifiedHandle verify(
       ByteString handle, RequestResolver.Location location, Caller caller, List<Secret> macs) {
     ReadHandles.VerifiedHandle opened = handles.verify(handle, caller.principal(), macs);
+    if (resolver.snapshot().isDeletedNamespace(opened.namespace())) {
+      throw RpcException.namespaceDeleted();
+    }
     if (opened.namespace() != location.namespace().id()) {
       throw new RpcException(
           ErrorCode.CAPABILITY_REFUSED, "the read handle is for another namespace");
