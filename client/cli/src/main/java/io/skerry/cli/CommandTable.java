@@ -43,6 +43,7 @@ import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
 import io.skerry.cli.setup.CertCommand;
+import io.skerry.cli.setup.EnrollCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.ServerCommand;
@@ -146,6 +147,7 @@ final class CommandTable {
               List.of(
                   new Entry("init", InitCommand::new),
                   new Entry("join", JoinCommand::new),
+                  new Entry("enroll", EnrollCommand::new),
                   new Entry("server", ServerCommand::new),
                   new Entry("cert", CertCommand::new),
                   new Entry("warm", this::warm))),

@@ -90,14 +90,18 @@ public final class NodeFiles {
     } else {
       values.put("metadataServers", identity.metadataServers());
     }
-    String text =
-        switch (role) {
-          case METADATA -> ConfigTemplate.render(MetadataConfig.class, values);
-          case STORAGE -> ConfigTemplate.render(StorageConfig.class, values);
-          case WORKER -> ConfigTemplate.render(WorkerConfig.class, values);
-        };
+    String text = ConfigTemplate.render(schema(role), values);
     Files.writeString(conf.resolve(role.label() + ".yaml"), text);
     Files.move(conf, dir.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
+  }
+
+  /// Returns the record to which a role's configuration file is bound.
+  public static Class<? extends Record> schema(ServerRole role) {
+    return switch (role) {
+      case METADATA -> MetadataConfig.class;
+      case STORAGE -> StorageConfig.class;
+      case WORKER -> WorkerConfig.class;
+    };
   }
 
   private static MetadataConfig.InitialPeer peer(JoinedIdentity.Server server) {

@@ -50,7 +50,10 @@ final class ClusterInit {
                 cluster, incarnation, spec.dataGroups(), Optional.of(BOOTSTRAP)));
     ServerDirectories.refuseExisting(spec);
     try {
-      MasterKey master = masterKey(spec.masterKey());
+      MasterKey master =
+          spec.existingMasterKey()
+              ? KeyStore.open(spec.masterKey()).newest()
+              : masterKey(spec.masterKey());
       CertificateAuthority ca = CertificateAuthority.create(cluster, clock.instant());
       BootstrapMaterial material = material(spec, cluster, incarnation, master, ca);
       for (int i = 0; i < configs.size(); i++) {

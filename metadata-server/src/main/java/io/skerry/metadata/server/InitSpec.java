@@ -14,12 +14,14 @@ import java.util.Optional;
 /// @param backup the backup to restore; if absent, a new cluster is created
 /// @param cluster name of the cluster; generated if absent
 /// @param masterKey the master key file to create or, with a backup, to read
+/// @param existingMasterKey whether a new cluster also reads the file instead of creating it
 record InitSpec(
     @Key Optional<Path> backup,
     @Key Optional<String> cluster,
     @Key(defaultValue = SharedKeys.DEFAULT_DATA_GROUPS, min = "1", max = SharedKeys.MAX_DATA_GROUPS)
         int dataGroups,
     @Key Path masterKey,
+    @Key(defaultValue = "false") boolean existingMasterKey,
     @Key List<Server> metadata,
     Admin admin) {
 

@@ -74,6 +74,7 @@ import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.fs.VersionHandlers;
 import io.skerry.metadata.rpc.identity.AccessTokenHandlers;
+import io.skerry.metadata.rpc.identity.EnrollmentCalls;
 import io.skerry.metadata.rpc.identity.JoinHandlers;
 import io.skerry.metadata.rpc.identity.SyncJobHandlers;
 import io.skerry.metadata.rpc.node.LeaderHeartbeat;
@@ -209,14 +210,18 @@ public final class MetadataServer implements AutoCloseable {
     var clusterView =
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
-    startJoinPort(ports, new JoinHandlers(shared, servers));
+    startJoinPort(ports, shared, servers);
     var metrics =
         new Metrics(serverMetrics, groups, state.antiEntropy(), capabilities, reconcilers);
     register(status.publish(statusPages(state, health, metrics, tls)));
     register(new StepDownOnShutdown(groups, self.address()));
   }
 
-  private void startJoinPort(Ports ports, JoinHandlers join) throws StartRefusedException {
+  private void startJoinPort(Ports ports, HandlerDependencies shared, AdvertisedServers servers)
+      throws StartRefusedException {
+    var enrollment =
+        new EnrollmentCalls(shared, servers, config.enrollmentSecrets(), config.site());
+    JoinHandlers join = new JoinHandlers(shared, servers, enrollment);
     List<ServerInterceptor> joinInterceptors =
         List.of(
             rpcMetrics,

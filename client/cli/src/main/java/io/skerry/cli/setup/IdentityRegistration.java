@@ -1,7 +1,9 @@
 package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ClientConfigFile;
+import io.skerry.localcluster.NodeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +17,17 @@ final class IdentityRegistration {
   record Entry(String cluster, List<String> servers, String identity, Path files) {}
 
   private IdentityRegistration() {}
+
+  /// Stores and registers a new identity, and returns the path of the configuration file.
+  static Path install(CommandContext context, JoinedIdentity identity, List<String> servers)
+      throws IOException {
+    Path config = ClientConfigFile.of(context.processEnvironment()).path().toAbsolutePath();
+    Path dir =
+        config.resolveSibling("identities").resolve(identity.cluster()).resolve(identity.name());
+    NodeFiles.writeIdentity(dir, identity);
+    register(context, new Entry(identity.cluster(), servers, identity.name(), dir));
+    return config;
+  }
 
   static void register(CommandContext context, Entry entry) throws IOException {
     ClientConfigFile file = ClientConfigFile.of(context.processEnvironment());

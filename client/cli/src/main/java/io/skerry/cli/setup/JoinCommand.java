@@ -6,7 +6,6 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
-import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
@@ -45,9 +44,9 @@ import picocli.CommandLine.Parameters;
     })
 public final class JoinCommand extends Subcommand {
   private static final int TIMEOUT_SECONDS = 30;
-  private static final int STORAGE_PORT = 9410;
-  private static final int METADATA_PORT = 9400;
-  private static final int WORKER_STATUS_PORT = 9422;
+  static final int STORAGE_PORT = 9410;
+  static final int METADATA_PORT = 9400;
+  static final int WORKER_STATUS_PORT = 9422;
   private static final String LOOPBACK = "127.0.0.1";
 
   @Parameters(
@@ -218,14 +217,7 @@ public final class JoinCommand extends Subcommand {
   }
 
   private void configureUser(JoinedIdentity identity) throws IOException {
-    Path config = ClientConfigFile.of(context().processEnvironment()).path().toAbsolutePath();
-    Path dir =
-        config.resolveSibling("identities").resolve(identity.cluster()).resolve(identity.name());
-    NodeFiles.writeIdentity(dir, identity);
-    IdentityRegistration.register(
-        context(),
-        new IdentityRegistration.Entry(
-            identity.cluster(), identity.metadataServers(), identity.name(), dir));
+    Path config = IdentityRegistration.install(context(), identity, identity.metadataServers());
     printLine("joined " + identity.cluster() + " as " + identity.name());
     printLine("configuration file: " + config);
   }

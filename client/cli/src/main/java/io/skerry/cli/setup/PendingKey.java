@@ -15,7 +15,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// The private key of an unfinished join, stored next to the configuration file.
+/// The private key of an unfinished join.
 ///
 /// It is saved before the request is sent so that `join` can be retried after a lost response: the
 /// cluster accepts a used token again only with the same key.
@@ -24,7 +24,7 @@ final class PendingKey {
 
   private final Path file;
 
-  private PendingKey(Path file) {
+  PendingKey(Path file) {
     this.file = file;
   }
 

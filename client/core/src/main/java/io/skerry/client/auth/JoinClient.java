@@ -1,9 +1,11 @@
 package io.skerry.client.auth;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.transport.EnrollCall;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transport.security.EnrollmentSecret;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
 import java.security.GeneralSecurityException;
@@ -41,6 +43,18 @@ public final class JoinClient {
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /// Obtains a join token for the secret's role that only `key` can redeem. The call can be
+  /// repeated with the same key until the server has first started.
+  ///
+  /// @param servers join addresses, as `host:port`; each is tried once
+  /// @throws SkerryException TOKEN_REFUSED if the secret is wrong; ALREADY_EXISTS if another server
+  ///   has the name; UNAVAILABLE if no leader proves that it knows the secret
+  public static String enroll(
+      List<String> servers, EnrollmentSecret secret, String name, JoinKey key)
+      throws SkerryException {
+    return new EnrollCall(secret, name, key.pair().getPublic()).execute(servers);
   }
 
   private static JoinedIdentity identity(JoinToken token, KeyPair key, JoinReply reply) {

@@ -8,15 +8,21 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.TestAuthority;
+import io.skerry.proto.rpc.EnrollReply;
+import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc.JoinServiceImplBase;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.transport.security.EnrollmentSecret;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.Signature;
@@ -29,6 +35,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /// P5: a join token's secret is sent only to metadata servers of the cluster that issued it.
 @Timeout(60)
@@ -52,6 +59,13 @@ final class JoinClientTest {
         return;
       }
       response.onNext(issue(request));
+      response.onCompleted();
+    }
+
+    /// An impostor, which can only reflect the request's HMAC.
+    @Override
+    public void enroll(EnrollRequest request, StreamObserver<EnrollReply> response) {
+      response.onNext(EnrollReply.newBuilder().setToken("forged").setMac(request.getMac()).build());
       response.onCompleted();
     }
 
@@ -138,6 +152,25 @@ final class JoinClientTest {
           SkerryException.class, () -> JoinClient.join(text, List.of(), Duration.ofSeconds(1)));
       assertEquals(0, service.requests.size());
     }
+  }
+
+  @Test
+  void p5EnrollmentRejectsServerWithoutTheSecret(@TempDir Path dir) throws Exception {
+    Files.writeString(dir.resolve("storage"), "s".repeat(32));
+    EnrollmentSecret secret = EnrollmentSecret.read(dir, Role.STORAGE);
+    try (FakeServer server = server(Role.METADATA)) {
+      SkerryException e =
+          assertThrows(
+              SkerryException.class,
+              () -> JoinClient.enroll(List.of(server.address()), secret, "s1", JoinKey.create()));
+      assertTrue(String.valueOf(e.getMessage()).contains("does not know the"), e.getMessage());
+    }
+  }
+
+  @Test
+  void rejectsShortEnrollmentSecret(@TempDir Path dir) throws Exception {
+    Files.writeString(dir.resolve("storage"), "s".repeat(31) + '\n');
+    assertThrows(IOException.class, () -> EnrollmentSecret.read(dir, Role.STORAGE));
   }
 
   @Test

@@ -18,6 +18,8 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.CertificateAuthority;
+import io.skerry.proto.rpc.EnrollReply;
+import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc;
@@ -37,6 +39,7 @@ import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /// Issues a certificate in exchange for a token and proof of possession of a new key. This is the
 /// only service reachable without a certificate, so failed joins are rate-limited.
@@ -54,13 +57,16 @@ public final class JoinHandlers implements BindableService {
   private final AdvertisedServers servers;
   private final CredentialIssuer issuer;
   private final TokenExchange exchange;
+  private final EnrollmentCalls enrollment;
   private final FailureRateLimiter joinFailures = new FailureRateLimiter(FAILURES_PER_SECOND);
 
   /// Limits the audit records of failed exchanges. Never rejects a request.
   private final FailureRateLimiter auditedExchangeFailures =
       new FailureRateLimiter(FAILURES_PER_SECOND);
 
-  public JoinHandlers(HandlerDependencies shared, AdvertisedServers servers) {
+  public JoinHandlers(
+      HandlerDependencies shared, AdvertisedServers servers, EnrollmentCalls enrollment) {
+    this.enrollment = enrollment;
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
@@ -74,22 +80,30 @@ public final class JoinHandlers implements BindableService {
     return new ServiceBuilder(JoinServiceGrpc.getServiceDescriptor())
         .unary(JoinServiceGrpc.getJoinMethod(), this::join)
         .unary(JoinServiceGrpc.getExchangeMethod(), this::exchange)
+        .unary(JoinServiceGrpc.getEnrollMethod(), this::enroll)
         .build();
   }
 
   private JoinReply join(JoinRequest request) {
+    JoinReply reply = limitFailures("Join", () -> admit(request));
+    Audit.record(reply.getRole() + '/' + reply.getName(), "Join", "done");
+    return reply;
+  }
+
+  private EnrollReply enroll(EnrollRequest request) {
+    return limitFailures("Enroll", () -> enrollment.enroll(leadingRoot(), request));
+  }
+
+  private <T> T limitFailures(String method, Supplier<T> call) {
     if (joinFailures.isExhausted()) {
       throw new RpcException(ErrorCode.BUSY, "too many failed join attempts; retry in a second");
     }
     try {
-      JoinReply reply = admit(request);
-      Audit.record(reply.getRole() + '/' + reply.getName(), "Join", "done");
-
-      return reply;
+      return call.get();
     } catch (RpcException e) {
       if (!e.code().retryable()) {
         joinFailures.recordFailure();
-        Audit.record("unknown", "Join", "refused: " + e.getMessage());
+        Audit.record("unknown", method, "refused: " + e.getMessage());
       }
       throw e;
     }
@@ -162,6 +176,10 @@ public final class JoinHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.WRONG_CLUSTER, "this server belongs to cluster " + servers.cluster());
     }
+    return leadingRoot();
+  }
+
+  private GroupReplica leadingRoot() {
     GroupReplica root = resolver.groups().root();
     if (!root.isLeader()) {
       String join = root.leaderAddress().flatMap(servers::joinAddressOf).orElse("");

@@ -122,7 +122,8 @@ public record ConfigKey(String name, Key spec, Class<?> type, Class<?> valueType
     };
   }
 
-  Object valueIn(Object config) {
+  /// Returns this key's value in a record of its schema.
+  public Object valueIn(Object config) {
     try {
       Object value = config;
       for (String part : name.split("\\.", -1)) {

@@ -52,6 +52,11 @@ public record MetadataConfig(
         Path masterKey,
     @Key(
             doc =
+                "Directory of the secrets for skerry enroll, in files named metadata, storage,"
+                    + " worker and admin. If unset, joining requires a token.")
+        Optional<Path> enrollmentSecrets,
+    @Key(
+            doc =
                 "Initial cluster state written by init. Only the first leader of a new"
                     + " cluster reads it.")
         Optional<Path> bootstrap,

@@ -39,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManager;
 
 /// Exchanges a join token or access token for a certificate. The secret is sent only to a server
 /// verified against the token's CA fingerprint.
@@ -147,7 +148,7 @@ public final class JoinCall {
     return detail.map(ErrorDetail::getLeaderAddress).filter(address -> !address.isEmpty());
   }
 
-  private static void throwIfNotRetryable(Optional<ErrorDetail> detail) throws SkerryException {
+  static void throwIfNotRetryable(Optional<ErrorDetail> detail) throws SkerryException {
     if (detail.isEmpty()) {
       return;
     }
@@ -183,7 +184,7 @@ public final class JoinCall {
     long remaining = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     ManagedChannel channel =
         ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA))
-            .sslContext(pinnedTlsContext())
+            .sslContext(tlsContext(new PinnedCaVerifier(token.caFingerprint())))
             .build();
 
     try {
@@ -198,11 +199,10 @@ public final class JoinCall {
     }
   }
 
-  private SslContext pinnedTlsContext() {
+  static SslContext tlsContext(TrustManager trust) {
     try {
       return GrpcSslContexts.configure(
-              GrpcSslContexts.forClient().trustManager(new PinnedCaVerifier(token.caFingerprint())),
-              SslProvider.JDK)
+              GrpcSslContexts.forClient().trustManager(trust), SslProvider.JDK)
           .protocols("TLSv1.3")
           .build();
     } catch (SSLException e) {

@@ -1,0 +1,196 @@
+package io.skerry.cli.setup;
+
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.auth.JoinKey;
+import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.error.SkerryException;
+import io.skerry.daemon.config.ConfigException;
+import io.skerry.daemon.config.SharedKeys;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.transport.net.HostPort;
+import io.skerry.transport.security.EnrollmentSecret;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.logging.LogManager;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// The unattended form of `init` and `join`, which containers run before each start.
+@Command(
+    name = "enroll",
+    header = "Create or join a cluster unattended, with a reusable secret.",
+    description = {
+      "For a server, prepares DIR for skerry server and keeps any identity that it contains. The"
+          + " first metadata server creates the cluster once all other metadata servers and storage"
+          + " nodes are running this command on empty directories. Servers use the default ports,"
+          + " and their status ports listen on all interfaces.",
+      "For admin, adds a new administrator identity to your configuration file.",
+      "Waits for the cluster for 15 minutes, or for --timeout."
+    },
+    footer = {
+      "  skerry enroll metadata --host m1 --metadata m1,m2,m3 --storage s1,s2,s3",
+      "  skerry enroll storage --host s4 --metadata m1,m2,m3 --set scrub.interval=14d",
+      "  skerry enroll admin --metadata m1,m2,m3"
+    })
+public final class EnrollCommand extends Subcommand {
+  private static final int TIMEOUT_SECONDS = 900;
+  private static final int INIT_TIMEOUT_SECONDS = 300;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
+  @Parameters(paramLabel = "ROLE", description = "metadata, storage, worker or admin.")
+  private String roleName = "";
+
+  @Option(
+      names = "--host",
+      paramLabel = "HOST",
+      description = "Permanent host name of this server. Its first label is the server's name.")
+  private String host = "";
+
+  @Option(
+      names = "--metadata",
+      paramLabel = "HOST",
+      split = ",",
+      required = true,
+      description = "All metadata servers, in the same order everywhere.")
+  private List<String> metadata = List.of();
+
+  @Option(
+      names = "--storage",
+      paramLabel = "HOST",
+      split = ",",
+      description = "All storage nodes. Required for metadata servers.")
+  private List<String> storage = List.of();
+
+  @Option(
+      names = "--dir",
+      paramLabel = "DIR",
+      description = "Server directory (default: /var/lib/skerry).")
+  private String directory = "/var/lib/skerry";
+
+  @Option(
+      names = "--secrets",
+      paramLabel = "DIR",
+      description =
+          "Contains the secret in a file named ROLE; for a metadata server, those of all roles and"
+              + " master.key (default: /etc/skerry/secrets).")
+  private String secrets = "/etc/skerry/secrets";
+
+  @Option(
+      names = "--set",
+      paramLabel = "KEY=VALUE",
+      description = "Server configuration value; repeatable. Other keys return to their defaults.")
+  private Map<String, String> settings = Map.of();
+
+  private interface Attempt<T> {
+    T run() throws IOException;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    // gRPC would log a stack trace for each host name that does not resolve yet.
+    LogManager.getLogManager().reset();
+    Role role =
+        Role.parse(roleName)
+            .filter(EnrollmentSecret::supports)
+            .orElseThrow(
+                () -> CommandException.usage("ROLE must be metadata, storage, worker or admin"));
+    Deployment deployment =
+        new Deployment(
+            metadata.stream().map(it -> address(Role.METADATA, it)).toList(),
+            storage.stream().map(it -> address(Role.STORAGE, it)).toList(),
+            context().normalizedPath(secrets),
+            context().globals().site().orElse(SharedKeys.DEFAULT_SITE));
+    printLine(
+        "enrolled as "
+            + (role.isServer() ? enrollServer(deployment, role) : enrollAdmin(deployment)));
+    return ExitCode.DONE;
+  }
+
+  private String enrollAdmin(Deployment deployment) throws IOException {
+    if (!host.isEmpty() || !settings.isEmpty()) {
+      throw CommandException.usage("--host and --set apply only to servers");
+    }
+    JoinKey key = JoinKey.create();
+    JoinedIdentity identity = retry(() -> deployment.enroll(Role.ADMIN, "admin", key, List.of()));
+    // Some of the metadata servers may not have joined yet.
+    List<String> servers =
+        Stream.concat(
+                identity.metadataServers().stream(),
+                deployment.metadata().stream().map(HostPort::toString))
+            .distinct()
+            .toList();
+    IdentityRegistration.install(context(), identity, servers);
+    return identity.name();
+  }
+
+  private String enrollServer(Deployment deployment, Role role) throws IOException {
+    if (host.isEmpty()) {
+      throw CommandException.usage("a server requires --host");
+    }
+    if (role == Role.METADATA && storage.isEmpty()) {
+      throw CommandException.usage("a metadata server requires --storage");
+    }
+    var server =
+        new ServerEnrollment.Server(
+            role,
+            host.split("[.]", 2)[0],
+            address(role, host),
+            context().normalizedPath(directory),
+            settings);
+    try (var enrollment = new ServerEnrollment(deployment, server, this::createCluster)) {
+      return retry(enrollment::attempt);
+    } catch (ConfigException e) {
+      throw CommandException.of(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void createCluster(Path spec) throws IOException {
+    printLine("created cluster " + InitRun.run(context(), spec, INIT_TIMEOUT_SECONDS));
+  }
+
+  private static HostPort address(Role role, String host) {
+    if (!host.matches("[a-z][a-z0-9.-]*")) {
+      throw CommandException.usage(
+          '"' + host + "\": expected a lower-case host name without a port");
+    }
+    return new HostPort(
+        host,
+        switch (role) {
+          case METADATA -> JoinCommand.METADATA_PORT;
+          case STORAGE -> JoinCommand.STORAGE_PORT;
+          default -> JoinCommand.WORKER_STATUS_PORT - 2;
+        });
+  }
+
+  private <T> T retry(Attempt<T> attempt) throws IOException {
+    long deadline =
+        System.nanoTime()
+            + TimeUnit.SECONDS.toNanos(
+                context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
+    String reported = "";
+    while (true) {
+      try {
+        return attempt.run();
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.UNAVAILABLE || System.nanoTime() - deadline > 0) {
+          throw e;
+        }
+        if (!reported.equals(e.getMessage())) {
+          reported = String.valueOf(e.getMessage());
+          context().terminal().note("waiting for the cluster: " + reported);
+        }
+        LockSupport.parkNanos(RETRY_DELAY.toNanos());
+      }
+    }
+  }
+}
