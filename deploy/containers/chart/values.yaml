@@ -1,0 +1,73 @@
+# See docs/operations/containers.md. Values marked "fixed" cannot change after installation.
+
+image:
+  # Required: the repository to which you pushed the image.
+  repository: ""
+  # Defaults to the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Fixed. The site of all servers.
+site: a
+# Fixed. The DNS domain of the Kubernetes cluster.
+clusterDomain: cluster.local
+
+# Whether Helm creates the Secrets that are missing. Tools that render the chart offline must set this to false.
+generateSecrets: true
+
+# Keeps the metadata servers apart, and likewise the storage nodes. With "preferred", all replicas may share a machine.
+antiAffinity: required
+topologyKey: kubernetes.io/hostname
+
+# Pods whose servers have been removed with skerry node remove. Lowering a replica count requires listing them.
+removedPods: []
+
+javaOptions: -XX:+UseG1GC
+# The pause between two pods in a rolling update, in which a server catches up.
+minReadySeconds: 30
+
+metadata:
+  replicas: 3
+  heapMiB: 1024
+  # The memory request and limit are twice the heap plus this.
+  extraMemoryMiB: 256
+  cpu: 500m
+  # Fixed. An empty storageClass selects the default class.
+  volume: {size: 32Gi, storageClass: ""}
+  # Configuration keys in dotted form, such as nodeOutTimeout: 30m. See docs/reference/configuration.md.
+  config: {}
+  nodeSelector: {}
+  tolerations: []
+
+storage:
+  replicas: 3
+  heapMiB: 512
+  extraMemoryMiB: 1024
+  cpu: 500m
+  volume: {size: 100Gi, storageClass: ""}
+  config: {}
+  nodeSelector: {}
+  tolerations: []
+
+worker:
+  replicas: 1
+  heapMiB: 512
+  extraMemoryMiB: 256
+  cpu: 250m
+  # Holds only the worker's identity.
+  volume: {size: 1Gi, storageClass: ""}
+  nodeSelector: {}
+  tolerations: []
+
+backup:
+  # The interval of metadata backups, such as 1d, or "off". If empty, the chart leaves the schedule alone.
+  every: ""
+  keep: 7
+  # A ReadWriteMany claim for the backups. Without one, they are on the volumes of the metadata servers.
+  existingClaim: ""
+
+# For the Prometheus Operator. The pods also carry prometheus.io annotations.
+podMonitor:
+  enabled: false
+  labels: {}
