@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -76,9 +77,14 @@ public final class RootGroupCache {
   /// Returns the latest committed state, using a blocking linearizable read.
   public RootGroupSnapshot readLinearizable()
       throws InterruptedException, ExecutionException, TimeoutException {
-    try (View view = root.linearizableView().get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+    CompletableFuture<View> pending = root.linearizableView();
+    try {
+      View view = pending.get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
       confirmedAtNanos = System.nanoTime();
       return load(view);
+    } finally {
+      // A view that arrives after a timeout or an interrupt would keep the database open.
+      var _ = pending.thenAccept(View::close);
     }
   }
 
