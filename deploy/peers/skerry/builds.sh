@@ -3,7 +3,7 @@
 #
 # Compares the servers of SKERRY_DISTRIBUTION (default: this build) with those of the distribution BASELINE. Each runs
 # one metadata server and three storage nodes, whose metrics are scraped every 15 s. The baseline's client benchmarks
-# them in alternating order, ROUNDS (5) times after a warm-up round. Prints the median operations per second and the
+# them in alternating order, ROUNDS (5) times after a warm-up round. Prints the median operations or MB per second, and the
 # median and range of the ratios within a round. Needs curl and jq.
 . "$(dirname "$0")/../common.sh"
 set -euo pipefail
@@ -21,7 +21,7 @@ dev() {
 # bench ROUND BUILD ARGUMENT...: prints "ROUND BUILD WORKLOAD RATE" lines.
 bench() {
   SKERRY_DIR=$PEERS_WORK/builds-$2 "${homes[baseline]}/bin/skerry" bench "${@:3}" --json |
-    jq -r --arg prefix "$1 $2" '.phases[] | "\($prefix) \(.op) \(.rate)"'
+    jq -r --arg prefix "$1 $2" '.phases[] | "\($prefix) \(.op) \(.rate * ([.bytesPerOp / 1e6, 1] | max))"'
 }
 
 scrape() {
