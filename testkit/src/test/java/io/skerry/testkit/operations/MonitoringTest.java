@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @ExtendWith(PrivateCluster.class)
 class MonitoringTest {
   private static final List<String> METADATA = List.of("m1", "m2", "m3");
-  private static final List<String> STORAGE = List.of("s1", "s2", "s3");
+  private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");
   private static final List<String> STATES = List.of("ok", "degraded", "failed");
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
@@ -87,6 +87,13 @@ class MonitoringTest {
                 sum(STORAGE, "skerry_rpc_requests_total", "method=Read", "kind=stream") > 0));
     assertTrue(sum(METADATA, "skerry_raft_commit_duration_seconds_sum") > 0);
     assertTrue(sum(METADATA, "skerry_raft_log_sync_duration_seconds_sum") > 0);
+
+    try (Skerry admin = cluster.connect("admin")) {
+      admin.cluster().deleteNamespace("usage", /* recursive= */ true);
+    }
+    for (String node : METADATA) {
+      await().atMost(TIMEOUT).until(() -> !StatusPages.text(cluster, node).contains("\"usage\""));
+    }
   }
 
   @Test
