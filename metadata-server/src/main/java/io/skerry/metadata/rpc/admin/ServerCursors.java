@@ -170,6 +170,12 @@ final class ServerCursors<P> implements AutoCloseable {
 
   /// Blocks until a linearizable view of the group is available. The caller must close it.
   static View openView(GroupReplica replica) {
-    return GroupCalls.await(replica.linearizableView(), replica, VIEW_TIMEOUT_MILLIS);
+    CompletableFuture<View> pending = replica.linearizableView();
+    try {
+      return GroupCalls.await(pending, replica, VIEW_TIMEOUT_MILLIS);
+    } catch (RuntimeException e) {
+      var _ = pending.thenAccept(View::close); // a late view would keep the database open
+      throw e;
+    }
   }
 }
