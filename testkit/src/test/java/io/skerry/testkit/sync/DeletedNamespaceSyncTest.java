@@ -2,6 +2,8 @@ package io.skerry.testkit.sync;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.Skerry;
@@ -36,7 +38,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// A deleted or recreated namespace never looks as if its files had been deleted.
+/// A deleted or recreated namespace never looks as if its files had been deleted, and its successor
+/// does not receive them.
 @ExtendWith(SharedCluster.class)
 class DeletedNamespaceSyncTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -106,10 +109,13 @@ class DeletedNamespaceSyncTest {
               });
       SyncPair interrupted = new SyncPair(local, vanishing, state, options, SyncListener.NONE);
       assertThrows(IOException.class, () -> interrupted.sync(SyncPair.Scan.CHANGES));
+      assertThrows(IOException.class, () -> pair.sync(SyncPair.Scan.FULL));
+      assertThrows(IOException.class, pair::dryRun);
       if (recreate) {
+        assertFalse(admin.files().exists("/" + name + "/f"));
+        pair.reset();
         pair.sync(SyncPair.Scan.FULL);
-      } else {
-        assertThrows(IOException.class, () -> pair.sync(SyncPair.Scan.FULL));
+        assertEquals(direction == Direction.BOTH, admin.files().exists("/" + name + "/f"));
       }
       assertArrayEquals(CONTENT, Files.readAllBytes(directory.resolve("f")));
     }
@@ -124,7 +130,11 @@ class DeletedNamespaceSyncTest {
       replica.write("later", CONTENT);
       await().atMost(TIMEOUT).until(() -> replica.status().state() == SyncStatus.State.FAILED);
       create();
-      await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> replica.awaitSynced(TIMEOUT));
+      replica.write("latest", CONTENT);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> replica.status().message().contains("different namespace"));
+      assertFalse(admin.files().exists("/" + name + "/f"));
       assertArrayEquals(CONTENT, replica.read("f"));
     }
   }

@@ -191,6 +191,17 @@ public final class ClusterEndpoint implements Endpoint {
     return readsAsEmpty() ? clusterId() : FeedHints.identity(bind().identity());
   }
 
+  /// A namespace that reuses a name may belong to other users.
+  @Override
+  public void checkReplacement(String earlier, String current) throws IOException {
+    if (!FeedHints.namespace(earlier).equals(FeedHints.namespace(current))) {
+      throw new IOException(
+          root
+              + " is now in a different namespace with the same name; to upload the local files"
+              + " to it, use sync --reset or a new offline replica");
+    }
+  }
+
   @Override
   public Optional<String> position(String earlier) throws IOException {
     try (ChangeFeed feed = files.watch(root)) {

@@ -31,6 +31,11 @@ final class FeedHints {
         + root.inode();
   }
 
+  /// Returns the namespace ID in a result of [#identity].
+  static String namespace(String identity) {
+    return identity.split("/", -1)[2];
+  }
+
   private static String user(PosixUser user) {
     return user.uid() + ":" + user.gid() + ":" + user.groups();
   }

@@ -25,6 +25,12 @@ public interface Endpoint extends Closeable {
   /// @throws IOException if the root is missing or inaccessible
   String identity() throws IOException;
 
+  /// Checks that the files that were synchronized with an earlier root may be copied to the current
+  /// one. Both arguments are results of [#identity].
+  ///
+  /// @throws IOException if the roots are unrelated
+  default void checkReplacement(String earlier, String current) throws IOException {}
+
   /// Returns the current position in the tree's history, or empty if a rollback has undone changes
   /// before `earlier`. A tree that is stored together with the base needs no positions.
   ///

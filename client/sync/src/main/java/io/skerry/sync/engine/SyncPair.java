@@ -87,6 +87,7 @@ public final class SyncPair implements SyncLoop.Target {
             () -> {
               try (SyncState empty = SyncState.inMemory()) {
                 String roots = roots();
+                checkReplacement(roots);
                 boolean known =
                     roots.equals(state.properties(GROUP).get(ROOTS)) && !pair.isRolledBack();
                 Pass pass =
@@ -227,6 +228,7 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Discards a base that describes other roots, and returns the pair's properties.
   private Map<String, String> adopt(String roots) throws IOException {
+    checkReplacement(roots);
     String known = state.properties(GROUP).get(ROOTS);
     if (!roots.equals(known) || pair.isRolledBack()) {
       if (known != null) {
@@ -285,6 +287,17 @@ public final class SyncPair implements SyncLoop.Target {
 
   private String roots() throws IOException {
     return pair.local().identity() + "\n" + pair.remote().identity();
+  }
+
+  private void checkReplacement(String roots) throws IOException {
+    String known = state.properties(GROUP).get(ROOTS);
+    if (known != null && !known.equals(roots)) {
+      pair.remote().checkReplacement(remoteRoot(known), remoteRoot(roots));
+    }
+  }
+
+  private static String remoteRoot(String roots) {
+    return roots.substring(roots.lastIndexOf('\n') + 1);
   }
 
   private void checkRoots(String expected) throws IOException {
