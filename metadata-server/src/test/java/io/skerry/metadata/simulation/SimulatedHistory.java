@@ -26,6 +26,7 @@ import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -91,7 +92,11 @@ final class SimulatedHistory {
     @Override
     public Outcome execute(Overlay state) {
       if (state.get(point.key()).isPresent()) { // the policy may have evicted it
-        RestorePoints.delete(state, point);
+        if (point instanceof FileVersion version) {
+          new VersionRetention(state, version.namespace()).delete(List.of(version.generation()));
+        } else {
+          RestorePoints.delete(state, point);
+        }
       }
       return Outcome.done();
     }

@@ -92,7 +92,7 @@ public final class PurgeCheck {
                   case Chunk chunk -> chunk.liveBytes() > 0;
                   default -> !SHARED.contains(row.key().table());
                 })
-        .limit(20)
+        .limit(50)
         .toList();
   }
 

@@ -78,7 +78,7 @@ final class MetadataConfigTest {
         read(
             REQUIRED
                 + "bootstrap: /a \"b\"\\c\nsite: 010\nrack: 'null'\naudit: all\n"
-                + "limits.connections: 100\nlimits.memory: 64MiB\n");
+                + "limits.connections: 100\nlimits.memory: 64MiB\nenrollmentSecrets: /s\n");
 
     String text = ConfigTemplate.render(config);
 
