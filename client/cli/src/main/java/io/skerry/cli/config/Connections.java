@@ -167,7 +167,7 @@ public final class Connections {
     }
     Optional<String> directory = context.variable("SKERRY_DIR");
     if (directory.isPresent()) {
-      return inDirectory(directory.get());
+      return orJoined(inDirectory(directory.get()));
     }
     Optional<LocalClusterFile> local =
         LocalClusterFile.of(context.processEnvironment()).filter(Connections::isRunning);
@@ -181,13 +181,27 @@ public final class Connections {
               + ": this cluster belongs to another user; select a cluster with -C or SKERRY_DIR");
     }
     try {
-      return local.map(LocalClusterFile::profile).orElseGet(profiles::defaultProfile);
+      return local
+          .map(LocalClusterFile::profile)
+          .map(this::orJoined)
+          .orElseGet(profiles::defaultProfile);
     } catch (ConfigurationException e) {
       return LocalClusterFile.of(context.processEnvironment())
           .filter(_ -> allowStopped)
           .orElseThrow(() -> e)
           .profile();
     }
+  }
+
+  /// An identity that joined the local cluster with a token is in the configuration file.
+  private Profile orJoined(Profile local) {
+    Optional<String> missing =
+        requestedIdentity().filter(it -> !local.identities().containsKey(it));
+    if (missing.isEmpty()) {
+      return local;
+    }
+    Profile joined = new Profiles(context.processEnvironment()).resolve(local.name());
+    return joined.identities().containsKey(missing.get()) ? joined : local;
   }
 
   /// An explicit directory never falls back to the default profile, which is another cluster.
@@ -256,6 +270,10 @@ public final class Connections {
   }
 
   private ClientConfig certificateConfig(Profile profile) {
-    return profile.clientConfig(context.globals().as().or(() -> context.variable("SKERRY_AS")));
+    return profile.clientConfig(requestedIdentity());
+  }
+
+  private Optional<String> requestedIdentity() {
+    return context.globals().as().or(() -> context.variable("SKERRY_AS"));
   }
 }

@@ -139,6 +139,19 @@ class ConnectionsTest {
   }
 
   @Test
+  void findsIdentityThatJoinedTheLocalClusterButNoneOfAnotherCluster() throws IOException {
+    runLocalCluster();
+    Map<String, String> environment = Map.of("SKERRY_AS", "alice");
+    assertEquals(Map.of(), select(environment, Optional.empty()).identities());
+
+    Path file = home.resolve(".config/skerry/config.yaml");
+    Files.writeString(file, Files.readString(file).replace("test", "skerry-1"));
+
+    Identity joined = select(environment, Optional.empty()).identityOrFail(Optional.of("alice"));
+    assertEquals(file.resolveSibling("t/c.pem"), joined.certificate());
+  }
+
+  @Test
   void runningLocalClusterOverridesConfigFile() throws IOException {
     runLocalCluster();
 
