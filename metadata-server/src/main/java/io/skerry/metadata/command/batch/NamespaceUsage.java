@@ -113,7 +113,13 @@ final class NamespaceUsage {
     return Optional.of(
         Outcome.rejected(
             ErrorCode.QUOTA_EXCEEDED,
-            "The namespace is limited to " + limit + unit + " and uses " + previous + trash));
+            "The namespace is limited to "
+                + limit
+                + unit
+                + " and uses "
+                + previous
+                + " without this change"
+                + trash));
   }
 
   /// While a quota rejects a command, evicts staged files and executes the command again.

@@ -28,7 +28,7 @@ const WithCluster = ({ query, children }) => html`
 
 function NodeList({ cluster, onChange }) {
   const [filter, setFilter] = useState('');
-  const location = (node) => `${node.site} / ${node.rack}`;
+  const location = (node) => [node.site, node.rack].filter(Boolean).join(' / ');
   const matches = (node) =>
     [node.name, node.role, location(node), node.address, stateOf(node, cluster).label]
       .some((text) => text.toLowerCase().includes(filter.trim().toLowerCase()));

@@ -10,6 +10,7 @@ import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.SetDirectoryQuotaRequest;
+import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
 /// Implements [DirectoryQuotas] with metadata requests.
@@ -44,7 +45,13 @@ public final class QuotaCalls implements DirectoryQuotas {
 
   @Override
   public void set(String directory, long bytes, long inodes) throws SkerryException {
-    RemotePath parsed = RemotePath.parseBelowRoot(directory);
+    RemotePath parsed = RemotePath.parseInNamespace(directory);
+    if (parsed.isNamespaceRoot()) {
+      throw new SkerryException(
+          ErrorCode.INVALID_ARGUMENT,
+          directory,
+          directory + ": is the root of a namespace; use skerry namespace set with quota-bytes");
+    }
     var request =
         SetDirectoryQuotaRequest.newBuilder()
             .setDirectory(parsed.reference(LinkPolicy.FOLLOW))

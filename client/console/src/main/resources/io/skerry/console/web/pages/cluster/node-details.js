@@ -64,7 +64,7 @@ export function NodeDetails({ node, cluster }) {
   const subject = `${ROLES[node.role].title.toLowerCase()} ${node.name}`;
   const properties = [
     ['State', html`<${NodeState} node=${node} cluster=${cluster} />`],
-    ['Location', `Site ${node.site}, rack ${node.rack}`],
+    ['Location', `Site ${node.site}${node.rack ? `, rack ${node.rack}` : ''}`],
     ['Address', node.address && html`<code>${node.address}</code>`],
     ['Last heartbeat', `${duration(node.lastSeenAgo)} ago`],
     ['Uptime', node.telemetry && duration(node.telemetry.uptime)],

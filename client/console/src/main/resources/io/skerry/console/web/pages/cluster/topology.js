@@ -49,7 +49,7 @@ function Site({ name, nodes, cluster }) {
       </div>
       ${groupBy(nodes, 'rack').map(([rack, members]) => html`
         <div class="rack" key=${rack}>
-          <h4 class="muted">Rack ${rack || 'unknown'}</h4>
+          <h4 class="muted">${rack ? `Rack ${rack}` : 'No rack'}</h4>
           ${sorted(members).map((node) => html`<${Tile} key=${node.name} node=${node} cluster=${cluster} />`)}
         </div>`)}
     </div>`;
