@@ -136,12 +136,12 @@ final class ModelTrash {
     boolean moves = node.isDirectory() && location.directory() != entry.parent;
     ModelRules.check(!moves || ModelRules.isAllowed(c.caller(), node, 2), PERMISSION_DENIED);
     ModelQuotas.requireReassignable(node, location.directory().quota, outcome);
-    if (moves) {
-      onAccessChanged(node);
-    }
     remove(c.number());
     ModelTree.addLink(location, node);
     node.children.values().forEach(child -> markRestored(node, child));
+    if (moves) {
+      onAccessChanged(node); // after linking, because the former parent may be gone
+    }
   }
 
   /// Marks a child of a deleted directory, and its descendants, as deleted.
