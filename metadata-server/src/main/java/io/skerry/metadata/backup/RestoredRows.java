@@ -64,8 +64,10 @@ import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.UsedInodes;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.WriteDelegations;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -135,6 +137,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
       case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
+      case WriteDelegations _, UsedInodes _ -> Optional.empty();
       case MacRotation _, OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
           Optional.of(row);

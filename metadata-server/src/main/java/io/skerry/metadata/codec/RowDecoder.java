@@ -95,8 +95,10 @@ import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.SyncJobRow;
 import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.stored.TrashedInodeRow;
+import io.skerry.proto.stored.UsedInodesRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
+import io.skerry.proto.stored.WriteDelegationsRow;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.FileType;
@@ -148,6 +150,9 @@ final class RowDecoder {
       case PEER -> peer(PeerRow.parseFrom(body));
       case INLINE_BYTES -> ChunkRows.inlineBytes(InlineBytesRow.parseFrom(body));
       case LOCK -> LockRows.lock(LockRow.parseFrom(body));
+      case WRITE_DELEGATIONS ->
+          WriteDelegationRows.delegations(WriteDelegationsRow.parseFrom(body));
+      case USED_INODES -> WriteDelegationRows.usedInodes(UsedInodesRow.parseFrom(body));
       case LOCK_FENCE -> LockRows.fence(LockFenceRow.parseFrom(body));
       case ACCESS_TOKEN -> TokenRows.token(AccessTokenRow.parseFrom(body));
       case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));

@@ -1,5 +1,6 @@
 package io.skerry.metadata.group;
 
+import io.skerry.metadata.coordination.delegation.WriteRecalls;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.rules.permission.Caller;
@@ -41,6 +42,7 @@ public final class SessionLeases {
 
   private final Duration lease;
   private final Duration grace;
+  private final WriteRecalls writeRecalls;
   private final LongSupplier nanoClock;
   private final Map<Long, Renewal> renewals = new ConcurrentHashMap<>();
 
@@ -80,6 +82,7 @@ public final class SessionLeases {
   SessionLeases(Duration lease, Duration grace, LongSupplier nanoClock) {
     this.lease = lease;
     this.grace = grace;
+    this.writeRecalls = new WriteRecalls(lease, nanoClock);
     this.nanoClock = nanoClock;
     this.nextScanNanos = nanoClock.getAsLong();
   }
@@ -93,6 +96,12 @@ public final class SessionLeases {
           replica.onFollowing(leases.renewals::clear);
           return leases;
         });
+  }
+
+  /// Returns the state of the sessions' write delegations in a Raft term.
+  public WriteRecalls writeRecalls(long currentTerm) {
+    writeRecalls.enterTerm(currentTerm);
+    return writeRecalls;
   }
 
   public int leaseMillis() {

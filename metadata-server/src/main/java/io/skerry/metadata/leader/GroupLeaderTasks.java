@@ -8,6 +8,7 @@ import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.ExpireSession;
+import io.skerry.metadata.coordination.delegation.WriteRecalls;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -110,6 +111,10 @@ public final class GroupLeaderTasks {
     if (!replica.isLeader()) {
       return;
     }
+    WriteRecalls recalls = leases.writeRecalls(replica.term());
+    recalls.tracked().stream()
+        .filter(id -> replica.readApplied(id::find).isEmpty())
+        .forEach(recalls::onEnded);
     List<Session> expired = replica.readApplied(view -> leases.expired(replica.term(), view));
     for (Session session : expired) {
       SessionLeases.Expiry due = leases.tryExpire(session);

@@ -35,6 +35,8 @@ public sealed interface Row
         LinkName,
         Lock,
         LockFence,
+        WriteDelegations,
+        UsedInodes,
         MapVersion,
         ActiveMasterKey,
         MacRotation,

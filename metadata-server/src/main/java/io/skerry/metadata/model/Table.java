@@ -68,7 +68,9 @@ public enum Table {
   REENCRYPTION(67),
   PENDING_REENCRYPTION(68),
   DELETED_NAMESPACE(72),
-  DELETED_ACCOUNT(73);
+  DELETED_ACCOUNT(73),
+  WRITE_DELEGATIONS(89),
+  USED_INODES(90);
 
   private static final List<Table> ALL = List.of(values());
 

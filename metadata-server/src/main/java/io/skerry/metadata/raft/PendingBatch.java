@@ -6,6 +6,7 @@ import io.skerry.metadata.coordination.delegation.InFlightBatch;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.WriteConflictException;
 import io.skerry.metadata.store.StoreView;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
@@ -125,6 +126,8 @@ final class PendingBatch implements AutoCloseable {
       } else {
         blocked.accept(next);
       }
+    } catch (WriteConflictException e) {
+      next.refuse(new RefusedException(e));
     } catch (RuntimeException e) {
       LOG.error("{} failed", next.submission(), e);
       next.refuse(ErrorCode.INTERNAL, "the command could not be executed");

@@ -15,8 +15,12 @@ record PendingCommand(
   }
 
   void refuse(ErrorCode code, String message) {
+    refuse(new RefusedException(code, message));
+  }
+
+  void refuse(RefusedException refusal) {
     if (completed.compareAndSet(false, true)) {
-      callback.onRefused(new RefusedException(code, message));
+      callback.onRefused(refusal);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.skerry.metadata.raft;
 
+import io.skerry.metadata.state.WriteConflictException;
 import io.skerry.proto.types.ErrorCode;
 
 /// Thrown when a replica cannot serve a command or read. The caller may retry unless the code is
@@ -20,6 +21,12 @@ public final class RefusedException extends RuntimeException {
 
   public RefusedException(ErrorCode code, String message) {
     this(code, message, "");
+  }
+
+  RefusedException(WriteConflictException cause) {
+    super(cause.getMessage(), cause, false, false);
+    this.code = ErrorCode.BUSY;
+    this.leaderAddress = "";
   }
 
   public ErrorCode code() {

@@ -3,14 +3,19 @@ package io.skerry.metadata.rpc;
 import io.grpc.Context;
 import io.grpc.Deadline;
 import io.skerry.metadata.command.batch.Submission;
+import io.skerry.metadata.group.PerGroup;
+import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.raft.CommandCallback;
 import io.skerry.metadata.raft.Committed;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.RefusedException;
+import io.skerry.metadata.state.ConflictCheckingView;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.View;
+import io.skerry.metadata.state.WriteConflictException;
 import io.skerry.proto.rpc.MutationReply;
+import io.skerry.transport.security.ClientId;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -31,11 +36,13 @@ public final class GroupCalls {
 
   private final Executor readers;
   private final Executor scanners;
+  private final PerGroup<SessionLeases> leases;
 
   /// @param readers platform threads for short database reads
   /// @param scanners a few separate platform threads for long reads, so that these do not delay
   ///   short ones
-  public GroupCalls(Executor readers, Executor scanners) {
+  public GroupCalls(Executor readers, Executor scanners, PerGroup<SessionLeases> leases) {
+    this.leases = leases;
     this.readers = readers;
     this.scanners = scanners;
   }
@@ -65,8 +72,30 @@ public final class GroupCalls {
   ///   deadline
   public Applied submit(GroupReplica replica, Submission submission) {
     BlockingPolicy.requireBlockingThread();
-    Committed committed = await(replica.submit(submission), replica);
-    return applied(committed);
+    return recalling(replica, () -> submitOnce(replica, submission));
+  }
+
+  private static Applied submitOnce(GroupReplica replica, Submission submission) {
+    return applied(await(replica.submit(submission), replica));
+  }
+
+  /// Runs a request, and repeats it after recalling the write delegations that it conflicts with.
+  private <R> R recalling(GroupReplica replica, Supplier<R> request) {
+    try {
+      return request.get();
+    } catch (WriteConflictException e) {
+      return conflicts(replica).resolve(e, request);
+    }
+  }
+
+  private WriteConflictResolver conflicts(GroupReplica replica) {
+    return new WriteConflictResolver(this, replica, leases.of(replica));
+  }
+
+  /// Makes the query of a file operation respect other clients' write delegations.
+  private static <R> Query<R> checkingConflicts(Query<R> query) {
+    @Nullable Long client = ClientId.CURRENT.get();
+    return client == null ? query : view -> query.execute(new ConflictCheckingView(view, client));
   }
 
   /// Builds a response from the state after a command was applied.
@@ -82,6 +111,7 @@ public final class GroupCalls {
       Submission submission,
       Responses.PendingCall<R> call,
       ReplyBuilder<R> reply) {
+    Context context = Context.current();
     replica.submit(
         submission,
         new CommandCallback() {
@@ -97,7 +127,19 @@ public final class GroupCalls {
 
           @Override
           public void onRefused(RefusedException refusal) {
-            call.fail(refusal);
+            if (refusal.getCause() instanceof WriteConflictException conflict) {
+              Thread.ofVirtual()
+                  .name(call.method())
+                  .start(context.wrap(() -> call.send(() -> resubmit(conflict))));
+            } else {
+              call.fail(refusal);
+            }
+          }
+
+          private R resubmit(WriteConflictException conflict) {
+            Applied applied =
+                conflicts(replica).resolve(conflict, () -> submitOnce(replica, submission));
+            return readApplied(replica, view -> reply.build(applied, view));
           }
         });
   }
@@ -120,6 +162,10 @@ public final class GroupCalls {
   ///
   /// @param staleness maximum age of the state; empty for a linearizable read
   public <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
+    return recalling(replica, () -> readOnce(replica, staleness, checkingConflicts(query)));
+  }
+
+  private <R> R readOnce(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
     if (!BlockingPolicy.mayBlock()) {
       Optional<View> localView =
           staleness.isPresent() ? replica.recentView(staleness.get()) : replica.leasedView();
@@ -134,7 +180,8 @@ public final class GroupCalls {
   /// thread that may block.
   public <R> R scan(GroupReplica replica, Query<R> query) {
     BlockingPolicy.requireBlockingThread();
-    return await(readAsync(replica, query, scanners), replica);
+    return recalling(
+        replica, () -> await(readAsync(replica, checkingConflicts(query), scanners), replica));
   }
 
   /// Returns the group's current index, confirmed by a quorum. Requires a thread that may block.
@@ -222,6 +269,9 @@ public final class GroupCalls {
     if (cause != null
         && (thrown instanceof ExecutionException || thrown instanceof CompletionException)) {
       return unwrap(cause);
+    }
+    if (cause instanceof WriteConflictException conflict) {
+      return conflict;
     }
     if (thrown instanceof RefusedException refused) {
       return new RpcException(

@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.transport.limit.CallAccount;
+import io.skerry.transport.security.ClientId;
 import io.skerry.transport.security.Impersonation;
 import java.io.IOException;
 import java.util.Optional;
@@ -91,7 +92,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       parent
           .account()
           .filterContext(Context.ROOT)
-          .withValue(DEADLINE, deadline)
+          .withValues(DEADLINE, deadline, ClientId.CURRENT, parent.client())
           .run(
               () -> {
                 Listener<Q> listener = method.handler().startCall(running, headers);

@@ -37,6 +37,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   private final ServerCall<CallBatch, CallReplyBatch> stream;
   private final RpcDemultiplexer demultiplexer;
+  private final long client;
   private final EventLoopStat eventLoopStat = new EventLoopStat(System::nanoTime);
   private final Queue<CallReply> responses = new ConcurrentLinkedQueue<>();
   private final Queue<QueuedCall> waiting = new ConcurrentLinkedQueue<>();
@@ -56,13 +57,19 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   /// @param onCompleted must run exactly once, when the call completes or is discarded
   record QueuedCall(Call call, long arrivalNanos, Runnable onCompleted) {}
 
-  MultiplexedStream(ServerCall<CallBatch, CallReplyBatch> stream, RpcDemultiplexer demultiplexer) {
+  MultiplexedStream(
+      ServerCall<CallBatch, CallReplyBatch> stream, RpcDemultiplexer demultiplexer, long client) {
+    this.client = client;
     this.stream = stream;
     this.demultiplexer = demultiplexer;
   }
 
   ServerCall<CallBatch, CallReplyBatch> stream() {
     return stream;
+  }
+
+  long client() {
+    return client;
   }
 
   RpcMetrics metrics() {

@@ -14,6 +14,7 @@ import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.transport.security.ClientId;
 import io.skerry.transport.security.MalformedRequests;
 import java.util.List;
 import java.util.Optional;
@@ -57,7 +58,7 @@ public final class RpcDemultiplexer {
       ServerCall<CallBatch, CallReplyBatch> stream, Metadata headers) {
     stream.sendHeaders(new Metadata());
     stream.request(1);
-    return new MultiplexedStream(stream, this);
+    return new MultiplexedStream(stream, this, ClientId.of(headers));
   }
 
   RpcMetrics metrics() {

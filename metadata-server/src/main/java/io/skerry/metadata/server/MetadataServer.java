@@ -58,6 +58,7 @@ import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
+import io.skerry.metadata.rpc.auth.ClientIdInterceptor;
 import io.skerry.metadata.rpc.auth.HandlerDependencies;
 import io.skerry.metadata.rpc.auth.ImpersonationInterceptor;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -199,7 +200,7 @@ public final class MetadataServer implements AutoCloseable {
         register(heartbeatSender(state, leaderClock, transport, self)),
         () -> disk.checkExhausted().ifPresent(onFatal));
     RequestResolver resolver = new RequestResolver(groups, state.rootCache(), imports);
-    GroupCalls calls = calls();
+    GroupCalls calls = calls(leases);
     Mutations mutations = new Mutations(calls, leases, clock);
     AdvertisedServers servers = advertisedServers(tls, state.peers());
     CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
@@ -211,6 +212,7 @@ public final class MetadataServer implements AutoCloseable {
         new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports, describer);
     register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
     startJoinPort(ports, shared, servers);
+    new WriteDelegationMetrics(groups, leases).bind(serverMetrics);
     var metrics =
         new Metrics(serverMetrics, groups, state.antiEntropy(), capabilities, reconcilers);
     register(status.publish(statusPages(state, health, metrics, tls)));
@@ -264,9 +266,9 @@ public final class MetadataServer implements AutoCloseable {
         .toList();
   }
 
-  private GroupCalls calls() {
+  private GroupCalls calls(PerGroup<SessionLeases> leases) {
     return new GroupCalls(
-        readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
+        readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))), leases);
   }
 
   private List<ServerInterceptor> interceptors(MutualTls tls) {
@@ -280,6 +282,7 @@ public final class MetadataServer implements AutoCloseable {
         revocations,
         peerInterceptor,
         new ImpersonationInterceptor(),
+        new ClientIdInterceptor(),
         new RemoteAddressInterceptor());
   }
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /// Buffers uncommitted changes on top of a base state and reads through to it. A batch is an
 /// overlay on the applied state, and a command is an overlay on its batch; either is discarded on
@@ -50,6 +52,8 @@ public final class Overlay implements StateReader {
   private long inlineBytes;
   private long lookups;
   private int reserved;
+  private long reservedInode;
+  private @Nullable WriteConflicts conflicts;
 
   /// The tables with changes, to make queries about untouched tables cheap.
   private final Set<Table> tables = EnumSet.noneOf(Table.class);
@@ -191,6 +195,32 @@ public final class Overlay implements StateReader {
     return add(kind, scope, 1);
   }
 
+  /// Makes the next call of [#nextInode] return an ID that was allocated earlier.
+  public void useReservedInode(long id) {
+    reservedInode = id;
+  }
+
+  /// Returns the ID for a new inode.
+  public InodeId nextInode(int namespace) {
+    long id = reservedInode == 0 ? next(Counter.Kind.INODE, namespace) : reservedInode;
+    reservedInode = 0;
+    return new InodeId(id);
+  }
+
+  /// Reports later reads, including those through child overlays, to `target` unless it is null.
+  public void reportReadsTo(@Nullable WriteConflicts target) {
+    conflicts = target;
+  }
+
+  @Override
+  public void dependOnAllFiles(int namespace) {
+    if (conflicts == null) {
+      base.dependOnAllFiles(namespace);
+    } else {
+      conflicts.onAllFiles(namespace);
+    }
+  }
+
   /// Adds to a counter and returns the new value.
   public long add(Counter.Kind kind, int scope, long delta) {
     long value = counter(kind, scope) + delta;
@@ -259,6 +289,7 @@ public final class Overlay implements StateReader {
   }
 
   /// Inode IDs are sequential, so comparing with the counter avoids looking up a nonexistent row.
+  /// Returns false for a new inode with a reserved ID.
   public boolean isNew(Inode inode) {
     return base.get(Counter.key(Counter.Kind.INODE, inode.namespace()))
         .filter(counter -> counter.value() < inode.id().value())
@@ -289,8 +320,16 @@ public final class Overlay implements StateReader {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a RowKey<R> maps to a row of type R
   public <R extends Row> Optional<R> get(RowKey<R> key) {
+    Optional<R> row = lookUp(key);
+    if (conflicts != null) {
+      conflicts.onGet(key, row);
+    }
+    return row;
+  }
+
+  @SuppressWarnings("unchecked") // a RowKey<R> maps to a row of type R
+  private <R extends Row> Optional<R> lookUp(RowKey<R> key) {
     lookups++;
     Optional<Row> cached = cache.get(key);
     if (cached != null) {
@@ -307,6 +346,10 @@ public final class Overlay implements StateReader {
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes =
         changed.tailMap(new RowKey<>(range.table(), range.from()), true).entrySet().iterator();
-    return new MergedScan<>(changes, range, limit).scan(base);
+    List<R> rows = new MergedScan<>(changes, range, limit).scan(base);
+    if (conflicts != null) {
+      conflicts.onScan(range, rows);
+    }
+    return rows;
   }
 }

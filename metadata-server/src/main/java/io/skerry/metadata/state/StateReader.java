@@ -8,6 +8,8 @@ import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.WriteDelegations;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
@@ -79,6 +81,13 @@ public interface StateReader {
     }
     return links;
   }
+
+  default List<WriteDelegation> writeDelegations(int namespace) {
+    return get(WriteDelegations.key(namespace)).map(WriteDelegations::held).orElse(List.of());
+  }
+
+  /// Declares that the result depends on every file of a namespace, although they are not read.
+  default void dependOnAllFiles(int namespace) {}
 
   /// Returns the version of the applied cluster map, or 0 if there is none.
   default long mapVersion() {

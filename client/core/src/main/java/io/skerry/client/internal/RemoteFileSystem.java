@@ -52,9 +52,11 @@ import io.skerry.client.internal.write.ContentEditor;
 import io.skerry.client.internal.write.ContentWriter;
 import io.skerry.client.internal.write.EditorHandle;
 import io.skerry.client.internal.write.FileBatch;
+import io.skerry.client.internal.write.RemoteWriteDelegation;
 import io.skerry.client.internal.write.StagedWriter;
 import io.skerry.client.internal.write.WriterStream;
 import io.skerry.client.spi.CachedFiles;
+import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.rpc.CloneFileRequest;
 import io.skerry.proto.rpc.CloneRangeRequest;
 import io.skerry.proto.rpc.CloneTreeReply;
@@ -700,6 +702,11 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public <T> T extension(Class<T> type) {
+    if (type == WriteDelegation.Source.class) {
+      WriteDelegation.Source source =
+          (path, onRecall) -> new RemoteWriteDelegation(data, calls, locks, path, onRecall);
+      return type.cast(source);
+    }
     if (type != CachedFiles.class) {
       throw new IllegalArgumentException("unsupported extension " + type.getName());
     }

@@ -1,5 +1,8 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.DelegatedCommand;
+import io.skerry.metadata.command.deletion.DeleteNamespace;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.feed.DentryChanges;
@@ -10,6 +13,7 @@ import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.metadata.state.WriteConflicts;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -53,10 +57,45 @@ public final class Batch {
   /// Executes a command, or returns the original outcome of a retried request. Returns empty and
   /// changes nothing if the command is not admitted. An exception indicates a bug; it fails only
   /// this command and leaves the batch unchanged.
+  ///
+  /// @throws WriteConflictException if the command must wait for write delegations; not a bug
   public Optional<Outcome> tryExecute(Submission submission) {
+    if (!recallsWriteDelegations(submission)) {
+      return tryExecute(submission, admission);
+    }
+    long session = submission.request().map(RequestKey::session).orElse(0L);
+    WriteConflicts conflicts = new WriteConflicts(pending, it -> it.session() == session);
+    pending.reportReadsTo(conflicts);
+    try {
+      return tryExecute(
+          submission,
+          changes -> {
+            conflicts.onChanges(changes);
+            conflicts.requireNone();
+            return admission.admits(changes);
+          });
+    } finally {
+      pending.reportReadsTo(null);
+    }
+  }
+
+  /// Maintenance changes nothing that the holder of a delegation relies on.
+  private static boolean recallsWriteDelegations(Submission submission) {
+    return submission.command() instanceof DeleteNamespace
+        || (submission.request().filter(it -> it.namespace() != 0).isPresent()
+            && !isFlush(submission.command()));
+  }
+
+  private static boolean isFlush(Command command) {
+    return command instanceof CommandSequence sequence
+        ? sequence.steps().stream().anyMatch(Batch::isFlush)
+        : command instanceof DelegatedCommand delegated && delegated.isFlush();
+  }
+
+  private Optional<Outcome> tryExecute(Submission submission, BatchAdmission check) {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
-      return new RequestDeduplicator(pending, admission, feed, submission.caller(), request.get())
+      return new RequestDeduplicator(pending, check, feed, submission.caller(), request.get())
           .execute(submission.command());
     }
     Overlay overlay = new Overlay(pending);
@@ -64,7 +103,7 @@ public final class Batch {
     if (outcome instanceof Outcome.Done) {
       DentryChanges entries =
           CommandCompletion.apply(overlay, pending, submission.caller(), submission.command());
-      if (!admission.admits(overlay)) {
+      if (!check.admits(overlay)) {
         return Optional.empty();
       }
       feed.add(overlay, pending, entries, submission.caller().principal());

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.WriteDelegationRules;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.history.HistoryCapture;
@@ -20,6 +21,7 @@ final class CommandCompletion {
   /// @param before the state before the command
   static DentryChanges apply(Overlay overlay, StateReader before, Caller caller, Command command) {
     DentryChanges entries = DentryChanges.apply(overlay, before);
+    WriteDelegationRules.trackAncestors(overlay, entries.added());
     SaveTracker.apply(overlay, caller, command);
     HistoryCapture.apply(overlay, before);
     SuccessorTracker.apply(overlay, before, entries.removed(), entries.added());

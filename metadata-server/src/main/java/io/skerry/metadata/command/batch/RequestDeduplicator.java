@@ -1,6 +1,8 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.DelegatedCommand;
+import io.skerry.metadata.command.delegation.ReserveInodes;
 import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.mirror.MirrorGuard;
@@ -83,6 +85,8 @@ record RequestDeduplicator(
       case StagingCommand it -> kind + ' ' + it.namespace();
       case AllocateChunks it -> kind + ' ' + it.namespace();
       case CommandSequence it -> kind + ' ' + it.namespace();
+      case ReserveInodes it -> kind + ' ' + it.delegation().namespace();
+      case DelegatedCommand it -> name(it.command());
       default -> kind;
     };
   }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
@@ -52,7 +53,8 @@ final class SequenceExecution {
         }
         ids.add((long) -code.number());
         errors.add(message);
-        if (code == ErrorCode.NOT_INLINE) {
+        if (code == ErrorCode.NOT_INLINE
+            || (command instanceof DelegatedCommand && code.needsNewUpload())) {
           break; // the client repeats this step, and later steps may depend on it
         }
       } else {

@@ -46,6 +46,7 @@ public record DeleteNamespace(long nowNanos, Caller caller, int namespace, boole
           ErrorCode.DIRECTORY_NOT_EMPTY,
           "/" + row.name() + " has files, snapshots, versions or trash; delete it recursively");
     }
+    state.dependOnAllFiles(namespace);
     long lastObjectId =
         DeletedNamespace.OBJECT_IDS.stream()
             .mapToLong(kind -> state.counter(kind, namespace))

@@ -3,6 +3,7 @@ package io.skerry.metadata.command.session;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.delegation.WriteDelegationRules;
 import io.skerry.metadata.command.fs.ReleaseAllocations;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Lock;
@@ -16,9 +17,9 @@ import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 import java.util.Optional;
 
-/// Ends a session in steps of at most 10,000 rows: first releases its locks, then its allocated
-/// chunks and keys, then deletes its stored outcomes. Outcome: 1 if the command must be submitted
-/// again, otherwise 0.
+/// Ends a session in steps of at most 10,000 rows: first releases its locks and write delegations,
+/// then its allocated chunks and keys, then deletes its stored outcomes. Outcome: 1 if the command
+/// must be submitted again, otherwise 0.
 public record EndSession(Caller caller, long session, long nowMillis) implements Command {
   private static final int MAX_ROWS = 10_000;
   private static final String ENDED = "";
@@ -29,7 +30,11 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     if (row.isPresent() && !mayEnd(row.get())) {
       throw notPermitted("The session belongs to another user");
     }
-    int rows = releaseLocks(state, session) ? MAX_ROWS : releaseAllocations(state);
+    int rows =
+        releaseLocks(state, session)
+                || !WriteDelegationRules.deleteAllOf(state, session, MAX_ROWS / 2)
+            ? MAX_ROWS
+            : releaseAllocations(state);
     if (rows < MAX_ROWS) {
       // Earlier outcomes are already deleted, and scanning from 0 would traverse their tombstones.
       long first = row.map(Session::acknowledgedBelow).orElse(0L);
@@ -80,8 +85,9 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   }
 
   private int releaseAllocations(Overlay state) {
-    int rows = 0;
-    for (Allocation allocation : state.scan(Allocation.of(session), MAX_ROWS / 2)) {
+    int rows = state.size();
+    for (Allocation allocation :
+        state.scan(Allocation.of(session), Math.ceilDiv(MAX_ROWS - rows, 2))) {
       ReleaseAllocations.release(state, allocation, nowMillis);
       rows += 2;
     }

@@ -22,6 +22,7 @@ public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name n
     if (!caller.isAdministrator()) {
       SnapshotRules.requireSpace(state, row);
     }
+    state.dependOnAllFiles(namespace);
     Snapshot snapshot =
         RestorePoints.createSnapshot(state, namespace, name, caller.principal(), nowNanos);
     return Outcome.done(snapshot.generation(), nowNanos, snapshot.lastInode());

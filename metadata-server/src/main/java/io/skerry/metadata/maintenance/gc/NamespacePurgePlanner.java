@@ -52,7 +52,7 @@ public final class NamespacePurgePlanner {
       case SNAPSHOT, FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT, SUCCESSOR -> false;
       case HISTORY, HISTORY_INDEX, TOMBSTONE, DELETED_DIRECTORY, DELETED_DENTRY -> false;
       // Removed with their session.
-      case SESSION, OUTCOME, ALLOCATION, LOCK, LOCK_FENCE -> false;
+      case SESSION, OUTCOME, ALLOCATION, LOCK, LOCK_FENCE, WRITE_DELEGATIONS, USED_INODES -> false;
       // Removed or revoked by UnregisterNamespace.
       case RETIRED_KEY, ACCESS_TOKEN, TOKEN, USER -> false;
       // Not part of a namespace.
@@ -115,7 +115,7 @@ public final class NamespacePurgePlanner {
     return keys;
   }
 
-  /// Returns the sessions that hold allocations or locks in a namespace.
+  /// Returns the sessions that hold allocations, locks or write delegations in a namespace.
   public static Set<Long> sessions(StateReader state, int namespace) {
     Set<Long> sessions = new TreeSet<>();
     RepairState.rows(state, Allocation.all(), Allocation::key)
@@ -124,6 +124,7 @@ public final class NamespacePurgePlanner {
     RepairState.rows(state, RowRange.<LockFence>all(Table.LOCK_FENCE), LockFence::key)
         .filter(it -> it.namespace() == namespace)
         .forEach(it -> sessions.add(it.session()));
+    state.writeDelegations(namespace).forEach(it -> sessions.add(it.session()));
     return sessions;
   }
 }

@@ -44,12 +44,15 @@ public record DiffSnapshots(
   public record Group(long generation, long inode, List<Difference> differences) {}
 
   public Page execute(StateReader live) throws RejectedException {
-    CountingReader state = new CountingReader(live);
+    CountingReader state = new CountingReader(live.forHistory());
     Permissions.require(
         state, caller, state.requireAccessible(namespace, InodeId.ROOT), Permissions.EXECUTE);
     Snapshot first = snapshot(state, from);
     Optional<Snapshot> second =
         to.isEmpty() ? Optional.empty() : Optional.of(snapshot(state, to.get()));
+    if (to.isEmpty()) {
+      live.dependOnAllFiles(namespace);
+    }
     boolean reversed = second.isPresent() && second.get().generation() < first.generation();
     Snapshot older = reversed ? second.orElseThrow() : first;
     Optional<Snapshot> newer = reversed ? Optional.of(first) : second;

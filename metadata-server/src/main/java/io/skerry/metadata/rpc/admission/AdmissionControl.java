@@ -67,6 +67,8 @@ public final class AdmissionControl implements ServerInterceptor {
             streams,
             CallServiceGrpc.getMultiplexMethod().getFullMethodName(),
             streams,
+            SessionServiceGrpc.getRenewWriteDelegationMethod().getFullMethodName(),
+            streams,
             FeedServiceGrpc.getWatchMethod().getFullMethodName(),
             streams,
             LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),

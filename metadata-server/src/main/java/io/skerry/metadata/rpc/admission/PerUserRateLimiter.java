@@ -20,8 +20,14 @@ public final class PerUserRateLimiter {
   ///
   /// @param user an existing user; buckets are never removed
   /// @param nowNanos a monotonic time
-  public synchronized boolean tryAcquire(String user, long nowNanos) {
-    long untilFull = Math.max(0, fullAtNanos.getOrDefault(user, nowNanos) - nowNanos) + refillNanos;
+  public boolean tryAcquire(String user, long nowNanos) {
+    return tryAcquire(user, 1, nowNanos);
+  }
+
+  /// Takes several tokens, or none if there are too few.
+  public synchronized boolean tryAcquire(String user, int tokens, long nowNanos) {
+    long untilFull =
+        Math.max(0, fullAtNanos.getOrDefault(user, nowNanos) - nowNanos) + tokens * refillNanos;
     if (untilFull > burst * refillNanos) {
       return false;
     }

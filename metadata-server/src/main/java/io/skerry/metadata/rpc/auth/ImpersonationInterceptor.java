@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses the impersonation header into the gRPC context. Only file operations support
 /// impersonation.
 public final class ImpersonationInterceptor implements ServerInterceptor {
-  private static final Set<String> FILE_SERVICES =
+  static final Set<String> FILE_SERVICES =
       Set.of(
           "skerry.rpc.v1.NamespaceService",
           "skerry.rpc.v1.AttributeService",

@@ -64,7 +64,9 @@ final class BatchCalls {
     List<Command> steps = new ArrayList<>();
     for (BatchEntry entry : request.getEntriesList()) {
       try {
-        steps.add(step(scope, entry));
+        steps.add(
+            WriteDelegationCalls.delegated(
+                scope.id(), scope.resolved(), entry.getInode(), step(scope, entry)));
       } catch (RpcException e) {
         if (e.code().retryable()) {
           throw e;

@@ -128,7 +128,11 @@ public final class ContentCalls {
             resolved.target(),
             keys.newFileKey(resolved.location().namespace()),
             allocationRequest(request.getId(), request.getChunks()));
-    submitForHandle(resolved, request.getId(), command, call);
+    submitForHandle(
+        resolved,
+        request.getId(),
+        WriteDelegationCalls.delegated(request.getId(), resolved, 0, command),
+        call);
   }
 
   private void submitForHandle(

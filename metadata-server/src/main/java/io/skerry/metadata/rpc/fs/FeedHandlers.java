@@ -93,7 +93,9 @@ public final class FeedHandlers implements BindableService {
       }
       FollowFeed query =
           new FollowFeed(resolver.caller(), current.namespace().id(), start.root(), after, limit);
-      FollowFeed.Page page = calls.read(current.replica(), query::execute);
+      // Events are history: following them recalls no write delegation.
+      FollowFeed.Page page =
+          calls.read(current.replica(), view -> query.execute(view.forHistory()));
       after = page.last();
       current.replica().feedWaiters().readerLag(page.lag() + page.events().size());
       long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());

@@ -56,6 +56,7 @@ public final class NamespaceHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
+  private final WriteDelegationCalls writeDelegations;
   private final FileCalls files;
   private final ContentCalls content;
   private final StagingCalls staging;
@@ -68,6 +69,7 @@ public final class NamespaceHandlers implements BindableService {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
+    this.writeDelegations = new WriteDelegationCalls(shared);
     this.files = new FileCalls(shared);
     this.content = new ContentCalls(shared);
     this.staging = new StagingCalls(shared, content);
@@ -98,6 +100,7 @@ public final class NamespaceHandlers implements BindableService {
         .async(NamespaceServiceGrpc.getCreateHardLinkMethod(), this::createHardLink)
         .async(NamespaceServiceGrpc.getCreateSpecialFileMethod(), this::createSpecialFile)
         .async(NamespaceServiceGrpc.getApplyBatchMethod(), batches::apply)
+        .async(NamespaceServiceGrpc.getReserveInodesMethod(), writeDelegations::reserve)
         .async(NamespaceServiceGrpc.getPunchHoleMethod(), this::punchHole)
         .async(NamespaceServiceGrpc.getCreateFileMethod(), content::createFile)
         .async(NamespaceServiceGrpc.getOpenForWriteMethod(), content::openForWrite)
@@ -169,7 +172,11 @@ public final class NamespaceHandlers implements BindableService {
             resolved.caller(),
             resolved.target(),
             RequestMapper.mode(request.getMode(), request.getUmask()));
-    files.submitForStat(resolved, request.getId(), command, call);
+    files.submitForStat(
+        resolved,
+        request.getId(),
+        WriteDelegationCalls.delegated(request.getId(), resolved, request.getInode(), command),
+        call);
   }
 
   private void createSymbolicLink(

@@ -51,6 +51,7 @@ public final class SessionHandlers implements BindableService {
   private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
+  private final WriteDelegationCalls writeDelegations;
 
   /// Principals with an [RecordUncommittedWrites] command in flight. Limited to one each, because
   /// these commands bypass admission control.
@@ -67,6 +68,7 @@ public final class SessionHandlers implements BindableService {
     this.resolver = shared.resolver();
     this.calls = shared.calls();
     this.mutations = shared.mutations();
+    this.writeDelegations = new WriteDelegationCalls(shared);
   }
 
   @Override
@@ -79,6 +81,8 @@ public final class SessionHandlers implements BindableService {
             .unary(SessionServiceGrpc.getRenewWriteGrantsMethod(), writeGrants::renew)
             .async(SessionServiceGrpc.getCloseForWriteMethod(), this::close)
             .async(SessionServiceGrpc.getReleaseAllocationsMethod(), this::release)
+            .unary(SessionServiceGrpc.getRenewWriteDelegationMethod(), writeDelegations::renew)
+            .unary(SessionServiceGrpc.getReturnWriteDelegationMethod(), writeDelegations::end)
             .unary(SessionServiceGrpc.getEndSessionMethod(), this::endSession)
             .stream(
                 SessionServiceGrpc.getDelegateMethod(),

@@ -56,10 +56,10 @@ public final class FeedRecorder {
                 .changed(overlay, change.kind(), change.inode(), principal));
   }
 
-  /// Returns whether the inode had no links, as in the trash. Watchers see linking it as a
-  /// creation.
+  /// Returns whether the inode had no links, as in the trash, or was only a reserved ID. Watchers
+  /// see linking it as a creation.
   private static boolean wasUnlinked(StateReader before, Dentry entry) {
-    return before.get(entry.childKey()).filter(inode -> inode.links() == 0).isPresent();
+    return before.get(entry.childKey()).filter(inode -> inode.links() > 0).isEmpty();
   }
 
   private FeedWriter writerFor(int namespace) {

@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
 /// Writes history rows and tombstones together with their index entries, counters and references.
@@ -47,6 +48,11 @@ final class HistoryTables {
     state.add(Counter.Kind.HISTORY_ROWS, row.namespace(), -1);
     if (row.original().table() == Table.DENTRY) {
       SuccessorTracker.release(state, row.namespace(), VersionName.of(row.original()));
+    } else if (row.original().table() == Table.INODE) {
+      state
+          .get(Tombstone.key(row.namespace(), new InodeId(HistoryRow.inodeOf(row.original()))))
+          .filter(_ -> first(state, row.original(), 0).isEmpty())
+          .ifPresent(it -> deleteTombstone(state, it.last()));
     }
   }
 
@@ -58,10 +64,6 @@ final class HistoryTables {
       ChunkReferences.releaseHistory(state, extent, nowNanos);
     } else if (value instanceof Inode inode) {
       releaseAcls(state, inode);
-      if (state.get(Tombstone.key(inode.namespace(), inode.id())).isPresent()
-          && first(state, inode.key(), 0).isEmpty()) {
-        deleteTombstone(state, inode);
-      }
     }
   }
 

@@ -65,7 +65,7 @@ public final class Inodes {
   public Inode createUnchecked(Caller caller, PathWalk.Slot slot, Spec spec) {
     Inode directory = slot.directory();
     int namespace = directory.namespace();
-    InodeId id = new InodeId(state.next(Counter.Kind.INODE, namespace));
+    InodeId id = state.nextInode(namespace);
     AclRules.Inherited permissions = initialPermissions(directory, spec);
     boolean isDirectory = spec.type() == FileType.DIRECTORY;
     Inode inode =
@@ -96,7 +96,7 @@ public final class Inodes {
     Inode file =
         new Inode(
             namespace,
-            new InodeId(state.next(Counter.Kind.INODE, namespace)),
+            state.nextInode(namespace),
             spec.type(),
             ownership(caller, directory, spec, spec.mode().effective()),
             Inode.Times.allAt(nowNanos),

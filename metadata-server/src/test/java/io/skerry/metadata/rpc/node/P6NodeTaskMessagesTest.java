@@ -100,11 +100,11 @@ final class P6NodeTaskMessagesTest {
   private NodeTaskMessages taskMessages(
       LocalGroups groups, RootGroupCache rows, AntiEntropyGroups antiEntropy) {
     KeyStore master = new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
-    GroupCalls calls = new GroupCalls(Runnable::run, Runnable::run);
+    var leases = SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO);
+    GroupCalls calls = new GroupCalls(Runnable::run, Runnable::run, leases);
     return new NodeTaskMessages(
         new RequestResolver(groups, rows, new ImportedNamespaces()),
-        new Mutations(
-            calls, SessionLeases.of(groups, Duration.ofSeconds(20), Duration.ZERO), clock),
+        new Mutations(calls, leases, clock),
         new CapabilityIssuer(new KeyRing(master), clock, MetadataFixture.INCARNATION, 60_000),
         CLUSTER,
         antiEntropy);

@@ -124,6 +124,12 @@ public enum ErrorCode {
     return retryable;
   }
 
+  /// Returns whether a write that failed this way had no effect, and can succeed if its data is
+  /// uploaded again once enough storage nodes are available.
+  public boolean needsNewUpload() {
+    return this == NOT_ENOUGH_REPLICAS || this == STALE_EPOCH || this == UNAVAILABLE;
+  }
+
   /// Returns a short description in the style of `strerror`.
   public String text() {
     return text;

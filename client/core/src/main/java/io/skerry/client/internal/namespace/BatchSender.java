@@ -16,6 +16,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Sends the entries of one bulk operation in order, in requests of bounded size. After a request
 /// fails as a whole, the namespace's remaining entries fail immediately instead of each waiting for
@@ -31,6 +32,7 @@ public final class BatchSender {
   private static final int MAX_ENTRY_BYTES = 4 << 20;
 
   private final MetadataCalls calls;
+  private final Predicate<ErrorCode> repeated;
   private final Deque<Queued> queue = new ArrayDeque<>();
   private final Map<String, SkerryException> failures = new HashMap<>();
   private int queuedBytes;
@@ -38,6 +40,13 @@ public final class BatchSender {
   private record Queued(RemotePath path, BatchEntry entry, Consumer<CreateOutcome> callback) {}
 
   public BatchSender(MetadataCalls calls) {
+    this(calls, code -> code == ErrorCode.NOT_INLINE);
+  }
+
+  /// @param repeated selects the errors after which the caller repeats an entry. They are also
+  ///   reported to all later entries, which are not executed.
+  public BatchSender(MetadataCalls calls, Predicate<ErrorCode> repeated) {
+    this.repeated = repeated;
     this.calls = calls;
   }
 
@@ -51,8 +60,7 @@ public final class BatchSender {
 
   /// Queues an entry, first sending the earlier ones if it cannot share their request.
   ///
-  /// @param callback receives the outcome. NOT_INLINE is also reported to all entries that were
-  ///   added after the rejected one, which are not executed.
+  /// @param callback receives the outcome
   public void add(RemotePath path, BatchEntry entry, Consumer<CreateOutcome> callback)
       throws SkerryException {
     int bytes = entry.getSerializedSize();
@@ -100,7 +108,7 @@ public final class BatchSender {
     }
   }
 
-  /// Accepts entries again after NOT_INLINE.
+  /// Accepts entries again after an error that the caller repeats.
   public void resume(String namespace) {
     failures.remove(namespace);
   }
@@ -142,7 +150,7 @@ public final class BatchSender {
     SkerryException failure =
         new CallFailedException(code, result.getError().getMessage(), /* mayHaveRun= */ false)
             .forPath(path.toString());
-    if (code == ErrorCode.NOT_INLINE) {
+    if (repeated.test(code)) {
       failures.put(path.namespace(), failure);
     }
     return new CreateOutcome.Failed(failure);

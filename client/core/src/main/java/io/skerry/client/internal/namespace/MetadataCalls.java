@@ -48,25 +48,35 @@ public final class MetadataCalls {
   private final Principal principal;
   private final Optional<UnresolvedMutation> unresolved;
 
+  /// The write delegation whose changes this view commits, or 0.
+  private final long writeDelegation;
+
   /// The cache, if this principal may use it. Impersonated users have not opted in to stale reads.
   private final Optional<Delegations> readCache;
 
   /// @param delegations the metadata cache; empty if disabled
   public MetadataCalls(
       MetadataRouter router, Sessions sessions, Optional<Delegations> delegations) {
-    this(router, sessions, delegations, Optional.empty(), Optional.empty());
-  }
-
-  private MetadataCalls(
-      MetadataRouter router,
-      Sessions sessions,
-      Optional<Delegations> delegations,
-      Optional<Impersonation> impersonation,
-      Optional<UnresolvedMutation> unresolved) {
-    this.unresolved = unresolved;
     this.router = router;
     this.sessions = sessions;
     this.delegations = delegations;
+    this.unresolved = Optional.empty();
+    this.writeDelegation = 0;
+    this.impersonation = Optional.empty();
+    this.principal = new Principal(impersonation);
+    this.readCache = delegations;
+  }
+
+  private MetadataCalls(
+      MetadataCalls base,
+      Optional<Impersonation> impersonation,
+      Optional<UnresolvedMutation> unresolved,
+      long writeDelegation) {
+    this.router = base.router;
+    this.sessions = base.sessions;
+    this.delegations = base.delegations;
+    this.unresolved = unresolved;
+    this.writeDelegation = writeDelegation;
     this.impersonation = impersonation;
     this.principal = new Principal(impersonation);
     this.readCache = delegations.filter(cache -> impersonation.isEmpty() || cache.isLinearizable());
@@ -75,12 +85,21 @@ public final class MetadataCalls {
   /// Returns a view whose file operations impersonate a user.
   public MetadataCalls impersonate(PosixUser user) {
     Impersonation other = new Impersonation(user.uid(), user.gid(), user.groups());
-    return new MetadataCalls(router, sessions, delegations, Optional.of(other), unresolved);
+    return new MetadataCalls(this, Optional.of(other), unresolved, writeDelegation);
   }
 
   /// Returns a view in which repeating a file mutation that timed out continues the same request.
   public MetadataCalls resumable(UnresolvedMutation holder) {
-    return new MetadataCalls(router, sessions, delegations, impersonation, Optional.of(holder));
+    return new MetadataCalls(this, impersonation, Optional.of(holder), writeDelegation);
+  }
+
+  /// Returns a view whose mutations name a write delegation and never time out.
+  public MetadataCalls flushing(long delegation) {
+    return new MetadataCalls(this, impersonation, unresolved, delegation);
+  }
+
+  public MetadataRouter router() {
+    return router;
   }
 
   /// Runs a query that may be served from the cache.
@@ -136,7 +155,8 @@ public final class MetadataCalls {
     Optional<SelfInvalidation> invalidation =
         readCache.flatMap(cache -> cache.beforeMutation(principal, path, method));
     Function<RequestId, Q> annotated =
-        id -> request.apply(invalidation.map(it -> it.attachTo(id)).orElse(id));
+        id ->
+            request.apply(withWriteDelegation(invalidation.map(it -> it.attachTo(id)).orElse(id)));
     Mutation<Q, R> mutation =
         new Mutation<>(path.namespace(), method, annotated, impersonation, unresolved);
     try {
@@ -149,6 +169,10 @@ public final class MetadataCalls {
           .ifPresent(SelfInvalidation::complete);
       throw e;
     }
+  }
+
+  private RequestId withWriteDelegation(RequestId id) {
+    return writeDelegation == 0 ? id : id.toBuilder().setWriteDelegation(writeDelegation).build();
   }
 
   /// Mutates a file exactly once. Fails with LOCK_LOST if this client has lost its locks on the
@@ -166,7 +190,8 @@ public final class MetadataCalls {
     try {
       Optional<HeldLocks.Pin> locks = sessions.heldLocks().pinIfLocked(mutation.scope(), inode);
       try {
-        return sessions.mutate(mutation, locks, session -> {});
+        Deadline deadline = writeDelegation == 0 ? router.deadline() : MetadataRouter.noDeadline();
+        return sessions.mutate(mutation, locks, session -> {}, deadline);
       } finally {
         locks.ifPresent(HeldLocks.Pin::close);
       }

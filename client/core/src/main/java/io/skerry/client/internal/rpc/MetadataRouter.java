@@ -101,6 +101,11 @@ public final class MetadataRouter {
     return CallDeadline.deadline(outages.isHard() ? NO_TIMEOUT : callTimeout, System::nanoTime);
   }
 
+  /// Returns a deadline for a call that only an interrupt may end.
+  public static Deadline noDeadline() {
+    return CallDeadline.deadline(NO_TIMEOUT, System::nanoTime);
+  }
+
   public OutageMonitor outages() {
     return outages;
   }

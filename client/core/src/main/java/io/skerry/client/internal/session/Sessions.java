@@ -97,8 +97,17 @@ public final class Sessions implements AutoCloseable {
   public <Q, R> R mutate(
       Mutation<Q, R> mutation, Optional<HeldLocks.Pin> locks, Consumer<Session> onAttempt)
       throws CallFailedException {
+    return mutate(mutation, locks, onAttempt, router.deadline());
+  }
+
+  /// Like the other `mutate` methods, with a deadline in place of the call timeout.
+  public <Q, R> R mutate(
+      Mutation<Q, R> mutation,
+      Optional<HeldLocks.Pin> locks,
+      Consumer<Session> onAttempt,
+      Deadline deadline)
+      throws CallFailedException {
     Optional<HeldLocks.FencingToken> token = locks.flatMap(HeldLocks.Pin::token);
-    Deadline deadline = router.deadline();
     if (mutation.unresolved().filter(UnresolvedMutation::isPresent).isPresent()) {
       return mutation.unresolved().orElseThrow().resolve(mutation.method(), deadline);
     }

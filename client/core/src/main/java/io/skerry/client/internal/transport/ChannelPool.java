@@ -9,6 +9,7 @@ import io.grpc.Context;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.stub.MetadataUtils;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
@@ -21,6 +22,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.net.Congestion;
 import io.skerry.transport.net.Sockets;
+import io.skerry.transport.security.ClientId;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
 import java.util.HashMap;
@@ -69,6 +71,8 @@ public final class ChannelPool implements AutoCloseable {
   private Optional<SslContext> context = Optional.empty();
   private boolean closed;
   private final TrustObserver trust = new TrustObserver();
+  private final ClientInterceptor clientId =
+      MetadataUtils.newAttachHeadersInterceptor(ClientId.newHeaders());
 
   public ChannelPool(MutualTls tls) {
     this.tls = tls;
@@ -148,7 +152,7 @@ public final class ChannelPool implements AutoCloseable {
             .eventLoopGroup(loop)
             .intercept(
                 target.serverName().equals(ServerNames.ofRole(Role.METADATA))
-                    ? List.of(trust)
+                    ? List.of(trust, clientId)
                     : List.of())
             .sslContext(tlsContext())
             .build();

@@ -4,6 +4,7 @@ import io.skerry.client.CommitAttributes;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.internal.content.ContentCalls;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.layout.ExtentPageRequest;
 import io.skerry.client.internal.path.RemotePath;
@@ -45,11 +46,19 @@ public final class ContentEditor {
 
   public static ContentEditor open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
+    return open(context, context.calls(), path, options);
+  }
+
+  /// @param opener sends the open request, but no later ones
+  static ContentEditor open(
+      DataContext context, ContentCalls opener, RemotePath path, CreateOptions options)
+      throws SkerryException {
     if (options.ifExists() == CreateOptions.IfExists.FAIL_AT_COMMIT) {
       throw new IllegalArgumentException("creatingOnCommit() is not supported for editing");
     }
     boolean append = options.ifExists() == CreateOptions.IfExists.APPEND;
-    return new ContentEditor(context, ContentWriter.openShared(context, path, options), append);
+    return new ContentEditor(
+        context, ContentWriter.openShared(context, opener, path, options), append);
   }
 
   /// Fetches without holding the lock, so that reads run concurrently.

@@ -125,11 +125,12 @@ public final class ContentWriter {
   }
 
   /// Opens the file for an editor, which tolerates concurrent commits by other clients.
-  static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
+  static ContentWriter openShared(
+      DataContext context, ContentCalls opener, RemotePath path, CreateOptions options)
       throws SkerryException {
     checkTime(path, options.mtime());
     WriteHandle handle =
-        context.leases().callWithLease(path, () -> context.calls().openForWrite(path, options));
+        context.leases().callWithLease(path, () -> opener.openForWrite(path, options));
     ContentWriter writer =
         new ContentWriter(context, path, handle, options, /* shared= */ true)
             .checkExpectedVersion();

@@ -10,7 +10,10 @@ import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.namespace.BatchSender;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.storage.Failures;
+import io.skerry.client.internal.time.Backoff;
+import io.skerry.client.spi.WriteDelegation;
 import io.skerry.proto.rpc.AllocateChunksRequest;
 import io.skerry.proto.rpc.BatchEntry;
 import io.skerry.proto.rpc.InitialFileData;
@@ -23,11 +26,14 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /// Creates many entries on the calling thread (ADR 0016). Each group of entries takes one
 /// allocation, overlapping uploads of the files that are not inline, and a few batch requests.
 public final class FileBatch {
   private static final int MAX_UPLOADS = 32;
+  private static final long MAX_BACKOFF_MILLIS = 1_500;
 
   /// Limits a group, so that its grants are used soon after they are issued.
   private static final long MAX_GROUP_BYTES = 16 << 20;
@@ -37,6 +43,7 @@ public final class FileBatch {
 
   private final DataContext context;
   private final BatchSender sender;
+  private final BooleanSupplier persistent;
   private final CreateOutcome[] outcomes;
 
   /// By namespace. Later files fail immediately instead of each waiting for a timeout.
@@ -49,38 +56,72 @@ public final class FileBatch {
 
   private record FileItem(Item item, BatchUpload upload) {}
 
-  private FileBatch(DataContext context, MetadataCalls calls, int entries) {
+  private interface ItemSource {
+    Item get(int index) throws SkerryException;
+  }
+
+  private FileBatch(
+      DataContext context, MetadataCalls calls, int entries, BooleanSupplier persistent) {
     this.context = context;
-    this.sender = new BatchSender(calls);
+    this.persistent = persistent;
+    this.sender = new BatchSender(calls, this::isRepeated);
     this.outcomes = new CreateOutcome[entries];
   }
 
   /// Waits until every entry is durable or has failed.
   public static List<CreateOutcome> create(
       DataContext context, MetadataCalls calls, List<NewEntry> entries) {
-    FileBatch batch = new FileBatch(context, calls, entries.size());
+    return new FileBatch(context, calls, entries.size(), () -> false)
+        .apply(i -> item(i, entries.get(i)));
+  }
+
+  /// Applies the changes of a write delegation in order.
+  ///
+  /// @param persistent whether to keep waiting for unavailable storage nodes
+  static List<CreateOutcome> commit(
+      DataContext context,
+      MetadataCalls calls,
+      List<WriteDelegation.Change> changes,
+      BooleanSupplier persistent) {
+    return new FileBatch(context, calls, changes.size(), persistent)
+        .apply(i -> item(i, changes.get(i)));
+  }
+
+  private List<CreateOutcome> apply(ItemSource items) {
     List<Item> group = new ArrayList<>();
     long bytes = 0;
-    for (int i = 0; i < entries.size(); i++) {
+    for (int i = 0; i < outcomes.length; i++) {
       try {
-        Item item = item(i, entries.get(i));
+        Item item = items.get(i);
         if (group.size() == BatchSender.MAX_ENTRIES
             || bytes >= MAX_GROUP_BYTES
             || (!group.isEmpty()
                 && !group.get(0).path().namespace().equals(item.path().namespace()))) {
-          batch.createGroup(group);
+          createGroup(group);
           group.clear();
           bytes = 0;
         }
-        batch.sender.requireUsable(item.path());
+        sender.requireUsable(item.path());
         group.add(item);
         bytes += item.content().remaining();
       } catch (SkerryException e) {
-        batch.outcomes[i] = new CreateOutcome.Failed(e);
+        outcomes[i] = new CreateOutcome.Failed(e);
       }
     }
-    batch.createGroup(group);
-    return List.of(batch.outcomes);
+    createGroup(group);
+    return List.of(outcomes);
+  }
+
+  private static Item item(int index, WriteDelegation.Change change) throws SkerryException {
+    if (change instanceof WriteDelegation.Create create) {
+      Item item = item(index, create.entry());
+      item.message().setInode(create.inode());
+      return item;
+    }
+    var update = (WriteDelegation.Update) change;
+    RemotePath path = RemotePath.parseBelowRoot(update.path());
+    return new Item(
+        index, path, BatchSender.entry(path, update.attributes()), ByteBuffer.allocate(0));
   }
 
   private static Item item(int index, NewEntry entry) throws SkerryException {
@@ -113,18 +154,39 @@ public final class FileBatch {
   }
 
   private void createGroup(List<Item> group) {
-    attempt(group, /* allowInline= */ true);
-    List<Item> rejected = new ArrayList<>();
-    for (Item item : group) {
-      if (outcomes[item.index()] instanceof CreateOutcome.Failed failed
-          && failed.failure().errorCode() == ErrorCode.NOT_INLINE) {
-        // The policy changed or inline capacity is exhausted.
-        sender.resume(item.path().namespace());
-        outcomes[item.index()] = null;
-        rejected.add(item);
+    Backoff backoff = new Backoff(MAX_BACKOFF_MILLIS);
+    boolean allowInline = true;
+    List<Item> remaining = group;
+    while (true) {
+      attempt(remaining, allowInline);
+      remaining = remaining.stream().filter(it -> repeatedFailure(it).isPresent()).toList();
+      if (remaining.isEmpty()) {
+        return;
       }
+      Item first = remaining.get(0);
+      if (repeatedFailure(first).filter(e -> e.errorCode() == ErrorCode.NOT_INLINE).isEmpty()) {
+        allocationFailures.clear();
+        uploadFailures.clear();
+        backoff.sleep(MetadataRouter.noDeadline());
+      } else if (allowInline) {
+        allowInline = false; // the policy changed or inline capacity is exhausted
+      } else {
+        return;
+      }
+      sender.resume(first.path().namespace());
+      remaining.forEach(item -> outcomes[item.index()] = null);
     }
-    attempt(rejected, /* allowInline= */ false);
+  }
+
+  private boolean isRepeated(ErrorCode code) {
+    return code == ErrorCode.NOT_INLINE || (code.needsNewUpload() && persistent.getAsBoolean());
+  }
+
+  private Optional<SkerryException> repeatedFailure(Item item) {
+    return outcomes[item.index()] instanceof CreateOutcome.Failed failed
+            && isRepeated(failed.failure().errorCode())
+        ? Optional.of(failed.failure())
+        : Optional.empty();
   }
 
   private void attempt(List<Item> group, boolean allowInline) {
@@ -132,9 +194,15 @@ public final class FileBatch {
         allocate(group.stream().filter(item -> item.message().hasData()).toList(), allowInline);
     try {
       upload(files);
+      // No entry may overtake one that will be repeated.
+      Optional<SkerryException> blocker = Optional.empty();
       for (Item item : group) {
         try {
-          if (outcomes[item.index()] == null) {
+          if (outcomes[item.index()] != null) {
+            blocker = blocker.or(() -> repeatedFailure(item));
+          } else if (blocker.isPresent()) {
+            fail(item, blocker.get());
+          } else {
             sender.add(item.path(), item.message().build(), it -> outcomes[item.index()] = it);
           }
         } catch (SkerryException e) {
