@@ -5,7 +5,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.fuse.content.OpenedFiles;
-import io.skerry.fuse.content.WriteBack;
+import io.skerry.fuse.content.PeriodicCommitter;
 import io.skerry.fuse.linux.FatalSignals;
 import io.skerry.fuse.linux.FuseDevice;
 import io.skerry.fuse.linux.MountFlag;
@@ -13,13 +13,17 @@ import io.skerry.fuse.linux.MountPoint;
 import io.skerry.fuse.ops.CallerFileSystems;
 import io.skerry.fuse.ops.KernelCacheInvalidator;
 import io.skerry.fuse.ops.RequestDispatcher;
+import io.skerry.fuse.ops.WriteBackDispatcher;
 import io.skerry.fuse.protocol.FuseServer;
+import io.skerry.fuse.protocol.RequestHandler;
 import io.skerry.fuse.protocol.Statistics;
+import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -36,24 +40,34 @@ public final class Mount implements AutoCloseable {
   /// How long files that are still open continue to be served after a lazy unmount.
   private static final Duration UNMOUNT_GRACE_PERIOD = Duration.ofSeconds(10);
 
+  /// How long an unmounted write-back mount waits for the cluster; the default `sessionGrace`.
+  private static final Duration BACKGROUND_FLUSH_LIMIT = Duration.ofHours(1);
+
+  private static final Duration SHUTDOWN_FLUSH_LIMIT = Duration.ofSeconds(30);
+
   private final Skerry skerry;
+  private final WriteBackCache writeBack;
   private final MountPoint mountPoint;
   private final OpenedFiles openFiles;
-  private final WriteBack writeBack;
+  private final PeriodicCommitter periodicCommits;
   private final FuseServer server;
   private final Consumer<String> log;
   private boolean closed;
 
+  /// @param writeBack stays empty unless write-back is enabled
+  private record Handlers(RequestDispatcher dispatcher, WriteBackCache writeBack) {}
+
   private Mount(
       Skerry skerry,
       MountPoint mountPoint,
-      OpenedFiles openFiles,
+      Handlers handlers,
       FuseServer server,
       Consumer<String> log) {
     this.skerry = skerry;
     this.mountPoint = mountPoint;
-    this.openFiles = openFiles;
-    this.writeBack = new WriteBack(openFiles);
+    this.openFiles = handlers.dispatcher().openFiles();
+    this.writeBack = handlers.writeBack();
+    this.periodicCommits = new PeriodicCommitter(openFiles);
     this.server = server;
     this.log = log;
   }
@@ -62,10 +76,12 @@ public final class Mount implements AutoCloseable {
   /// process is removed first. A failure leaves nothing mounted, and JVM shutdown closes the mount.
   ///
   /// @param dir canonical absolute path of the mount point
+  /// @param timeout how long a request on a soft mount waits for queued changes during an outage
   /// @param log receives warnings and errors
   /// @throws IOException if the source is not a directory in a namespace, `dir` is already mounted,
   ///   or mounting fails
-  public static Mount start(Skerry skerry, MountOptions options, Path dir, Consumer<String> log)
+  public static Mount start(
+      Skerry skerry, MountOptions options, Path dir, Duration timeout, Consumer<String> log)
       throws IOException {
     FileStatus root = skerry.files().stat(options.path());
     if (!root.isDirectory()) {
@@ -91,6 +107,8 @@ public final class Mount implements AutoCloseable {
             : CallerFileSystems.singleUser(skerry.files());
     RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
+    Duration waitLimit = options.hard() ? ChronoUnit.FOREVER.getDuration() : timeout;
+    var handlers = new Handlers(dispatcher, new WriteBackCache(dispatcher.nodes(), waitLimit, log));
     // Registered first, so that a signal during the mount cannot leave it behind.
     CompletableFuture<Optional<Mount>> started = new CompletableFuture<>();
     Runnable unmount =
@@ -101,7 +119,7 @@ public final class Mount implements AutoCloseable {
                 .ifPresent(Mount::close);
     Runtime.getRuntime().addShutdownHook(new Thread(unmount, "unmount"));
     try {
-      Mount mount = attach(skerry, options, mountPoint, dispatcher, log);
+      Mount mount = attach(skerry, options, mountPoint, handlers, log);
       started.complete(Optional.of(mount));
       return mount;
     } finally {
@@ -113,12 +131,17 @@ public final class Mount implements AutoCloseable {
       Skerry skerry,
       MountOptions options,
       MountPoint mountPoint,
-      RequestDispatcher dispatcher,
+      Handlers handlers,
       Consumer<String> log)
       throws IOException {
+    RequestDispatcher dispatcher = handlers.dispatcher();
+    RequestHandler handler =
+        options.flags().contains(MountFlag.WRITEBACK)
+            ? new WriteBackDispatcher(dispatcher, handlers.writeBack())
+            : dispatcher;
     FuseDevice device = mountPoint.mount(options.source(), options.flags());
     try {
-      FuseServer server = new FuseServer(device, options.staleness(), dispatcher, log);
+      FuseServer server = new FuseServer(device, options.staleness(), handler, log);
       CachedFiles.of(skerry.files())
           .setInvalidationListener(
               new KernelCacheInvalidator(
@@ -130,8 +153,8 @@ public final class Mount implements AutoCloseable {
       }
       mountPoint.increaseReadAhead();
       mountPoint.startWatchdog(log);
-      Mount mount = new Mount(skerry, mountPoint, dispatcher.openFiles(), server, log);
-      mount.writeBack.start(options.commitInterval());
+      Mount mount = new Mount(skerry, mountPoint, handlers, server, log);
+      mount.periodicCommits.start(options.commitInterval());
       return mount;
     } catch (IOException | RuntimeException | Error e) {
       try (device) {
@@ -148,13 +171,17 @@ public final class Mount implements AutoCloseable {
     return server.statistics();
   }
 
-  /// Blocks until the file system is unmounted.
-  public void awaitUnmount() throws InterruptedException {
+  /// Blocks until the file system is unmounted and its queued changes have completed.
+  ///
+  /// @return false if a queued change failed and no `fsync` has reported it
+  public boolean awaitUnmount() throws InterruptedException {
     CredentialExpiryWarner warner = new CredentialExpiryWarner();
     while (!server.awaitTermination(POLL_INTERVAL)
         && !(server.isDisconnected() && skerry.isWaitingForCluster())) {
       warner.warningIfDue(Instant.now(), skerry.credentialsExpireAt()).ifPresent(log);
     }
+    writeBack.close(BACKGROUND_FLUSH_LIMIT);
+    return writeBack.errors().summary(_ -> true).isEmpty();
   }
 
   /// Commits pending writes, unmounts, and stops serving requests. Idempotent.
@@ -164,7 +191,8 @@ public final class Mount implements AutoCloseable {
       return;
     }
     closed = true;
-    writeBack.stop();
+    periodicCommits.stop();
+    writeBack.close(SHUTDOWN_FLUSH_LIMIT);
     boolean committed = runUnlessClusterIsDown(openFiles::commitAll);
     try {
       if (!server.isDisconnected()) {

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 /// @param lookahead whether to prefetch entries during directory scans when metadata latency is
 ///   high
 /// @param commitInterval time within which writes are committed without `fsync` or `close`; zero
-///   disables write-back
+///   disables periodic commits
 /// @param hard whether the connection retries indefinitely, so that killed callers must be released
 ///   early
 public record MountOptions(

@@ -7,8 +7,10 @@ import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.mount.MountProcess;
+import io.skerry.testkit.support.CliRun;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -34,22 +36,32 @@ class MountContractTest {
   @BeforeAll
   void mount(LocalCluster cluster, @TempDir Path directory) throws Exception {
     try (Skerry skerry = cluster.connect("alice")) {
-      skerry.files().createDirectory("/demo/mounted", 0755);
+      skerry.files().createDirectory("/demo/" + name(), 0755);
     }
     admin = Optional.of(cluster.connect("admin"));
-    admin.get().cluster().createNamespace(NamespaceSpec.of("mounted").withOwner("alice"));
+    admin.get().cluster().createNamespace(NamespaceSpec.of(name()).withOwner("alice"));
     try (Skerry skerry = cluster.connect("bob")) {
       uids = Map.of("bob", skerry.cluster().whoAmI().uid());
     }
-    alice = Optional.of(mount(cluster, "alice", "/demo/mounted", directory.resolve("alice")));
-    bob = Optional.of(mount(cluster, "bob", "/demo/mounted", directory.resolve("bob")));
-    otherNamespace = Optional.of(mount(cluster, "alice", "/mounted", directory.resolve("other")));
+    alice = Optional.of(mount(cluster, "alice", "/demo/" + name(), directory.resolve("alice")));
+    bob = Optional.of(mount(cluster, "bob", "/demo/" + name(), directory.resolve("bob")));
+    otherNamespace = Optional.of(mount(cluster, "alice", "/" + name(), directory.resolve("other")));
   }
 
-  private static MountProcess mount(LocalCluster cluster, String user, String path, Path directory)
+  /// Returns the mount option that selects the mode under test.
+  String mode() {
+    return "rw";
+  }
+
+  private String name() {
+    return "mounted-" + mode();
+  }
+
+  private MountProcess mount(LocalCluster cluster, String user, String path, Path directory)
       throws Exception {
-    return MountProcess.start(
-        cluster, user, path, directory.resolve("mount"), directory.resolve("home"));
+    CliRun cli =
+        CliRun.of(cluster, Files.createDirectories(directory.resolve("home")), List.of(user));
+    return MountProcess.start(cli, directory.resolve("mount"), "-o", mode(), path);
   }
 
   @AfterAll
@@ -85,7 +97,7 @@ class MountContractTest {
 
     @Override
     protected void setQuota(String name, long bytes, long inodes) throws Exception {
-      admin.orElseThrow().files().quotas().set("/demo/mounted/" + name, bytes, inodes);
+      admin.orElseThrow().files().quotas().set("/demo/" + name() + "/" + name, bytes, inodes);
     }
 
     @Override

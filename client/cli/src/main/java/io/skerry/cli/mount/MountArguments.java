@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -22,6 +23,18 @@ final class MountArguments {
 
   private static final Duration MAX_TIME = Duration.ofHours(1);
 
+  private static final Set<String> FLAGS =
+      Set.of(
+          "rw",
+          "ro",
+          "noexec",
+          "allow_other",
+          "default_permissions",
+          "hard",
+          "soft",
+          "writeback",
+          "nolookahead");
+
   private MountArguments() {}
 
   static MountOptions parse(String path, List<String> arguments) {
@@ -30,6 +43,9 @@ final class MountArguments {
       int equals = argument.indexOf('=');
       String name = equals < 0 ? argument : argument.substring(0, equals);
       String value = equals < 0 ? "" : argument.substring(equals + 1);
+      if (equals >= 0 && FLAGS.contains(name)) {
+        throw CommandException.usage(argument + ": the option " + name + " takes no value");
+      }
       options =
           switch (name) {
             case "rw" -> options;
@@ -39,6 +55,7 @@ final class MountArguments {
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
             case "hard", "soft" -> options.withHard(name.equals("hard"));
+            case "writeback" -> options.with(MountFlag.WRITEBACK);
             case "nolookahead" -> options.withoutLookahead();
             case "staleness" -> withStaleness(options, parseDuration(argument, value));
             case "commit" -> options.withCommitInterval(parseDuration(argument, value));

@@ -61,6 +61,8 @@ public final class MountCommand extends Subcommand {
             + " links.",
         "commit=TIME: make writes durable and visible to other clients within this time; 0 waits"
             + " for fsync or close (default: 30s).",
+        "writeback: in directories that this mount creates, commit new files in the background."
+            + " Much faster for many small files, but only fsync and unmount guarantee durability.",
         "hard: wait indefinitely while the cluster is unreachable. Waiting programs can be killed.",
         "soft: fail requests with EIO after --timeout, but keep written data (default).",
         "metrics=[HOST:]PORT: serve Prometheus metrics at /metrics, without authentication (default"
@@ -102,9 +104,8 @@ public final class MountCommand extends Subcommand {
     Optional<HostPort> metricsAddress = MountArguments.metricsAddress(options);
     Path local = MountArguments.mountPoint(context(), dir);
     if (!foreground) {
-      BackgroundMount background =
-          new BackgroundMount(context(), MountArguments.logFile(context(), log), local);
-      background.start(path, options);
+      Path logFile = MountArguments.logFile(context(), log);
+      new BackgroundMount(context(), logFile, local).start(path, options);
       return ExitCode.DONE;
     }
     boolean daemon = BackgroundMount.isDaemon(context());
@@ -119,22 +120,26 @@ public final class MountCommand extends Subcommand {
     RequiredFiles.checkNotHidden(local, RequiredFiles.of(context(), config));
     if (mountOptions.hard()) {
       try (Skerry soft = connections.connect(config.withoutCaches())) {
-        var _ =
-            soft.files().stat(resolvedOptions(soft, remote).path()); // mounting itself times out
+        var _ = soft.files().stat(resolvedOptions(soft, remote).path()); // may time out
       }
     }
     try (Skerry skerry =
             connections.connect(
                 mountOptions.hard() ? config.withHardRetries(this::logLine) : config);
         IdentityRenewer _ = IdentityRenewer.start(config, this::logLine);
-        Mount mount = Mount.start(skerry, resolvedOptions(skerry, remote), local, this::logLine);
+        Mount mount =
+            Mount.start(
+                skerry,
+                resolvedOptions(skerry, remote),
+                local,
+                config.callTimeout(),
+                this::logLine);
         var _ = serveMetrics(metricsAddress, skerry, mount)) {
       logLine("mounted " + remote.path() + " on " + local);
       if (daemon) {
         BackgroundMount.reportReady(context());
       }
-      mount.awaitUnmount();
-      return ExitCode.DONE;
+      return mount.awaitUnmount() ? ExitCode.DONE : ExitCode.FAILED;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return ExitCode.FAILED;

@@ -14,6 +14,9 @@ import picocli.CommandLine.Parameters;
     name = "unmount",
     aliases = "umount",
     header = "Unmount a Skerry file system.",
+    description =
+        "For a mount with -o writeback, first commits the queued changes. If any were lost, lists"
+            + " them, unmounts and exits with status 1.",
     footer = {
       "  skerry unmount ~/demo",
       "  skerry unmount -l ~/demo     even while files are open",
@@ -44,6 +47,11 @@ public final class UnmountCommand extends Subcommand {
         MountPoint point = new MountPoint(MountArguments.mountPoint(context(), dir));
         if (force) {
           point.abort();
+        } else if (!lazy) {
+          for (String failure : point.flush()) {
+            terminal().error(failure);
+            exitCode = ExitCode.FAILED;
+          }
         }
         point.unmount(lazy || force);
       } catch (IOException e) {

@@ -42,6 +42,12 @@ class MountArgumentsTest {
     assertThrows(CommandException.class, () -> MountArguments.metricsAddress(List.of(option)));
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"writeback=off", "allow_other=0", "hard="})
+  void rejectsValueForFlag(String option) {
+    assertThrows(CommandException.class, () -> MountArguments.parse("/demo", List.of(option)));
+  }
+
   /// `Double.parseDouble` accepts "1d" as 1, and "NaN" would be rounded to 0.
   @ParameterizedTest
   @ValueSource(strings = {"", "s", "-1", "1d", "NaN", "3601", "61m", "5 s"})

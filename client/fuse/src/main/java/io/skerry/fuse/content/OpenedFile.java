@@ -404,7 +404,7 @@ public final class OpenedFile {
     } catch (SkerryException e) {
       if (writers.survived(e)
           || snapshot.isEmpty()
-          || !WriteBack.TRANSIENT_ERRORS.contains(e.errorCode())) {
+          || !PeriodicCommitter.TRANSIENT_ERRORS.contains(e.errorCode())) {
         throw e;
       }
       writers.retire(uncommitted.isAppending());

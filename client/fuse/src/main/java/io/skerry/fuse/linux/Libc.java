@@ -22,6 +22,7 @@ final class Libc {
   static final int ENOENT = 2;
   static final int ESRCH = 3;
   static final int EAGAIN = 11;
+  static final int EACCES = 13;
   static final int ENODEV = 19;
   static final int EINVAL = 22;
   static final int ECONNABORTED = 103;

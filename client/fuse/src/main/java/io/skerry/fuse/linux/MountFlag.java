@@ -10,7 +10,11 @@ public enum MountFlag {
   ALLOW_OTHER("allow_other"),
   /// Makes the kernel check permission bits too. This is the only check for FIFOs and sockets,
   /// which the kernel opens without a FUSE request.
-  DEFAULT_PERMISSIONS("default_permissions");
+  DEFAULT_PERMISSIONS("default_permissions"),
+
+  /// Acknowledges changes in new directories before they are committed. FUSE accepts no custom
+  /// options, so one without effect marks such a mount in the mount table.
+  WRITEBACK("max_read=1048576");
 
   private final String optionName;
 

@@ -6,6 +6,7 @@ import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -24,6 +25,11 @@ import java.util.stream.Collectors;
 ///
 /// @param dir absolute path of the mount point
 public record MountPoint(Path dir) {
+  /// Reading this extended attribute commits the queued changes of a write-back mount, and returns
+  /// the unreported failures. Unlike `fsync`, it needs no permission on the mounted directory.
+  public static final String FLUSH_ATTRIBUTE = "system.skerry.flush";
+
+  private static final long MAX_ATTRIBUTE_BYTES = 65_536;
   private static final String TYPE = "fuse.skerry";
   private static final Path MOUNTINFO = Path.of("/proc/self/mountinfo");
   private static final long COMMAND_TIMEOUT_SECONDS = 20;
@@ -42,6 +48,8 @@ public record MountPoint(Path dir) {
       Libc.function("mount", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
   private static final MethodHandle UNMOUNT = Libc.function("umount2", JAVA_INT, ADDRESS, JAVA_INT);
   private static final MethodHandle ACCESS = Libc.function("access", JAVA_INT, ADDRESS, JAVA_INT);
+  private static final MethodHandle GETXATTR =
+      Libc.function("getxattr", JAVA_LONG, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG);
   private static final MethodHandle GETEUID = Libc.function("geteuid", JAVA_INT);
 
   /// Mounts the file system and returns its FUSE device.
@@ -116,6 +124,10 @@ public record MountPoint(Path dir) {
 
   /// Returns the MAJOR:MINOR device number of the topmost Skerry mount here.
   private Optional<String> device() throws IOException {
+    return mountInfo().map(fields -> fields.get(2));
+  }
+
+  private Optional<List<String>> mountInfo() throws IOException {
     String escapedDir = escape(dir.toString());
     for (String line : Files.readAllLines(MOUNTINFO, StandardCharsets.ISO_8859_1).reversed()) {
       String[] fields = line.split(" ");
@@ -125,7 +137,7 @@ public record MountPoint(Path dir) {
           && dash > 0
           && fields[4].equals(escapedDir)
           && fields[dash + 1].equals(TYPE)) {
-        return Optional.of(fields[2]);
+        return Optional.of(List.of(fields));
       }
     }
     return Optional.empty();
@@ -204,6 +216,42 @@ public record MountPoint(Path dir) {
     Libc.Call access =
         (state, arena) -> (int) ACCESS.invokeExact(state, arena.allocateFrom(dir.toString()), 0);
     return Libc.errnoOf(access) == Libc.ENOTCONN;
+  }
+
+  /// Waits for the queued changes of a write-back mount. Does nothing for any other mount.
+  ///
+  /// @return messages about changes that were or may have been lost
+  /// @throws IOException if changes remain queued
+  public List<String> flush() throws IOException {
+    if (mountInfo()
+        .filter(it -> it.getLast().contains(MountFlag.WRITEBACK.optionName()))
+        .isEmpty()) {
+      return List.of();
+    }
+    MemorySegment value = Arena.ofAuto().allocate(MAX_ATTRIBUTE_BYTES + 1);
+    int errno =
+        Libc.errnoOf(
+            (state, arena) ->
+                (long)
+                    GETXATTR.invokeExact(
+                        state,
+                        arena.allocateFrom(dir.toString()),
+                        arena.allocateFrom(FLUSH_ATTRIBUTE),
+                        value,
+                        MAX_ATTRIBUTE_BYTES));
+    return switch (errno) {
+      case 0 -> value.getString(0).lines().toList();
+      case Libc.ENOTCONN, Libc.ECONNABORTED ->
+          List.of(dir + ": the mount process has died; changes that were not synced may be lost");
+      // Root cannot access another user's mount. Its process commits after the unmount.
+      case Libc.EACCES -> List.of();
+      default ->
+          throw new IOException(
+              dir
+                  + ": not unmounted, because queued changes cannot be committed now. Check `skerry"
+                  + " health`, or use --lazy to let the mount process keep trying in the"
+                  + " background");
+    };
   }
 
   /// Unmounts the file system.

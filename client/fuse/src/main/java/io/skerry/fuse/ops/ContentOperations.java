@@ -18,11 +18,13 @@ import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.PageCacheState;
+import io.skerry.fuse.writeback.NewFile;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.MemorySegment;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -154,8 +156,43 @@ final class ContentOperations {
     }
   }
 
+  long reserveHandle() {
+    return lastHandle.incrementAndGet();
+  }
+
+  /// Returns a callback that registers a handle which the kernel received from a queued creation.
+  NewFile.Handover handover(long handleId, FileSystem userFiles, int flags) {
+    return new NewFile.Handover() {
+      @Override
+      public void open(Node node, FileEditor editor, MemorySegment remaining)
+          throws SkerryException {
+        OpenedFile file = openFiles.registerCreated(userFiles, node, editor);
+        boolean reads = (flags & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
+        Handle handle = Handle.of(file, userFiles, reads, /* writes= */ true, flags);
+        try {
+          if (remaining.byteSize() > 0) {
+            long end = editor.status().size();
+            var write =
+                new Operation.Write(handleId, end, handle.direct(), false, false, false, remaining);
+            file.write(userFiles, write, /* thread= */ 0);
+          }
+        } catch (SkerryException e) {
+          openFiles.release(file);
+          throw e;
+        }
+        node.addMappableHandles(handle.mappableCount());
+        handles.put(handleId, handle);
+      }
+
+      @Override
+      public void release() throws SkerryException {
+        ContentOperations.this.release(handleId, Objects.requireNonNull(handles.get(handleId)));
+      }
+    };
+  }
+
   private void replyOpened(Handle handle, int thread, Reply reply) {
-    long handleId = lastHandle.incrementAndGet();
+    long handleId = reserveHandle();
     handles.put(handleId, handle);
     handle.file().node().addMappableHandles(handle.mappableCount());
     // Under contention the kernel may miss a size increase and report end of file too early.
@@ -347,14 +384,17 @@ final class ContentOperations {
   }
 
   void release(Operation.Release release) throws SkerryException, FuseException {
-    Handle handle = handle(release.handle());
-    handles.remove(release.handle());
+    release(release.handle(), handle(release.handle()));
+  }
+
+  private void release(long handleId, Handle handle) throws SkerryException {
+    handles.remove(handleId);
     OpenedFile file = handle.file();
     file.node().addMappableHandles(-handle.mappableCount());
     try {
       unlock(handle);
     } finally {
-      closing.released(release.handle());
+      closing.released(handleId);
       openFiles.release(file);
       if (openFiles.find(file.node()).isEmpty()) {
         locks.onLastClose(file);

@@ -43,6 +43,10 @@ final class ExtendedAttributes {
     return node.type() == FileType.REGULAR || node.type() == FileType.DIRECTORY;
   }
 
+  static boolean isSupported(String name) {
+    return name.startsWith(USER_PREFIX) || AclXattrs.isAclName(name);
+  }
+
   private static void requireUserPrefix(String name) throws FuseException {
     if (!name.startsWith(USER_PREFIX)) {
       throw new FuseException(

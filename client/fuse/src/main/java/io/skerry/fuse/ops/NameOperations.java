@@ -19,7 +19,7 @@ import java.util.Optional;
 /// Handles requests that look up, create, remove or rename directory entries. The metadata service
 /// retains files that are unlinked while open.
 final class NameOperations {
-  private static final int RENAME_NOREPLACE = 1;
+  static final int RENAME_NOREPLACE = 1;
   private static final int RENAME_EXCHANGE = 2;
   private static final int UMASK = 0777;
 

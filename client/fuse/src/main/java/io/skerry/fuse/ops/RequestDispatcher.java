@@ -33,13 +33,13 @@ public final class RequestDispatcher implements RequestHandler {
 
   private final NodeTable nodes;
   private final OpenedFiles openFiles;
-  private final CallerFileSystems callers;
+  final CallerFileSystems callers;
   private final AccountIdCache accounts;
   private final RequestContext mountContext;
   private final FailureLog failures;
-  private final ContentOperations contents;
+  final ContentOperations contents;
   private final EstaleRetryPins retryPins;
-  private final LocalChangeCounter changes = new LocalChangeCounter();
+  final LocalChangeCounter changes = new LocalChangeCounter();
   private final KernelDentryLeases dentryLeases;
   private final DirectoryOperations directories;
 
@@ -65,7 +65,7 @@ public final class RequestDispatcher implements RequestHandler {
     mountContext = contextFor(skerry.files(), /* generation= */ -1);
   }
 
-  private RequestContext contextFor(FileSystem files, long generation) {
+  RequestContext contextFor(FileSystem files, long generation) {
     return new RequestContext(files, callers.isMountIdentity(files), nodes, openFiles, generation);
   }
 
@@ -97,14 +97,18 @@ public final class RequestDispatcher implements RequestHandler {
         case Operation.OnMount onMount -> onMount(header.node(), onMount, reply);
       }
     } catch (SkerryException e) {
-      failures.logFailure(operation, e);
-      throw new FuseException(ErrnoMapper.errno(e.errorCode()));
+      throw toFuseException(operation, e);
     } catch (FuseException e) {
       failures.logUnsupported(operation, e);
       throw e;
     } finally {
       changes.count(header.node(), operation, commits);
     }
+  }
+
+  FuseException toFuseException(Operation operation, SkerryException failure) {
+    failures.logFailure(operation, failure);
+    return new FuseException(ErrnoMapper.errno(failure.errorCode()));
   }
 
   /// Runs a node operation. Non-directories are accessed by their last known name. If that name no

@@ -13,7 +13,9 @@ public sealed interface Operation {
   sealed interface OnNode extends Operation {}
 
   /// An operation on an open file or directory handle.
-  sealed interface OnHandle extends Operation {}
+  sealed interface OnHandle extends Operation {
+    long handle();
+  }
 
   /// An operation on the whole mount, or one that cannot fail.
   sealed interface OnMount extends Operation {}

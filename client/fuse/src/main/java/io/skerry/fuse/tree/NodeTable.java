@@ -9,12 +9,16 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node.Link;
 import io.skerry.proto.types.FileType;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 
 /// Maps FUSE node IDs to inodes and their current names. Directories are addressed by inode, so
 /// renames do not affect them; other nodes by parent directory and name. The table grows and
@@ -74,12 +78,35 @@ public final class NodeTable {
         : Optional.ofNullable(byId.get(node.links.getLast().parent()));
   }
 
+  /// Returns the cluster path of the mounted directory.
+  public String rootPath() {
+    return rootPath;
+  }
+
+  /// Returns a node's cluster path for messages, from the most recently seen names.
+  public synchronized String displayPath(Node node) {
+    Deque<String> names = new ArrayDeque<>();
+    Set<Node> visited = new HashSet<>(); // stale names can form a cycle
+    Node current = node;
+    while (parent(current).isPresent() && visited.add(current)) {
+      names.addFirst(current.links.getLast().name());
+      current = parent(current).orElseThrow();
+    }
+    names.addFirst(current.id() == ROOT ? rootPath : rootPath + "/#" + current.inode());
+    return String.join("/", names);
+  }
+
   private String inodePath(Node directory) {
+    if (directory.inodePath.isEmpty()) {
+      directory.inodePath = Optional.of(inodePath(directory.inode()));
+    }
+    return directory.inodePath.orElseThrow();
+  }
+
+  /// Returns the client library path of the directory with this inode ID.
+  public String inodePath(long directory) {
     try {
-      if (directory.inodePath.isEmpty()) {
-        directory.inodePath = Optional.of(InodePath.of(rootPath, directory.inode()));
-      }
-      return directory.inodePath.orElseThrow();
+      return InodePath.of(rootPath, directory);
     } catch (SkerryException e) {
       throw new IllegalStateException("invalid mount root path", e);
     }
@@ -92,12 +119,17 @@ public final class NodeTable {
 
   /// Binds a name to the inode's node, creating the node if needed, and increments its lookup
   /// count.
-  public synchronized Node recordLookup(Node parent, String name, FileStatus status) {
-    Node node = byInode.get(status.inode());
-    if (node == null || node.type() != status.type()) {
-      node = new Node(++lastId, status.inode(), status.type());
+  public Node recordLookup(Node parent, String name, FileStatus status) {
+    return recordLookup(parent, name, status.inode(), status.type());
+  }
+
+  /// Like [#recordLookup(Node, String, FileStatus)], for an inode that may not be committed yet.
+  public synchronized Node recordLookup(Node parent, String name, long inode, FileType type) {
+    Node node = byInode.get(inode);
+    if (node == null || node.type() != type) {
+      node = new Node(++lastId, inode, type);
       byId.put(node.id(), node);
-      byInode.put(status.inode(), node);
+      byInode.put(inode, node);
     }
     node.lookups++;
     if (node.id() != ROOT) {

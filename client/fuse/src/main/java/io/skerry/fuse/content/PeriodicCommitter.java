@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /// Periodically commits files that applications write without syncing or closing, such as logs (ADR
 /// 0029).
-public final class WriteBack {
+public final class PeriodicCommitter {
   /// Possibly transient errors after which nothing has been appended, so the commit is safe to
   /// retry.
   static final Set<ErrorCode> TRANSIENT_ERRORS =
@@ -27,16 +27,16 @@ public final class WriteBack {
   private final OpenedFiles files;
   private final ScheduledExecutorService timer =
       Executors.newSingleThreadScheduledExecutor(
-          Thread.ofPlatform().name("fuse-write-back").daemon().factory());
+          Thread.ofPlatform().name("fuse-periodic-commit").daemon().factory());
 
   /// Files that were dirty in the previous round. Most files are closed before the next one.
   private Set<OpenedFile> due = Set.of();
 
-  public WriteBack(OpenedFiles files) {
+  public PeriodicCommitter(OpenedFiles files) {
     this.files = files;
   }
 
-  /// @param maxDelay time from a write to its commit; zero disables write-back
+  /// @param maxDelay time from a write to its commit; zero disables periodic commits
   public void start(Duration maxDelay) {
     var _ = timer.scheduleWithFixedDelay(files::releaseRetained, 1, 1, TimeUnit.SECONDS);
     if (!maxDelay.isZero()) {

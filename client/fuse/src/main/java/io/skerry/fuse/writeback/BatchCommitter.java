@@ -1,0 +1,123 @@
+package io.skerry.fuse.writeback;
+
+import io.skerry.client.CreateOutcome;
+import io.skerry.client.FileStatus;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.WriteDelegation;
+import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.ErrorCode;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// Commits the changes of one tree, one batch at a time, and finally returns its delegation.
+final class BatchCommitter implements Runnable {
+  /// An unused delegation is returned, because it would delay other clients if this one vanished.
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final DelegatedTree tree;
+  private final NodeTable nodes;
+  private final DeferredErrors errors;
+
+  BatchCommitter(DelegatedTree tree, NodeTable nodes, DeferredErrors errors) {
+    this.tree = tree;
+    this.nodes = nodes;
+    this.errors = errors;
+  }
+
+  @Override
+  public void run() {
+    try (WriteDelegation _ = tree.delegation) {
+      for (List<QueuedChange> batch = next(); !batch.isEmpty(); batch = next()) {
+        List<CreateOutcome> outcomes = commit(batch);
+        for (int i = 0; i < batch.size(); i++) {
+          finish(batch.get(i), outcomes.get(i));
+        }
+        synchronized (tree) {
+          tree.queue.finishBatch();
+        }
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /// Waits for the next batch, which is empty if there will be no more.
+  private List<QueuedChange> next() throws InterruptedException {
+    synchronized (tree) {
+      ChangeQueue queue = tree.queue;
+      while (tree.isActive() || !queue.isEmpty()) {
+        long delay = queue.isEmpty() ? IDLE_NANOS - queue.idleNanos() : queue.nanosUntilDue();
+        if (delay > 0) {
+          TimeUnit.NANOSECONDS.timedWait(tree, delay);
+        } else if (queue.isEmpty()) {
+          tree.startReturn();
+        } else {
+          return queue.takeBatch();
+        }
+      }
+      return List.of();
+    }
+  }
+
+  private List<CreateOutcome> commit(List<QueuedChange> batch) {
+    try {
+      return tree.delegation.commit(batch.stream().map(it -> it.toRequest(path(it))).toList());
+    } catch (RuntimeException | Error e) {
+      return Collections.nCopies(batch.size(), new CreateOutcome.Failed(asFailure(e)));
+    }
+  }
+
+  private static SkerryException asFailure(Throwable cause) {
+    return cause instanceof SkerryException failure
+        ? failure
+        : new SkerryException(ErrorCode.INTERNAL, "", cause.toString(), cause);
+  }
+
+  private String path(QueuedChange change) {
+    return nodes.inodePath(change.inode.dentry.parent()) + '/' + change.inode.dentry.name();
+  }
+
+  private void finish(QueuedChange change, CreateOutcome outcome) {
+    SkerryException failure =
+        outcome instanceof CreateOutcome.Failed(SkerryException e) ? e : handOver(change);
+    if (failure != null) {
+      errors.record(tree.user.uid(), change, failure);
+      tree.startReturn(); // the cache no longer matches the cluster
+    }
+    synchronized (tree) {
+      if (change.file != null) {
+        change.file.finish(failure);
+      }
+      if (outcome instanceof CreateOutcome.Created(FileStatus status)
+          && change.inode.lastChange == change.sequence) {
+        change.inode.ctime = status.ctime();
+      }
+    }
+    nodes.unpin(change.node);
+  }
+
+  /// Converts the handle of a file that is still open, and returns the error if that fails.
+  private @Nullable SkerryException handOver(QueuedChange change) {
+    NewFile file = change.file;
+    synchronized (tree) {
+      if (file == null || !file.needsHandover()) {
+        return null;
+      }
+    }
+    try {
+      file.handover.open(change.node, tree.delegation.edit(path(change)), file.remainingContent());
+      synchronized (tree) {
+        file.handedOver = true;
+        if (!file.released) {
+          return null;
+        }
+      }
+      file.handover.release();
+      return null;
+    } catch (SkerryException | RuntimeException | Error e) {
+      return asFailure(e);
+    }
+  }
+}

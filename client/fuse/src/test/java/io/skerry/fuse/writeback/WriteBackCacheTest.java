@@ -1,0 +1,177 @@
+package io.skerry.fuse.writeback;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.FileEditor;
+import io.skerry.client.error.SkerryException;
+import io.skerry.fuse.protocol.Errno;
+import io.skerry.fuse.protocol.FuseException;
+import io.skerry.fuse.protocol.Operation;
+import io.skerry.fuse.tree.Node;
+import io.skerry.fuse.tree.NodeTable;
+import io.skerry.proto.types.ErrorCode;
+import java.lang.foreign.MemorySegment;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Each test starts with the creation of `/demo/top/dir` in flight, so later changes stay queued.
+@Timeout(60)
+final class WriteBackCacheTest implements NewFile.Handover {
+  private final FakeDelegation cluster = new FakeDelegation();
+  private final NodeTable nodes = new NodeTable(FakeDelegation.directory(1));
+  private final List<String> log = new CopyOnWriteArrayList<>();
+  private final WriteBackCache cache = new WriteBackCache(nodes, Duration.ofMillis(10), log::add);
+  private final WriteBackCache.User user = new WriteBackCache.User(7, cluster.files());
+  private final Node root;
+  private final DelegatedTree tree;
+  private final Node dir;
+
+  WriteBackCacheTest() throws Exception {
+    root = nodes.node(NodeTable.ROOT);
+    Node top = nodes.recordLookup(root, "top", cache.makeRoot(user, root, "top", 0755, 0));
+    tree = cache.tree(user).orElseThrow();
+    dir = tree.makeDirectory(top, "dir", 0755).orElseThrow().node();
+    assertThrows(SkerryException.class, cache::flush);
+    cluster.firstCommit.get();
+  }
+
+  @Override
+  public void open(Node node, FileEditor editor, MemorySegment remaining) {
+    log.add("open " + StandardCharsets.UTF_8.decode(remaining.asByteBuffer()));
+  }
+
+  @Override
+  public void release() {
+    log.add("release");
+  }
+
+  @AfterEach
+  void drain() {
+    cluster.resume();
+    cache.close(Duration.ofMinutes(1));
+  }
+
+  private static boolean append(NewFile file, String text) {
+    var data = MemorySegment.ofArray(text.getBytes(StandardCharsets.UTF_8));
+    return file.write(new Operation.Write(1, 0, true, false, false, false, data), 1);
+  }
+
+  private Node write(String name, String text) throws SkerryException {
+    NewFile file = tree.createFile(dir, name, 0644, this).orElseThrow();
+    assertTrue(append(file, text) && file.complete() && file.release());
+    return file.entry().node();
+  }
+
+  @Test
+  void recallCommitsInOrderBeforeReturningDelegation() throws Exception {
+    write("temporary", "index");
+    write("data", "1");
+    assertTrue(tree.rename(dir, "temporary", dir, "done"));
+    assertTrue(tree.update(dir, AttributeUpdate.ofMode(0555)).isPresent());
+    assertTrue(tree.createFile(dir, "denied", 0644, this).isEmpty());
+    cluster.recall.run();
+    cluster.resume();
+    assertEquals(List.of("dir", "data=1", "done=index", "dir mode 555"), cluster.returned.get());
+  }
+
+  @Test
+  void changeThatSyncWaitsForCannotBePostponed() throws Exception {
+    write("file", "1");
+    assertThrows(SkerryException.class, cache::flush);
+    assertFalse(tree.rename(dir, "file", dir, "other"));
+    assertFalse(tree.unlink(dir, "file"));
+    drain();
+    assertEquals(List.of("dir", "file=1"), cluster.committed);
+  }
+
+  @Test
+  void openFileIsCommittedOnlyUpToItsLastClose() throws Exception {
+    NewFile file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    assertTrue(append(file, "closed") && file.complete() && append(file, "partial"));
+    drain();
+    assertEquals(List.of("dir", "file=closed"), cluster.committed);
+    assertEquals(List.of("open partial"), log);
+    assertFalse(append(file, "more") || file.release());
+  }
+
+  @Test
+  void dataOfFileClosedDuringOutageIsKept() throws Exception {
+    NewFile file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    assertTrue(append(file, "data"));
+    assertThrows(SkerryException.class, file::awaitHandover);
+    assertTrue(file.release());
+    drain();
+    assertEquals(List.of("open data", "release"), log);
+  }
+
+  @Test
+  void fullQueueRefusesChanges() throws Exception {
+    for (int i = 0; i < ChangeQueue.MIN_WINDOW_BYTES / NewFile.MAX_BYTES; i++) {
+      write("file" + i, "x".repeat(NewFile.MAX_BYTES));
+    }
+    assertThrows(SkerryException.class, () -> write("more", ""));
+    assertThrows(SkerryException.class, () -> tree.update(dir, AttributeUpdate.ofMode(0700)));
+    assertThrows(FuseException.class, () -> tree.lookUp(dir, "more"));
+  }
+
+  @Test
+  void nothingIsServedWithoutValidDelegation() throws Exception {
+    Node file = write("file", "1");
+    cluster.valid = false;
+    assertEquals(Optional.empty(), tree.lookUp(dir, "absent"));
+    assertEquals(Optional.empty(), tree.attributes(file));
+    assertEquals(Optional.empty(), tree.makeDirectory(dir, "new", 0755));
+    assertThrows(
+        SkerryException.class,
+        () -> cache.prepare(user, Footprint.of(Footprint.Access.READ, dir, "file")));
+  }
+
+  @Test
+  void anotherLocalUserEndsDelegation() throws Exception {
+    var other = new WriteBackCache.User(8, user.files());
+    cache.prepare(other, Footprint.of(Footprint.Access.READ, root, "unrelated"));
+    assertTrue(cache.tree(user).isPresent());
+    assertThrows(
+        SkerryException.class,
+        () -> cache.prepare(other, Footprint.of(Footprint.Access.READ, root, "top")));
+    assertTrue(cache.tree(user).isEmpty());
+  }
+
+  @Test
+  void failureReachesNextSyncAndSyncOfAncestor() throws Exception {
+    cluster.failures.put("lost", ErrorCode.LOCK_LOST);
+    Node lost = write("lost", "1");
+    nodes.forget(lost.id(), 1);
+    Node saved = write("saved", "2");
+    drain();
+    String message = "/demo/top/dir/lost: not saved: the delegation was revoked";
+    assertEquals(List.of("write-back failed: " + message), log);
+    DeferredErrors errors = cache.errors();
+    errors.check(user.uid() + 1, dir);
+    assertEquals(
+        Errno.EIO,
+        assertThrows(FuseException.class, () -> errors.check(user.uid(), saved)).errno());
+    errors.check(user.uid(), saved);
+    assertEquals(message, errors.summary(_ -> true));
+    assertThrows(FuseException.class, () -> errors.check(user.uid(), dir));
+    errors.check(user.uid(), root);
+    assertEquals("", errors.summary(_ -> true));
+  }
+
+  @Test
+  void shutdownDuringOutageLogsEveryUnsavedPath() throws Exception {
+    write("file", "1");
+    cache.close(Duration.ZERO);
+    assertEquals(2, log.size());
+    assertTrue(log.getLast().contains("/demo/top/dir/file: not saved"), log.toString());
+  }
+}
