@@ -16,6 +16,7 @@ x-container: &container
   tmpfs: ["/tmp:exec,mode=1777"]
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
+  # A server derives its heap and caches from this limit.
   mem_limit: 1280m
   ulimits: {core: 0, nofile: 65536}
 

@@ -23,7 +23,7 @@ topologyKey: kubernetes.io/hostname
 # Pods whose servers have been removed with skerry node remove. Lowering a replica count requires listing them.
 removedPods: []
 
-javaOptions: -XX:+UseG1GC
+javaOptions: ""
 # The pause between two pods in a rolling update, in which a server catches up.
 minReadySeconds: 30
 

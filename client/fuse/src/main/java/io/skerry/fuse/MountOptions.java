@@ -36,10 +36,17 @@ public record MountOptions(
     Duration commitInterval,
     boolean hard) {
   /// Default thread count. Each thread uses two 1 MiB buffers and blocks during leader elections.
-  public static final int DEFAULT_THREADS = 16;
+  public static final int DEFAULT_THREADS =
+      Math.clamp(
+          Math.min(
+              2L * Runtime.getRuntime().availableProcessors(),
+              Runtime.getRuntime().maxMemory() / (16 << 20)),
+          16,
+          128);
 
-  /// Default metadata cache size, enough for about 50,000 files.
-  public static final long DEFAULT_METADATA_CACHE_BYTES = 64L << 20;
+  /// Default metadata cache size. 64 MiB hold about 50,000 files.
+  public static final long DEFAULT_METADATA_CACHE_BYTES =
+      Math.clamp(Runtime.getRuntime().maxMemory() / 16, 32L << 20, 1L << 30);
 
   /// Matches the default dirty page expiry of Linux.
   private static final Duration DEFAULT_COMMIT_INTERVAL = Duration.ofSeconds(30);
@@ -63,7 +70,7 @@ public record MountOptions(
     }
   }
 
-  /// Returns the default options: no staleness and 16 threads.
+  /// Returns the default options: no staleness, and sizes that follow the machine.
   public static MountOptions of(String path) {
     return new MountOptions(
         path,

@@ -28,7 +28,8 @@ final class Connection implements AutoCloseable {
   private static final Executor DELAYED_EXECUTOR =
       CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES);
 
-  private static final int THREADS = 8;
+  private static final int THREADS =
+      Math.max(8, Math.min(Runtime.getRuntime().availableProcessors(), 64));
   private static final int QUEUE_CAPACITY = 1_024;
   private static final long IDLE_SECONDS = 10;
   private static final long POLICY_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);

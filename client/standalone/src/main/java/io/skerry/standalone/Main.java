@@ -25,8 +25,8 @@ import picocli.CommandLine.Option;
     description = {
       "The first start initializes DIR and creates the namespace /data with one replica. Host, port"
           + " and site are fixed at the first start. Other machines can join if --host is given.",
-      "Set SKERRY_SERVER_HEAP for the heap size (default: 1536m) and SKERRY_SERVER_OPTS for other"
-          + " JVM options."
+      "Set SKERRY_SERVER_HEAP for the heap size (default: by memory) and SKERRY_SERVER_OPTS for"
+          + " other JVM options."
     },
     usageHelpWidth = 100,
     footerHeading = "%nExamples:%n",

@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Polls the metadata groups in turn and runs one task at a time. After each task it sleeps for as
-/// long as the task took, so it backs off automatically when the cluster is busy.
+/// Runs tasks on several threads. Each polls the metadata groups in turn and, after a task, sleeps
+/// for as long as the task took, so it backs off automatically when the cluster is busy.
 final class TaskLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskLoop.class);
   private static final Duration MIN_DELAY = Duration.ofMillis(20);
@@ -23,7 +23,6 @@ final class TaskLoop implements AutoCloseable {
   private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
-  private final WorkerTasks tasks;
   private final Supplier<List<Integer>> groups;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private final AtomicLong rangesCompacted = new AtomicLong();
@@ -31,17 +30,19 @@ final class TaskLoop implements AutoCloseable {
   private final AtomicLong conflicts = new AtomicLong();
   private final AtomicLong failures = new AtomicLong();
   private final AtomicLong bytesProcessed = new AtomicLong();
-  private final Thread thread = Thread.ofPlatform().name("tasks").unstarted(this::run);
-  private Optional<String> lastFailure = Optional.empty();
+  private final List<Thread> threads;
+  private volatile Optional<String> lastFailure = Optional.empty();
 
+  /// @param runners one for each thread
   /// @param groups the metadata groups to poll; empty until the worker has registered
-  TaskLoop(WorkerTasks tasks, Supplier<List<Integer>> groups) {
-    this.tasks = tasks;
+  TaskLoop(List<WorkerTasks> runners, Supplier<List<Integer>> groups) {
     this.groups = groups;
+    Thread.Builder builder = Thread.ofPlatform().name("tasks-", 0);
+    this.threads = runners.stream().map(tasks -> builder.unstarted(() -> run(tasks))).toList();
   }
 
   void start() {
-    thread.start();
+    threads.forEach(Thread::start);
   }
 
   void registerMetrics(ServerMetrics metrics) {
@@ -64,9 +65,9 @@ final class TaskLoop implements AutoCloseable {
     metrics.counter("skerry_worker_task_failures_total", "Tasks that failed.", failures::get);
   }
 
-  private void run() {
+  private void run(WorkerTasks tasks) {
     try {
-      while (!stopping.await(runRound().toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!stopping.await(runRound(tasks).toMillis(), TimeUnit.MILLISECONDS)) {
         // The loop condition does the work.
       }
     } catch (InterruptedException e) {
@@ -77,19 +78,19 @@ final class TaskLoop implements AutoCloseable {
   /// Runs at most one task per group.
   ///
   /// @return the delay before the next round
-  private Duration runRound() throws InterruptedException {
+  private Duration runRound(WorkerTasks tasks) throws InterruptedException {
     Duration delay = MAX_DELAY;
     for (int group : groups.get()) {
       if (stopping.getCount() == 0) {
         break;
       }
-      Duration next = runTask(group);
+      Duration next = runTask(tasks, group);
       delay = next.compareTo(delay) < 0 ? next : delay;
     }
     return delay;
   }
 
-  private Duration runTask(int group) throws InterruptedException {
+  private Duration runTask(WorkerTasks tasks, int group) throws InterruptedException {
     long startNanos = System.nanoTime();
     try {
       Step step = tasks.runNext(group);
@@ -130,14 +131,17 @@ final class TaskLoop implements AutoCloseable {
     lastFailure = failure;
   }
 
-  /// Waits for the current task and interrupts it after a timeout. An uncommitted task has no
+  /// Waits for the current tasks and interrupts them after a timeout. An uncommitted task has no
   /// effect.
   @Override
   public void close() {
     stopping.countDown();
     try {
-      if (thread.getState() != Thread.State.NEW && !thread.join(STOP_TIMEOUT)) {
-        thread.interrupt();
+      long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+      for (Thread thread : threads) {
+        if (thread.isAlive() && !thread.join(Duration.ofNanos(deadline - System.nanoTime()))) {
+          thread.interrupt();
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

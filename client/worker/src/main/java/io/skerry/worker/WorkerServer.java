@@ -2,7 +2,9 @@ package io.skerry.worker;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.daemon.config.Machine;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.daemon.config.WorkerResources;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.heartbeat.PersistedServerList;
@@ -19,8 +21,10 @@ import io.skerry.worker.heartbeat.WorkerMembership;
 import io.skerry.worker.task.WorkerTasks;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,8 +39,9 @@ public final class WorkerServer implements Daemon.Server {
   private final StatusPort status;
   private final ServerMetrics metrics;
 
-  /// @param skerry the worker's client connection to the cluster
-  private record TaskRunner(Skerry skerry, TaskLoop tasks) {}
+  /// @param clients one for each concurrent task, because a task that fails ends its client's
+  ///   session
+  private record TaskRunner(List<Skerry> clients, TaskLoop tasks) {}
 
   private WorkerServer(
       WorkerConfig config,
@@ -94,10 +99,15 @@ public final class WorkerServer implements Daemon.Server {
       MutualTls tls,
       PersistedServerList servers,
       WorkerMembership membership) {
-    Skerry skerry =
-        Skerry.connect(
-            ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site()));
-    return new TaskRunner(skerry, new TaskLoop(new WorkerTasks(skerry), membership::groups));
+    Machine machine = Machine.current();
+    WorkerResources.Sizes sizes = config.resources().resolve(machine);
+    Daemon.logResources(Role.WORKER, machine, sizes);
+    ClientConfig client =
+        ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site());
+    List<Skerry> clients =
+        Stream.generate(() -> Skerry.connect(client)).limit(sizes.tasks()).toList();
+    List<WorkerTasks> runners = clients.stream().map(WorkerTasks::new).toList();
+    return new TaskRunner(clients, new TaskLoop(runners, membership::groups));
   }
 
   private static ServerMetrics metrics(WorkerMembership membership, TaskLoop tasks) {
@@ -146,7 +156,7 @@ public final class WorkerServer implements Daemon.Server {
   public void close() {
     log.atInfo().addKeyValue("node", config.node()).log("stopping");
     runner.tasks().close();
-    runner.skerry().close();
+    runner.clients().forEach(Skerry::close);
     membership.close();
     status.close();
     metrics.close();

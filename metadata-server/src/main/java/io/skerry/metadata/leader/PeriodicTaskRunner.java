@@ -20,7 +20,6 @@ import org.slf4j.spi.LoggingEventBuilder;
 /// than most tasks do.
 public final class PeriodicTaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
-  private static final int THREADS = 4;
   private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   /// Retry delay for a triggered task that failed.
@@ -32,10 +31,10 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   private final long startNanos = System.nanoTime();
   private final ScheduledThreadPoolExecutor executor;
 
-  public PeriodicTaskRunner() {
+  public PeriodicTaskRunner(int threads) {
     executor =
         new ScheduledThreadPoolExecutor(
-            THREADS,
+            threads,
             Thread.ofPlatform().name("background-task-", 0).daemon().factory(),
             // tasks are rejected only during shutdown
             new ThreadPoolExecutor.DiscardPolicy());

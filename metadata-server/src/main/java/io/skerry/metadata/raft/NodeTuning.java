@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.option.ReadOnlyOption;
 import com.alipay.sofa.jraft.storage.LogStorage;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.util.Utils;
+import io.skerry.daemon.config.Machine;
 import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import io.skerry.transport.metrics.LatencyHistogram;
@@ -57,12 +58,9 @@ public final class NodeTuning {
   /// requested.
   public static void prepareProcess() {
     // Several JRaft and gRPC pools grow to one or two threads per processor even when idle.
-    if (Runtime.getRuntime().availableProcessors() > MAX_PROCESSORS) {
-      System.getProperties()
-          .putIfAbsent("jraft.available_processors", Integer.toString(MAX_PROCESSORS));
-      System.getProperties()
-          .putIfAbsent("io.netty.availableProcessors", Integer.toString(MAX_PROCESSORS));
-    }
+    String cores = Integer.toString(Math.min(MAX_PROCESSORS, Machine.current().usableCores()));
+    System.getProperties().putIfAbsent("jraft.available_processors", cores);
+    System.getProperties().putIfAbsent("io.netty.availableProcessors", cores);
     System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
     if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
       throw new IllegalStateException("JRaft was used before NodeTuning.prepareProcess()");

@@ -4,8 +4,11 @@ import io.grpc.Channel;
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
+import io.skerry.daemon.config.Machine;
 import io.skerry.daemon.config.MetadataConfig;
+import io.skerry.daemon.config.MetadataResources;
 import io.skerry.daemon.heartbeat.TelemetrySource;
+import io.skerry.daemon.runtime.Daemon;
 import io.skerry.daemon.runtime.LimitReporter;
 import io.skerry.daemon.runtime.RpcMetrics;
 import io.skerry.daemon.runtime.ServerMetrics;
@@ -84,9 +87,9 @@ import io.skerry.metadata.rpc.worker.TaskHandlers;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
+import io.skerry.metadata.store.StoreResources;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.limit.ServerConnections;
-import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
@@ -112,15 +115,10 @@ import org.slf4j.LoggerFactory;
 /// must reach each other to hold elections. Components are closed in reverse order.
 public final class MetadataServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataServer.class);
-  private static final int MAX_CALLS = 4_096;
+  private static final int MAX_JOIN_CALLS = 4_096;
 
   /// Larger than the largest valid request: 1,000 paths of maximum length.
   private static final long MAX_USER_REQUEST_BYTES = 5 << 20;
-
-  /// Number of threads that read the database on behalf of requests.
-  private static final int READERS = 16;
-
-  private static final int WALKERS = 2;
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
@@ -128,7 +126,8 @@ public final class MetadataServer implements AutoCloseable {
   private final RevocationInterceptor revocations = new RevocationInterceptor();
   private final ServerMetrics serverMetrics = new ServerMetrics();
   private final RpcMetrics rpcMetrics = new RpcMetrics(serverMetrics);
-  private final ExecutorService readers = Executors.newFixedThreadPool(READERS, threads("reader-"));
+  private final MetadataResources.Sizes sizes;
+  private final ExecutorService readers;
   private final ServerConnections connections;
   private final AdmissionControl admission;
   private final MetadataConfig config;
@@ -142,12 +141,15 @@ public final class MetadataServer implements AutoCloseable {
     this.clock = clock;
     this.removalMarker = new RemovalMarker(config);
     LimitReporter reporter = new LimitReporter(register(serverMetrics));
-    this.connections =
-        new ServerConnections(
-            config.limits().resolve(HeapBudget.bytes() / 3, MAX_USER_REQUEST_BYTES),
-            reporter,
-            readers);
-    this.admission = new AdmissionControl(MAX_CALLS, reporter);
+    Machine machine = Machine.current();
+    var limits = config.limits().resolve(machine.heapBytes() / 3, MAX_USER_REQUEST_BYTES);
+    this.sizes = config.resources().resolve(machine);
+    Daemon.logResources(Role.METADATA, machine, sizes, limits);
+    this.readers = Executors.newFixedThreadPool(sizes.readThreads(), threads("reader-"));
+    this.connections = new ServerConnections(limits, reporter, readers);
+    this.admission = new AdmissionControl(sizes.requests(), sizes.streams(), reporter);
+    StoreResources.initialize(
+        sizes.blockCacheBytes(), sizes.writeBufferBytes(), sizes.compactionThreads());
   }
 
   /// Starts a server. It accepts requests on return, although elections may still be in progress.
@@ -178,9 +180,9 @@ public final class MetadataServer implements AutoCloseable {
     throwIfPresent(disk.checkExhausted());
     ExecutorService handlers = register(Executors.newVirtualThreadPerTaskExecutor());
     register(readers);
-    RaftTransport transport = register(new RaftTransport(tls, config.advertise().toString()));
+    RaftTransport transport = raftTransport(tls);
 
-    Ports ports = new Ports(tls, handlers);
+    Ports ports = register(new Ports(tls, handlers, sizes.eventLoops()));
     DeferredServices services = startMainPort(ports, transport);
     transport.connect(otherInitialPeers());
     ClusterState state =
@@ -219,6 +221,10 @@ public final class MetadataServer implements AutoCloseable {
     register(new StepDownOnShutdown(groups, self.address()));
   }
 
+  private RaftTransport raftTransport(MutualTls tls) {
+    return register(new RaftTransport(tls, config.advertise().toString(), sizes.raftThreads()));
+  }
+
   private void startJoinPort(Ports ports, HandlerDependencies shared, AdvertisedServers servers)
       throws StartRefusedException {
     var enrollment =
@@ -227,7 +233,7 @@ public final class MetadataServer implements AutoCloseable {
     List<ServerInterceptor> joinInterceptors =
         List.of(
             rpcMetrics,
-            new AdmissionControl(MAX_CALLS, (_, _) -> {}),
+            new AdmissionControl(MAX_JOIN_CALLS, MAX_JOIN_CALLS, (_, _) -> {}),
             new RemoteAddressInterceptor());
     registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
   }
@@ -268,7 +274,9 @@ public final class MetadataServer implements AutoCloseable {
 
   private GroupCalls calls(PerGroup<SessionLeases> leases) {
     return new GroupCalls(
-        readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))), leases);
+        readers,
+        register(Executors.newFixedThreadPool(sizes.scanThreads(), threads("walker-"))),
+        leases);
   }
 
   private List<ServerInterceptor> interceptors(MutualTls tls) {
@@ -402,7 +410,8 @@ public final class MetadataServer implements AutoCloseable {
     RootGroupCache rootCache = state.rootCache();
     HeartbeatTracker heartbeats = state.heartbeats();
     BackgroundTasks tasks =
-        new BackgroundTasks(groups, rootCache, register(new PeriodicTaskRunner()), clock);
+        new BackgroundTasks(
+            groups, rootCache, register(new PeriodicTaskRunner(sizes.backgroundThreads())), clock);
     NodeMonitor.Rules rules =
         new NodeMonitor.Rules(
             config.nodeLease(),
@@ -436,7 +445,7 @@ public final class MetadataServer implements AutoCloseable {
     var scheduler =
         new BackupScheduler(
             config.node(), groups.root(), directory, BackupSource.scheduled(groups, keys), clock);
-    PeriodicTaskRunner runner = register(new PeriodicTaskRunner());
+    PeriodicTaskRunner runner = register(new PeriodicTaskRunner(2));
     runner.every(Duration.ofSeconds(1), "scheduled backups", scheduler::step);
     runner.every(Duration.ofSeconds(1), "backup pruning", scheduler::prune);
     return scheduler;

@@ -33,7 +33,7 @@ import javax.net.ssl.SSLException;
 
 /// Builds the two gRPC servers: the main port, which requires a client certificate, and the join
 /// port.
-final class Ports {
+final class Ports implements AutoCloseable {
   /// Large enough for Raft batches and snapshot blocks.
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
@@ -58,18 +58,23 @@ final class Ports {
           SessionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME);
 
-  /// Shared by the whole process, like gRPC's default event loops.
-  private static final EventLoopGroup LOOPS =
-      new MultiThreadIoEventLoopGroup(
-          new DefaultThreadFactory("port", true), Sockets.ioHandlerFactory());
-
+  private final EventLoopGroup loops;
   private final MutualTls tls;
   private final Executor handlers;
 
   /// @param handlers runs calls that may block
-  Ports(MutualTls tls, Executor handlers) {
+  Ports(MutualTls tls, Executor handlers, int eventLoops) {
+    this.loops =
+        new MultiThreadIoEventLoopGroup(
+            eventLoops, new DefaultThreadFactory("port", true), Sockets.ioHandlerFactory());
     this.tls = tls;
     this.handlers = handlers;
+  }
+
+  /// Stops the event loops. The caller must shut down the servers first.
+  @Override
+  public void close() {
+    var _ = loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
   MutualTls tls() {
@@ -139,10 +144,10 @@ final class Ports {
     return start(builder.build(), listen);
   }
 
-  private static NettyServerBuilder builder(HostPort listen, SslContext context) {
+  private NettyServerBuilder builder(HostPort listen, SslContext context) {
     return NettyServerBuilder.forAddress(listen.socketAddress())
-        .bossEventLoopGroup(LOOPS)
-        .workerEventLoopGroup(LOOPS)
+        .bossEventLoopGroup(loops)
+        .workerEventLoopGroup(loops)
         .sslContext(context)
         .handshakeTimeout(HANDSHAKE.toMillis(), TimeUnit.MILLISECONDS)
         .maxInboundMetadataSize(MAX_METADATA_BYTES)

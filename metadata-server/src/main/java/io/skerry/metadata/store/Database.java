@@ -8,10 +8,8 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
-import org.rocksdb.Cache;
 import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -25,13 +23,11 @@ final class Database {
   static final byte[] INDEX_KEY = {0};
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
-  private static final long BLOCK_CACHE_BYTES = 32L << 20;
-  private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
   /// Every flush spans all tables, so every four flushes rewrite the whole base level. That level
   /// is therefore about the size of four flushes. In deeper levels, new rows mostly fall at the end
   /// of their table and only the files there are rewritten.
-  private static final long BASE_LEVEL_BYTES = 16L << 20;
+  private static final int BASE_LEVEL_WRITE_BUFFERS = 2;
 
   private static final long FILE_BYTES = 4L << 20;
 
@@ -51,9 +47,6 @@ final class Database {
   /// Filters and indexes are partitioned. Those of a large SST file would otherwise exceed a cache
   /// shard and be reread on every lookup.
   private static final int METADATA_BLOCK_BYTES = 8 << 10;
-
-  /// Shards of 4 MiB.
-  private static final int CACHE_SHARD_BITS = 3;
 
   private static final int MAX_INFO_LOG_FILES = 2;
 
@@ -77,20 +70,20 @@ final class Database {
   }
 
   static Database open(Path directory, boolean create) throws RocksDBException {
-    NativeLibrary.load();
+    StoreResources.Shared resources = StoreResources.get();
     Options options =
         new Options()
             .setCreateIfMissing(create)
             .setAtomicFlush(true)
             .setMaxOpenFiles(MAX_OPEN_FILES)
-            .setMaxBackgroundJobs(2)
+            .setMaxBackgroundJobs(resources.backgroundJobs())
             .setKeepLogFileNum(MAX_INFO_LOG_FILES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-            .setWriteBufferSize(WRITE_BUFFER_BYTES)
+            .setWriteBufferSize(resources.writeBufferBytes())
             .setMaxWriteBufferNumber(2)
             .setMemtableWholeKeyFiltering(true)
             .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
-            .setMaxBytesForLevelBase(BASE_LEVEL_BYTES)
+            .setMaxBytesForLevelBase(BASE_LEVEL_WRITE_BUFFERS * resources.writeBufferBytes())
             .setTargetFileSizeBase(FILE_BYTES)
             .setTargetFileSizeMultiplier(FILE_GROWTH)
             .setEnableBlobFiles(true)
@@ -98,7 +91,7 @@ final class Database {
             .setEnableBlobGarbageCollection(true)
             .setTableFormatConfig(
                 new BlockBasedTableConfig()
-                    .setBlockCache(Shared.BLOCK_CACHE)
+                    .setBlockCache(resources.blockCache())
                     .setCacheIndexAndFilterBlocks(true)
                     .setPinL0FilterAndIndexBlocksInCache(true)
                     .setIndexType(IndexType.kTwoLevelIndexSearch)
@@ -192,10 +185,5 @@ final class Database {
     } catch (IOException e) {
       LOG.warn("cannot delete obsolete database {}; will retry at next start", directory, e);
     }
-  }
-
-  /// One block cache for all groups, so that memory use is independent of the number of groups.
-  private static final class Shared {
-    static final Cache BLOCK_CACHE = new LRUCache(BLOCK_CACHE_BYTES, CACHE_SHARD_BITS);
   }
 }

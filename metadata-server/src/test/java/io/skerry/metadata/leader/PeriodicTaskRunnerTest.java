@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 /// Tests the scheduling of periodic and triggered background tasks.
 class PeriodicTaskRunnerTest {
-  private final PeriodicTaskRunner runner = new PeriodicTaskRunner();
+  private final PeriodicTaskRunner runner = new PeriodicTaskRunner(4);
 
   @AfterEach
   void close() {

@@ -78,7 +78,7 @@ final class SingleReplicaTest {
   void open() throws IOException, GeneralSecurityException {
     self = "127.0.0.1:" + TestPorts.next();
     transport =
-        new RaftTransport(TestPki.shared("skerry-test").identity(Role.METADATA, "m1"), self);
+        new RaftTransport(TestPki.shared("skerry-test").identity(Role.METADATA, "m1"), self, 6);
   }
 
   @AfterEach
@@ -144,7 +144,7 @@ final class SingleReplicaTest {
     RootGroupCache rows = new RootGroupCache(root, clock);
     try (LocalGroups groups = new LocalGroups(root, () -> 1, TestCluster.TIMEOUT);
         AntiEntropyGroups antiEntropyGroups = new AntiEntropyGroups(groups, rows, clock);
-        PeriodicTaskRunner runner = new PeriodicTaskRunner()) {
+        PeriodicTaskRunner runner = new PeriodicTaskRunner(4)) {
       groups.openUpTo(1, groupId -> startLeader(settings(groupId, "skerry-test")));
       GroupReplica data = groups.data().getFirst();
       AntiEntropy antiEntropy = antiEntropyGroups.group(1).orElseThrow();

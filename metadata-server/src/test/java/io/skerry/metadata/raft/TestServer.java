@@ -38,7 +38,7 @@ final class TestServer {
   static TestServer start(
       String cluster, MutualTls tls, Path directory, String self, List<String> voters)
       throws IOException {
-    RaftTransport transport = new RaftTransport(tls, self);
+    RaftTransport transport = new RaftTransport(tls, self, 6);
     int portNumber = Integer.parseInt(self.substring(self.lastIndexOf(':') + 1));
     Server server =
         NettyServerBuilder.forAddress(

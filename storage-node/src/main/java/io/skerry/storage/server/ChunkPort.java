@@ -5,7 +5,6 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.RpcMetrics;
@@ -52,9 +51,6 @@ final class ChunkPort implements AutoCloseable {
   private static final long IDLE_MINUTES = 10;
   private static final long STOP_SECONDS = 5;
 
-  /// One event loop can encrypt several gigabytes per second.
-  private static final int MAX_LOOPS = 8;
-
   private final Server server;
   private final EventLoopGroup loops;
 
@@ -63,7 +59,7 @@ final class ChunkPort implements AutoCloseable {
     this.loops = loops;
   }
 
-  record Service(ChunkServiceEndpoint endpoint, RpcMetrics metrics) {}
+  record Service(ChunkServiceEndpoint endpoint, RpcMetrics metrics, int eventLoops) {}
 
   static ChunkPort open(
       StorageConfig config,
@@ -80,7 +76,7 @@ final class ChunkPort implements AutoCloseable {
     CongestionInterceptor congestion = new CongestionInterceptor();
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
-            Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
+            service.eventLoops(),
             new DefaultThreadFactory("chunk-io", true),
             Sockets.ioHandlerFactory());
     try {

@@ -1,7 +1,9 @@
 package io.skerry.storage.server;
 
 import io.skerry.daemon.config.ByteSize;
+import io.skerry.daemon.config.Machine;
 import io.skerry.daemon.config.StorageConfig;
+import io.skerry.daemon.config.StorageResources;
 import io.skerry.daemon.heartbeat.HeartbeatClient;
 import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
@@ -40,7 +42,6 @@ import io.skerry.storage.traffic.TrafficCounters;
 import io.skerry.storage.transfer.ChunkFetcher;
 import io.skerry.storage.transfer.PeerChannels;
 import io.skerry.transport.limit.ServerConnections;
-import io.skerry.transport.net.HeapBudget;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import java.time.Clock;
@@ -65,9 +66,6 @@ import org.slf4j.LoggerFactory;
 public final class StorageServer implements Daemon.Server {
   private static final Logger log = LoggerFactory.getLogger(StorageServer.class);
 
-  /// Threads that access RocksDB for requests. More would only contend for the disk.
-  private static final int WORKERS = 16;
-
   private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
@@ -78,15 +76,11 @@ public final class StorageServer implements Daemon.Server {
   /// abandons this node.
   private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Maximum heap and direct memory per stream, counting both encoded and decoded frames in flight.
-  private static final long STREAM_BYTES = 8L << 20;
-
-  private static final int MIN_STREAMS = 8;
-  private static final int MAX_STREAMS = 128;
   private static final int MAX_LISTED_CORRUPT = 16;
   private static final String UNCONFIRMED = "no metadata leader has confirmed this node";
 
   private final StorageConfig config;
+  private final StorageResources.Sizes sizes;
   private final Deque<AutoCloseable> components = new ArrayDeque<>();
   private final TrafficCounters counters = new TrafficCounters();
   private final CorruptReplicas corruptReplicas = new CorruptReplicas(System::nanoTime);
@@ -104,6 +98,7 @@ public final class StorageServer implements Daemon.Server {
 
   private StorageServer(StorageConfig config) throws StartRefusedException, SSLException {
     this.config = config;
+    this.sizes = config.resources().resolve(Machine.current(), config.dataDir().size());
     var identity = new PeerIdentity(config.cluster(), Role.STORAGE, config.node());
     MutualTls tls = ServerCredentials.load(config.tls(), identity, Clock.systemUTC().instant());
     ChunkPort.checkAvailable(config.listen());
@@ -122,8 +117,8 @@ public final class StorageServer implements Daemon.Server {
       PersistedServerList metadata =
           new PersistedServerList(
               config.metadataAddresses(), first.directory(), first::runBestEffort);
-      PeerChannels leaders = register(new PeerChannels(tls, "leaders-io"));
-      PeerChannels peers = register(new PeerChannels(tls, "peers-io"));
+      PeerChannels leaders = register(new PeerChannels(tls, "leaders-io", 1));
+      PeerChannels peers = register(new PeerChannels(tls, "peers-io", sizes.peerEventLoops()));
       membership =
           register(new StorageMembership(leaders, disks, this::diskReport, this::hasFailed));
       heartbeats = register(heartbeats(tls, leaders, metadata));
@@ -152,17 +147,18 @@ public final class StorageServer implements Daemon.Server {
       MutualTls tls, ChunkCallContext calls, PeerChannels peers, ScheduledExecutorService timer)
       throws StartRefusedException {
     var forwarding = new ForwardingContext(peers, stallMonitor(FORWARD_TIMEOUT, timer));
-    var service = new ChunkPort.Service(new ChunkServiceEndpoint(calls, forwarding), rpcMetrics);
+    var service =
+        new ChunkPort.Service(
+            new ChunkServiceEndpoint(calls, forwarding), rpcMetrics, sizes.eventLoops());
     return ChunkPort.open(config, tls, calls, service, connections(tls, calls.workers(), timer));
   }
 
   private ServerConnections connections(
       MutualTls tls, Executor workers, ScheduledExecutorService timer) {
-    ServerConnections connections =
-        new ServerConnections(
-            config.limits().resolve(HeapBudget.bytes() / 2, ChunkPort.MAX_MESSAGE_BYTES),
-            limitReporter,
-            workers);
+    Machine machine = Machine.current();
+    var limits = config.limits().resolve(machine.heapBytes() / 2, ChunkPort.MAX_MESSAGE_BYTES);
+    Daemon.logResources(Role.STORAGE, machine, sizes, limits);
+    ServerConnections connections = new ServerConnections(limits, limitReporter, workers);
     Runnable sweep =
         () ->
             connections.sweep(
@@ -273,7 +269,7 @@ public final class StorageServer implements Daemon.Server {
   /// per connection.
   private ExecutorService workers() {
     ExecutorService workers =
-        WorkQueue.pool(WORKERS, Thread.ofPlatform().name("chunk-", 0).factory());
+        WorkQueue.pool(sizes.ioThreads(), Thread.ofPlatform().name("chunk-", 0).factory());
     register(() -> stop(workers));
     return workers;
   }
@@ -293,8 +289,7 @@ public final class StorageServer implements Daemon.Server {
   }
 
   private ChunkCallContext callContext(ExecutorService workers, ScheduledExecutorService timer) {
-    int streams =
-        (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) MIN_STREAMS, MAX_STREAMS);
+    int streams = sizes.streams();
     int writes = (int) Math.max(1, ((long) streams << 20) / config.writeWindow().bytes());
     StalledStreamMonitor stalls = stallMonitor(STALL_TIMEOUT, timer);
     return new ChunkCallContext(

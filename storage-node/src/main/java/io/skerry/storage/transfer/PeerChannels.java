@@ -19,7 +19,7 @@ import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/// A bounded LRU cache of outgoing channels to other servers. It has its own event loop, so that
+/// A bounded LRU cache of outgoing channels to other servers. It has its own event loops, so that
 /// client traffic does not delay the node's own requests. Thread-safe.
 public final class PeerChannels implements AutoCloseable {
   private static final int MAX_CHANNELS = 64;
@@ -38,13 +38,15 @@ public final class PeerChannels implements AutoCloseable {
   private final EventLoopGroup loop;
   private final SequencedMap<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// @param name the name of the event loop thread
-  public PeerChannels(MutualTls tls, String name) throws SSLException {
+  /// @param name the name of the event loop threads
+  public PeerChannels(MutualTls tls, String name, int eventLoops) throws SSLException {
     this.tls = tls;
     this.context = Sockets.tls(tls.clientContext());
     this.loop =
         new MultiThreadIoEventLoopGroup(
-            1, Thread.ofPlatform().daemon().name(name).factory(), Sockets.ioHandlerFactory());
+            eventLoops,
+            Thread.ofPlatform().daemon().name(name).factory(),
+            Sockets.ioHandlerFactory());
   }
 
   /// Returns a channel to `host:port` whose server certificate must match `serverName`.

@@ -39,7 +39,8 @@ final class TaskExecutorTest {
     CorruptReplicas corrupt = new CorruptReplicas(System::nanoTime);
     StalledStreamMonitor stalls = new StalledStreamMonitor(Duration.ofMinutes(1), System::nanoTime);
     try (DiskSet disks = DiskSet.open(spec, Clock.systemUTC());
-        PeerChannels peers = new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers");
+        PeerChannels peers =
+            new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers", 1);
         TaskExecutor executor =
             new TaskExecutor(
                 disks.store(),

@@ -170,7 +170,7 @@ final class MembershipTest {
     IncarnationStore incarnations =
         closeAfterTest(
             DataDirectory.open(dir.resolve("data"), "skerry-test", "s1", Clock.systemUTC()));
-    PeerChannels channels = closeAfterTest(new PeerChannels(tls, "leaders"));
+    PeerChannels channels = closeAfterTest(new PeerChannels(tls, "leaders", 1));
     HeartbeatClient heartbeats =
         closeAfterTest(
             new HeartbeatClient(

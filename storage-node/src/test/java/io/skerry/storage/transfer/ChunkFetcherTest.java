@@ -41,7 +41,7 @@ final class ChunkFetcherTest {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
         DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
         PeerChannels peers =
-            new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers")) {
+            new PeerChannels(new TestCa("c1").issue(Role.STORAGE, "s1"), "peers", 1)) {
       StalledStreamMonitor stalls =
           new StalledStreamMonitor(Duration.ofMillis(200), System::nanoTime);
       stalls.start(timer);

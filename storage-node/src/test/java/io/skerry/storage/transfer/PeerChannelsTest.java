@@ -24,7 +24,7 @@ final class PeerChannelsTest {
     TestCa ca = new TestCa("skerry-test");
     String name = ServerNames.ofRole(Role.METADATA);
     try (ServerSocketChannel failingServer = ServerSocketChannel.open();
-        PeerChannels channels = new PeerChannels(ca.issue(Role.STORAGE, "s1"), "peers")) {
+        PeerChannels channels = new PeerChannels(ca.issue(Role.STORAGE, "s1"), "peers", 1)) {
       failingServer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       failingServer.configureBlocking(false);
       String address = "127.0.0.1:" + failingServer.socket().getLocalPort();

@@ -71,7 +71,7 @@ final class ShardRebuilderTest {
             .addService(new FakeShardService())
             .build()
             .start();
-    peers = new PeerChannels(ca.issue(Role.STORAGE, "s1"), "peers");
+    peers = new PeerChannels(ca.issue(Role.STORAGE, "s1"), "peers", 1);
   }
 
   @AfterEach

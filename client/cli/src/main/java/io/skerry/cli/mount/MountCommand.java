@@ -54,7 +54,7 @@ public final class MountCommand extends Subcommand {
         "staleness=TIME: let the kernel use cached results up to this age, such as 5s. Faster, but"
             + " other clients' changes appear later (default: 0).",
         "metadata_cache=MIB: size of the coherent in-memory metadata cache; 0 disables it (default:"
-            + " 64).",
+            + " 32 to 1024, by memory).",
         "content_cache=MIB: size of the encrypted read cache on local disk (default: from the"
             + " profile).",
         "nolookahead: do not prefetch files and listings during directory scans over high-latency"
@@ -67,7 +67,7 @@ public final class MountCommand extends Subcommand {
         "soft: fail requests with EIO after --timeout, but keep written data (default).",
         "metrics=[HOST:]PORT: serve Prometheus metrics at /metrics, without authentication (default"
             + " host: 127.0.0.1).",
-        "threads=N: maximum number of concurrent requests (default: 16)."
+        "threads=N: maximum number of concurrent requests (default: 16 to 128, by cores)."
       })
   private List<String> options = List.of();
 
@@ -135,7 +135,7 @@ public final class MountCommand extends Subcommand {
                 config.callTimeout(),
                 this::logLine);
         var _ = serveMetrics(metricsAddress, skerry, mount)) {
-      logLine("mounted " + remote.path() + " on " + local);
+      logLine("mounted " + remote.path() + " on " + local + sizes(mountOptions, config));
       if (daemon) {
         BackgroundMount.reportReady(context());
       }
@@ -157,6 +157,12 @@ public final class MountCommand extends Subcommand {
 
   private MountOptions resolvedOptions(Skerry skerry, RemotePath remote) throws IOException {
     return MountArguments.parse(Operands.single(skerry.files(), remote).path(), options);
+  }
+
+  private static String sizes(MountOptions options, ClientConfig config) {
+    return " (%d threads, %d MiB of metadata cache, %d MiB of buffers)"
+        .formatted(
+            options.threads(), config.metadataCacheBytes() >> 20, config.memoryBytes() >> 20);
   }
 
   private void logLine(String line) {

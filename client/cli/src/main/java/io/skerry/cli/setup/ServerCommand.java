@@ -16,8 +16,8 @@ import picocli.CommandLine.Parameters;
     name = "server",
     header = "Run one server in the foreground.",
     description =
-        "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other"
-            + " JVM options.",
+        "Set SKERRY_SERVER_HEAP for the heap size (default: by memory) and SKERRY_SERVER_OPTS for"
+            + " other JVM options.",
     footer = {
       "  skerry server standalone --dir /srv/skerry     (see: skerry server standalone --help)",
       "  skerry server metadata --config /etc/skerry/m1/conf/metadata.yaml",

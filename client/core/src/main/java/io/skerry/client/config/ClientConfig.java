@@ -62,6 +62,8 @@ public record ClientConfig(
   private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(30);
   private static final int DEFAULT_PARALLELISM = 4;
   private static final long DEFAULT_MEMORY_BYTES = 64L << 20;
+  private static final long MEMORY_BYTES_PER_CORE = 32L << 20;
+  private static final long MAX_DEFAULT_MEMORY_BYTES = 1L << 30;
   private static final long MIN_MEMORY_BYTES = 4L << 20;
   private static final long MIN_METADATA_CACHE_BYTES = 1L << 20;
 
@@ -110,9 +112,9 @@ public record ClientConfig(
     }
   }
 
-  /// Returns the default configuration: no site, a 30 s call timeout, parallelism 4, 64 MiB of
-  /// buffers (a quarter of the heap if that is below 192 MiB), no caches and in-memory leader
-  /// hints.
+  /// Returns the default configuration: no site, a 30 s call timeout, parallelism 4, no caches and
+  /// in-memory leader hints. Buffers take 32 MiB per core, up to a sixteenth of the heap, and
+  /// between 64 MiB and 1 GiB; with a heap below 192 MiB, they take a quarter of it.
   public static ClientConfig of(String cluster, List<String> servers, MutualTls tls) {
     return new ClientConfig(
         cluster,
@@ -122,7 +124,7 @@ public record ClientConfig(
         "",
         DEFAULT_CALL_TIMEOUT,
         DEFAULT_PARALLELISM,
-        memoryBytesFor(HeapBudget.bytes()),
+        memoryBytesFor(Runtime.getRuntime().availableProcessors(), HeapBudget.bytes()),
         0,
         Duration.ZERO,
         0,
@@ -134,9 +136,10 @@ public record ClientConfig(
         Optional.empty());
   }
 
-  private static long memoryBytesFor(long heapBytes) {
+  static long memoryBytesFor(int cores, long heapBytes) {
+    long scaled = Math.min(cores * MEMORY_BYTES_PER_CORE, heapBytes / 16);
     return heapBytes >= 3 * DEFAULT_MEMORY_BYTES
-        ? DEFAULT_MEMORY_BYTES
+        ? Math.max(DEFAULT_MEMORY_BYTES, Math.min(scaled, MAX_DEFAULT_MEMORY_BYTES))
         : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
   }
 

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// Default executor for asynchronous channels: a small pool whose idle threads exit. When the queue
 /// is full, tasks run on the calling thread.
 final class AsyncChannelExecutor {
-  private static final int THREADS = 8;
+  private static final int THREADS =
+      Math.max(8, Math.min(Runtime.getRuntime().availableProcessors(), 64));
   private static final int QUEUE_CAPACITY = 256;
   private static final long IDLE_SECONDS = 10;
 

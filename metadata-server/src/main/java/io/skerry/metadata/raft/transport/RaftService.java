@@ -43,7 +43,6 @@ import org.slf4j.LoggerFactory;
 /// administrative RPCs, such as membership changes, are not exposed.
 final class RaftService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
-  private static final int THREADS = 6;
   private static final int MAX_DOWNLOADS = 1_024;
   private static final int QUEUE_CAPACITY = 2_048;
   private static final int IDLE_SECONDS = 30;
@@ -75,15 +74,16 @@ final class RaftService implements AutoCloseable {
       Predicate<String> blocked,
       Map<String, LeaderLeaseTracker> leases,
       UnreadableSnapshots unreadable,
-      PingTracker pings) {
+      PingTracker pings,
+      int threads) {
     this.pings = pings;
     this.unreadable = unreadable;
     this.blocked = blocked;
     this.leases = leases;
     this.executor =
         new ThreadPoolExecutor(
-            THREADS,
-            THREADS,
+            threads,
+            threads,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
             new ArrayBlockingQueue<>(QUEUE_CAPACITY),

@@ -58,7 +58,8 @@ public final class RaftTransport implements AutoCloseable {
   private volatile boolean closed;
 
   /// @param selfAddress the host:port by which peers identify this server
-  public RaftTransport(MutualTls tls, String selfAddress) {
+  /// @param threads number of threads that handle incoming requests
+  public RaftTransport(MutualTls tls, String selfAddress, int threads) {
     this.selfAddress = selfAddress;
     this.credentials = tls;
     try {
@@ -67,7 +68,7 @@ public final class RaftTransport implements AutoCloseable {
       throw new UncheckedIOException(
           "cannot create a TLS context from this server's certificate", e);
     }
-    this.service = new RaftService(blocked::contains, leases, unreadable, pings);
+    this.service = new RaftService(blocked::contains, leases, unreadable, pings, threads);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());

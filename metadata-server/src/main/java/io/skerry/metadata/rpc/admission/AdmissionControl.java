@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
 /// they do any work; Raft traffic is exempt. Must run after the interceptor that authenticates the
 /// caller.
 public final class AdmissionControl implements ServerInterceptor {
-  private static final int MAX_STREAMS = 20_000;
 
   private final Pool calls;
 
@@ -58,9 +57,9 @@ public final class AdmissionControl implements ServerInterceptor {
     public void evict() {}
   }
 
-  public AdmissionControl(int maxCalls, LimitListener listener) {
+  public AdmissionControl(int maxCalls, int maxStreams, LimitListener listener) {
     this.calls = new Pool("requests", maxCalls, listener);
-    Pool streams = new Pool("streams", MAX_STREAMS, listener);
+    Pool streams = new Pool("streams", maxStreams, listener);
     this.longLived =
         Map.of(
             SessionServiceGrpc.getDelegateMethod().getFullMethodName(),

@@ -13,8 +13,8 @@ import java.util.Map;
 ///
 /// @param <T> identifies the data that a task may replace
 final class AssignedTasks<T> {
-  /// A worker runs one task or batch at a time, but several processes may share its name.
-  static final int MAX_TASKS_PER_WORKER = 4 * ReencryptionScheduler.MAX_RANGES;
+  /// A worker runs up to eight tasks or batches at a time, which finish in any order.
+  static final int MAX_TASKS_PER_WORKER = 16 * ReencryptionScheduler.MAX_RANGES;
 
   private final Map<String, Deque<T>> byWorker = new HashMap<>();
 

@@ -91,7 +91,7 @@ class FeedSizeTrackerTest {
     GroupSettings settings =
         new GroupSettings(1, "skerry-test", 7, directory, self, List.of(self), 300, failure -> {})
             .withReserve(0, submission -> true);
-    try (RaftTransport transport = new RaftTransport(tls, self);
+    try (RaftTransport transport = new RaftTransport(tls, self, 6);
         GroupReplica replica = GroupReplica.start(settings, transport)) {
       await().atMost(Duration.ofSeconds(30)).until(replica::isLeader);
       ServiceCommands.submit(replica, MetadataFixture.clusterMapImport(1));

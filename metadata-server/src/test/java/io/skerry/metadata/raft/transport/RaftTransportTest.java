@@ -65,7 +65,7 @@ final class RaftTransportTest {
   void listen() throws IOException, GeneralSecurityException {
     pki = TestPki.shared(CLUSTER);
     MutualTls tls = pki.identity(Role.METADATA, "m1");
-    transport = new RaftTransport(tls, "127.0.0.1:1");
+    transport = new RaftTransport(tls, "127.0.0.1:1", 6);
     server =
         NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
             .sslContext(tls.serverContext())

@@ -65,7 +65,7 @@ final class P6NodeTaskMessagesTest {
   void surplusReplicasAreRetainedWhileAntiEntropyIsPaused() throws Exception {
     String self = "127.0.0.1:" + TestPorts.next();
     try (RaftTransport transport =
-            new RaftTransport(TestPki.shared(CLUSTER).identity(Role.METADATA, "m1"), self);
+            new RaftTransport(TestPki.shared(CLUSTER).identity(Role.METADATA, "m1"), self, 6);
         LocalGroups groups = new LocalGroups(startLeader(0, transport, self), () -> 1, TIMEOUT)) {
       groups.openUpTo(1, groupId -> startLeader(groupId, transport, self));
       GroupReplica data = groups.data().getFirst();

@@ -15,6 +15,8 @@ import java.lang.management.ManagementFactory;
 /// @param nativeBytes memory outside the heap; RocksDB's caches and write buffers may take half,
 ///   and the rest is for network buffers, threads and the JVM
 public record Machine(int cores, long heapBytes, long nativeBytes) {
+  private static final long HEAP_PER_CORE = 60 << 20;
+
   /// Describes this process, including the limits of its control group.
   public static Machine current() {
     Runtime runtime = Runtime.getRuntime();
@@ -27,5 +29,11 @@ public record Machine(int cores, long heapBytes, long nativeBytes) {
   public static Machine of(int cores, long memoryBytes, long heapBytes, int servers) {
     long nativeBytes = Math.clamp(memoryBytes - heapBytes, 0, heapBytes);
     return new Machine(cores, heapBytes / servers, nativeBytes / servers);
+  }
+
+  /// Returns the cores for which to create threads. Threads need buffers, so a small server on a
+  /// large host stays small.
+  public int usableCores() {
+    return Math.clamp(heapBytes / HEAP_PER_CORE, 1, cores);
   }
 }

@@ -147,6 +147,7 @@ public record MetadataConfig(
     Placement placement,
     Rebalance rebalance,
     UserLimits limits,
+    MetadataResources resources,
     @Key(
             doc =
                 "What the audit log records: admin (denied requests and administrative"

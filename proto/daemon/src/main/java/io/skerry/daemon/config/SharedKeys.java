@@ -23,5 +23,7 @@ public final class SharedKeys {
   static final String METADATA_SERVERS =
       "Metadata servers to contact at start-up. One reachable server is enough.";
 
+  static final String SIZED = " If unset, follows the machine.";
+
   private SharedKeys() {}
 }

@@ -50,6 +50,7 @@ public record StorageConfig(
             max = "16MiB")
         ByteSize writeWindow,
     UserLimits limits,
+    StorageResources resources,
     Scrub scrub,
     Repair repair) {
 

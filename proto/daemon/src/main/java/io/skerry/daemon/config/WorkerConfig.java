@@ -11,7 +11,8 @@ public record WorkerConfig(
     @Key(doc = SharedKeys.SITE, defaultValue = SharedKeys.DEFAULT_SITE) String site,
     @Key(doc = SharedKeys.STATUS_LISTEN) HostPort statusListen,
     @Key(doc = SharedKeys.METADATA_SERVERS) List<HostPort> metadataServers,
-    TlsFiles tls) {
+    TlsFiles tls,
+    WorkerResources resources) {
 
   /// Reads and validates the file.
   ///

@@ -5,11 +5,14 @@ import io.skerry.proto.types.Role;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;
+import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Locale;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /// Process-wide setup, signal handling and exit codes for the `main` method of a server.
 public final class Daemon {
@@ -56,6 +59,24 @@ public final class Daemon {
       fail(role, String.valueOf(e.getMessage()));
     }
     Thread.currentThread().join();
+  }
+
+  /// Logs the components of public records in one line, with keys such as `machine.cores`.
+  public static void logResources(Role role, Record... records) {
+    LoggingEventBuilder event = LOG.atInfo().addKeyValue("role", role.label());
+    for (Record values : records) {
+      String prefix = values.getClass().getSimpleName().toLowerCase(Locale.ROOT) + '.';
+      for (RecordComponent component : values.getClass().getRecordComponents()) {
+        try {
+          event =
+              event.addKeyValue(
+                  prefix + component.getName(), component.getAccessor().invoke(values));
+        } catch (ReflectiveOperationException e) {
+          throw new IllegalStateException("cannot read " + component, e);
+        }
+      }
+    }
+    event.log("resources");
   }
 
   /// Makes SIGTERM close the server and exit with 0, then waits until the server is ready.

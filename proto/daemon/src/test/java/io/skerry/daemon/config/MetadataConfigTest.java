@@ -84,7 +84,7 @@ final class MetadataConfigTest {
 
     assertEquals(config, read(text));
     List<String> keys =
-        Pattern.compile("(?m)^([a-zA-Z.]+):")
+        Pattern.compile("(?m)^#?([a-zA-Z.]+):")
             .matcher(text)
             .results()
             .map(match -> match.group(1))

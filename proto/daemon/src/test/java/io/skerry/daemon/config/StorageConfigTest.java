@@ -50,6 +50,8 @@ final class StorageConfigTest {
             false,
             new ByteSize(1 << 20),
             new UserLimits(Optional.empty(), Optional.empty()),
+            new StorageResources(
+                Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
             new StorageConfig.Scrub(Duration.ofDays(28), new ByteSize(64 << 20)),
             new StorageConfig.Repair(new ByteSize(0))),
         config);

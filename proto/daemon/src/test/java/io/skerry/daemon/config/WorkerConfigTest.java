@@ -44,7 +44,7 @@ final class WorkerConfigTest {
         "f:"
             + line
             + ": unknown key \"nodes\"; valid keys: cluster, node, site, statusListen,"
-            + " metadataServers, tls.certificate, tls.key, tls.ca",
+            + " metadataServers, tls.certificate, tls.key, tls.ca, resources.tasks",
         parseError(VALID + "nodes: 1\n"));
   }
 
