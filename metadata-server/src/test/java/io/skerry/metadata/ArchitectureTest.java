@@ -95,6 +95,7 @@ class ArchitectureTest {
             .onlyDependOnClassesThat(
                 resideInAnyPackage(
                         "java.lang..",
+                        "java.math",
                         "java.util",
                         "java.util.function",
                         "java.util.regex",

@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param creator the principal that created it, such as `user/alice`
 /// @param lockedUntil the end of its lock; empty if it is not locked
 /// @param schedule `hourly`, `daily` or `weekly`; empty if retention does not apply to it
-/// @param lastInode files created after the snapshot have a higher [FileStatus#inode]
+/// @param lastInode files with a higher [FileStatus#inode] were created after the snapshot
 public record SnapshotStatus(
     String namespace,
     String name,

@@ -26,6 +26,7 @@ public final class FsckScan {
     passes.addAll(new NameChecks(context, reconciler).passes());
     passes.addAll(new ContentChecks(context, reconciler).passes());
     passes.addAll(new HistoryChecks(context, reconciler).passes());
+    passes.addAll(new WriteDelegationChecks(context).passes());
   }
 
   /// Creates a scan that reports files with unreadable data instead of checking consistency.

@@ -14,7 +14,12 @@ import java.util.Optional;
 public record HistoryRow(RowKey<?> original, long generation, Optional<Row> value) implements Row {
   /// Returns the namespace of a key in a table that has history.
   public static int namespaceOf(RowKey<?> original) {
-    return (int) KeyBytes.read(original.bytes(), 0, Integer.BYTES);
+    return namespaceOf(original.bytes());
+  }
+
+  /// Like [#namespaceOf(RowKey)], for the bytes of a key or of a prefix.
+  public static int namespaceOf(byte[] original) {
+    return (int) KeyBytes.read(original, 0, Integer.BYTES);
   }
 
   /// Returns the inode that owns a key in a table that has history; for a dentry, the directory.

@@ -9,7 +9,7 @@ import java.util.List;
 /// @param creator the principal that created it
 /// @param lockedUntilMillis the time before which it cannot be deleted; 0 if it is not locked
 /// @param schedule the schedule that created it; empty if a user did
-/// @param lastInode the highest inode number issued before it was created
+/// @param lastInode the highest inode number issued or reserved before it was created
 public record Snapshot(
     int namespace,
     long generation,

@@ -8,7 +8,6 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.WriteDelegation;
-import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -74,8 +73,7 @@ public final class WriteConflicts {
 
   private void onKey(Table table, byte[] key) {
     if (table.hasHistory() && key.length >= Integer.BYTES + Long.BYTES) {
-      ByteBuffer bytes = ByteBuffer.wrap(key);
-      onInode(bytes.getInt(), bytes.getLong());
+      onInode(HistoryRow.namespaceOf(key), HistoryRow.inodeOf(key));
     }
   }
 

@@ -71,10 +71,13 @@ import io.skerry.metadata.model.SyncJob;
 import io.skerry.metadata.model.Token;
 import io.skerry.metadata.model.Tombstone;
 import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.UsedInodes;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.WriteDelegations;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
@@ -89,6 +92,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.proto.types.VersionPolicy;
+import java.math.BigInteger;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -492,6 +496,12 @@ public final class SampleRows {
               2,
               true,
               OptionalLong.of(5)),
+          new WriteDelegations(
+              3,
+              List.of(
+                  new WriteDelegation(
+                      77, "u", 5, List.of(new WriteDelegation.Range(17, 64)), List.of(1L)))),
+          new UsedInodes(3, 17, 2, BigInteger.valueOf(129)),
           LOCK,
           new LockFence(77, 9, 3, new InodeId(17), 2));
 

@@ -24,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
@@ -194,6 +195,19 @@ final class P2WriteDelegationTest {
         assertTrue(uncached.files().list(parent).iterator().hasNext());
       }
       assertTrue(tree.recallBy(() -> other.files().list(parent).iterator().hasNext()));
+    }
+  }
+
+  @Test
+  void readsOfHistoryDoNotRecall() throws Exception {
+    try (DelegatedTree tree = tree()) {
+      holder.files().snapshots().create("demo", "before");
+      tree.commit(tree.file("f", 1));
+      String after = holder.files().snapshots().create("demo", "after").path();
+
+      other.files().open(after + path.substring("/demo".length()) + "/f").close();
+      assertTrue(other.files().snapshots().diff("demo", "before", Optional.of("after")).hasNext());
+      assertEquals(1, tree.recalled().getCount());
     }
   }
 

@@ -68,7 +68,7 @@ final class BatchCalls {
             WriteDelegationCalls.delegated(
                 scope.id(), scope.resolved(), entry.getInode(), step(scope, entry)));
       } catch (RpcException e) {
-        if (e.code().retryable()) {
+        if (e.code().retryable() || e.code() == ErrorCode.UNAVAILABLE) {
           throw e;
         }
         // The rejection is stored with the outcome, so that a retry gets the same result.

@@ -27,7 +27,8 @@ public final class RpcMetrics implements ServerInterceptor {
       Set.of(AuthorizationInterceptor.RAFT_SERVICE, "skerry.rpc.v1.CallService");
 
   /// Methods that wait for an event, so that their duration is not a latency.
-  private static final Set<String> WAITING = Set.of("Watch", "AwaitLock", "Delegate");
+  private static final Set<String> WAITING =
+      Set.of("Watch", "AwaitLock", "Delegate", "RenewWriteDelegation");
 
   /// Stands for the names that a starting server accepts without knowing whether they exist.
   private static final String UNKNOWN = "unknown/unknown";
