@@ -46,6 +46,7 @@ def step(root, rng, handles, names):
         (6, lambda: os.mkdir(new)),
         (2, lambda: os.symlink('/nonexistent/target', new)),
         (3, lambda: handles.append(os.open(new, flags, 0o640))),
+        (3, lambda: handles.append(os.open(old, os.O_RDONLY))),
         (4, lambda: os.rename(old, new)),
         (2, lambda: os.rename(old, f'{root}/top/{number % 12}')),
         (1, lambda: os.link(old, new, follow_symlinks=False)),

@@ -18,7 +18,7 @@ import io.skerry.fuse.protocol.Reply;
 import io.skerry.fuse.protocol.StalePages.Range;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.PageCacheState;
-import io.skerry.fuse.writeback.NewFile;
+import io.skerry.fuse.writeback.QueuedHandle;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.lang.foreign.MemorySegment;
@@ -161,10 +161,10 @@ final class ContentOperations {
   }
 
   /// Returns a callback that registers a handle which the kernel received from a queued creation.
-  NewFile.Handover handover(long handleId, FileSystem userFiles, int flags) {
-    return new NewFile.Handover() {
+  QueuedHandle.Handover handover(long handleId, FileSystem userFiles, int flags) {
+    return new QueuedHandle.Handover() {
       @Override
-      public void open(Node node, FileEditor editor, MemorySegment remaining)
+      public void openWriter(Node node, FileEditor editor, MemorySegment remaining)
           throws SkerryException {
         OpenedFile file = openFiles.registerCreated(userFiles, node, editor);
         boolean reads = (flags & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
@@ -182,6 +182,14 @@ final class ContentOperations {
         }
         node.addMappableHandles(handle.mappableCount());
         handles.put(handleId, handle);
+      }
+
+      @Override
+      public void openReader(Node node, String path) throws SkerryException, FuseException {
+        OpenedFile file =
+            openFiles.open(userFiles, node, path, /* read= */ true, /* write= */ false);
+        handles.put(
+            handleId, Handle.of(file, userFiles, /* reads= */ true, /* writes= */ false, flags));
       }
 
       @Override

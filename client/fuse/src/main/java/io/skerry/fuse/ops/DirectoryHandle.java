@@ -47,6 +47,7 @@ final class DirectoryHandle {
   private long startNanos;
   private RewindableIterator<FileStatus> entries;
   private long position;
+  private boolean started;
 
   /// Whether the caller lacks search permission, and so can see only names.
   private boolean namesOnly;
@@ -76,6 +77,7 @@ final class DirectoryHandle {
     }
     entries = new RewindableIterator<>(listing.iterator(), MAX_BUFFERED_ENTRIES);
     position = 0;
+    started = true;
     fileChangesAtStart = fileChanges;
     dentryChangesAtStart = dentryChanges;
     refilledUntil = 0;
@@ -85,7 +87,9 @@ final class DirectoryHandle {
 
   /// Seeks to an offset. Rewinding to 0, or beyond the buffered entries, starts a new listing.
   void seek(long offset) throws SkerryException, FuseException {
-    if (offset == 0 && position == 0) {
+    if (!started) {
+      startListing();
+    } else if (offset == 0 && position == 0) {
       refresh();
     }
     if (offset < position) {

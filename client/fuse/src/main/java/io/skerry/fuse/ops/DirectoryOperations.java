@@ -42,6 +42,15 @@ final class DirectoryOperations {
     prefetcher.beforeOpen(context.files(), node);
     DirectoryHandle listing = new DirectoryHandle(context, node, changes);
     listing.startListing();
+    replyOpened(listing, reply);
+  }
+
+  /// Opens a directory that the caller is known to be allowed to read. The first read lists it.
+  void openLazily(RequestContext context, Node node, Reply reply) {
+    replyOpened(new DirectoryHandle(context, node, changes), reply);
+  }
+
+  private void replyOpened(DirectoryHandle listing, Reply reply) {
     long handleId = lastHandle.incrementAndGet();
     listings.put(handleId, listing);
     reply.opened(handleId, 0);

@@ -41,7 +41,7 @@ public final class RequestDispatcher implements RequestHandler {
   private final EstaleRetryPins retryPins;
   final LocalChangeCounter changes = new LocalChangeCounter();
   private final KernelDentryLeases dentryLeases;
-  private final DirectoryOperations directories;
+  final DirectoryOperations directories;
 
   /// @param callers maps each caller to a file system view
   /// @param root the mounted directory

@@ -15,7 +15,7 @@ import io.skerry.fuse.writeback.DelegatedTree;
 import io.skerry.fuse.writeback.Dentry;
 import io.skerry.fuse.writeback.Footprint;
 import io.skerry.fuse.writeback.Footprint.Access;
-import io.skerry.fuse.writeback.NewFile;
+import io.skerry.fuse.writeback.QueuedHandle;
 import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.fuse.writeback.WriteBackCache.User;
 import io.skerry.proto.types.FileType;
@@ -36,8 +36,8 @@ public final class WriteBackDispatcher implements RequestHandler {
   private final NodeTable nodes;
   private final ContentOperations contents;
 
-  /// The handles returned by queued creations, until they are released.
-  private final Map<Long, NewFile> newFiles = new ConcurrentHashMap<>();
+  /// The handles opened on queued files, until they are released.
+  private final Map<Long, QueuedHandle> queuedHandles = new ConcurrentHashMap<>();
 
   public WriteBackDispatcher(RequestDispatcher synchronous, WriteBackCache cache) {
     this.synchronous = synchronous;
@@ -77,7 +77,7 @@ public final class WriteBackDispatcher implements RequestHandler {
       throws SkerryException, FuseException {
     try {
       if (operation instanceof Operation.Sync(long handle)) {
-        Optional.ofNullable(newFiles.get(handle)).ifPresent(NewFile::complete);
+        Optional.ofNullable(queuedHandles.get(handle)).ifPresent(QueuedHandle::complete);
         awaitHandover(handle);
       }
       cache.flush();
@@ -101,10 +101,7 @@ public final class WriteBackDispatcher implements RequestHandler {
     Node node = nodes.node(header.node());
     synchronous.dentryLeases().onRequest(header.pid());
     Optional<DelegatedTree> tree = cache.tree(user);
-    if (tree.isPresent()
-        && (operation instanceof Operation.Create create
-            ? create(tree.get(), user, node, create, reply)
-            : new DelegatedOperations(tree.get(), nodes, reply).serve(node, operation))) {
+    if (tree.isPresent() && serve(tree.get(), user, node, operation, reply)) {
       synchronous.changes.count(header.node(), operation, /* commits= */ false);
       return;
     }
@@ -120,6 +117,33 @@ public final class WriteBackDispatcher implements RequestHandler {
         cache.onModified(footprint);
       }
     }
+  }
+
+  private boolean serve(
+      DelegatedTree tree, User user, Node node, Operation.OnNode operation, Reply reply)
+      throws SkerryException, FuseException {
+    return switch (operation) {
+      case Operation.Create create -> create(tree, user, node, create, reply);
+      case Operation.Open(int flags)
+          when (flags & (OpenFlags.ACCESS_MODE | OpenFlags.EXECUTE)) == OpenFlags.READ_ONLY -> {
+        long handle = contents.reserveHandle();
+        Optional<QueuedHandle> opened =
+            tree.openReadOnly(node, contents.handover(handle, user.files(), flags));
+        opened.ifPresent(it -> replyOpened(handle, it, 0, reply));
+        yield opened.isPresent();
+      }
+      case Operation.OpenDirectory _ when tree.openDirectory(node) -> {
+        synchronous.directories.openLazily(
+            synchronous.contextFor(user.files(), reply.generation()), node, reply);
+        yield true;
+      }
+      default -> new DelegatedOperations(tree, nodes, reply).serve(node, operation);
+    };
+  }
+
+  private void replyOpened(long id, QueuedHandle handle, int flags, Reply reply) {
+    queuedHandles.put(id, handle);
+    reply.opened(id, flags);
   }
 
   /// The cluster checks all ancestors of an entry, whereas the cache checks none.
@@ -144,6 +168,9 @@ public final class WriteBackDispatcher implements RequestHandler {
     synchronous.handle(header, operation, reply);
     if (operation instanceof Operation.Unlink(String name)) {
       cache.tree(user).ifPresent(tree -> tree.onRemoved(node, name));
+    } else if (operation instanceof Operation.Open
+        || operation instanceof Operation.OpenDirectory) {
+      cache.tree(user).ifPresent(tree -> tree.onOpened(node));
     }
   }
 
@@ -193,15 +220,14 @@ public final class WriteBackDispatcher implements RequestHandler {
       throws SkerryException {
     long handle = contents.reserveHandle();
     int mode = DelegatedOperations.masked(create.mode(), create.umask());
-    Optional<NewFile> file =
+    Optional<QueuedHandle> file =
         tree.createFile(
             parent, create.name(), mode, contents.handover(handle, user.files(), create.flags()));
     if (file.isPresent()) {
-      newFiles.put(handle, file.get());
       DelegatedTree.Entry entry = file.get().entry();
       reply.entry(entry.node().id(), entry.attributes());
-      reply.opened(
-          handle, (create.flags() & OpenFlags.APPEND) == 0 ? 0 : OpenFlags.FOPEN_DIRECT_IO);
+      boolean appends = (create.flags() & OpenFlags.APPEND) != 0;
+      replyOpened(handle, file.get(), appends ? OpenFlags.FOPEN_DIRECT_IO : 0, reply);
     }
     return file.isPresent();
   }
@@ -209,8 +235,10 @@ public final class WriteBackDispatcher implements RequestHandler {
   private void onHandle(RequestHeader header, Operation.OnHandle operation, Reply reply)
       throws SkerryException, FuseException {
     // Directory handles are numbered separately.
-    NewFile file =
-        operation instanceof Operation.ReleaseDirectory ? null : newFiles.get(operation.handle());
+    QueuedHandle file =
+        operation instanceof Operation.ReleaseDirectory
+            ? null
+            : queuedHandles.get(operation.handle());
     if (file != null) {
       if (operation instanceof Operation.Write write && file.write(write, header.pid())) {
         reply.int32((int) write.data().byteSize()).int32(0);
@@ -218,7 +246,7 @@ public final class WriteBackDispatcher implements RequestHandler {
       } else if (operation instanceof Operation.Flush && file.complete()) {
         return;
       } else if (operation instanceof Operation.Release) {
-        newFiles.remove(operation.handle());
+        queuedHandles.remove(operation.handle());
         if (file.release()) {
           return;
         }
@@ -233,7 +261,7 @@ public final class WriteBackDispatcher implements RequestHandler {
   }
 
   private void awaitHandover(long handle) throws SkerryException {
-    NewFile file = newFiles.get(handle);
+    QueuedHandle file = queuedHandles.get(handle);
     if (file != null) {
       file.awaitHandover();
     }

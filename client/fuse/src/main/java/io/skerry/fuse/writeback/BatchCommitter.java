@@ -4,12 +4,12 @@ import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.WriteDelegation;
+import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /// Commits the changes of one tree, one batch at a time, and finally returns its delegation.
 final class BatchCommitter implements Runnable {
@@ -80,44 +80,41 @@ final class BatchCommitter implements Runnable {
   }
 
   private void finish(QueuedChange change, CreateOutcome outcome) {
-    SkerryException failure =
-        outcome instanceof CreateOutcome.Failed(SkerryException e) ? e : handOver(change);
-    if (failure != null) {
-      errors.record(tree.user.uid(), change, failure);
-      tree.startReturn(); // the cache no longer matches the cluster
-    }
+    NewFile file = change.file;
+    List<QueuedHandle> handles;
     synchronized (tree) {
-      if (change.file != null) {
-        change.file.finish(failure);
-      }
+      handles = file == null ? List.of() : List.copyOf(file.handles);
       if (outcome instanceof CreateOutcome.Created(FileStatus status)
-          && change.inode.lastChange == change.sequence) {
+          && change.inode.lastChange == change.sequence
+          && !change.inode.isDirectory()) {
         change.inode.ctime = status.ctime();
       }
+    }
+    if (outcome instanceof CreateOutcome.Failed(SkerryException failure)) {
+      recordLoss(change, failure);
+      handles.forEach(handle -> handle.fail(failure));
+    } else {
+      handles.forEach(handle -> handOver(change, handle));
+    }
+    if (file != null) {
+      file.discardContent();
     }
     nodes.unpin(change.node);
   }
 
-  /// Converts the handle of a file that is still open, and returns the error if that fails.
-  private @Nullable SkerryException handOver(QueuedChange change) {
-    NewFile file = change.file;
-    synchronized (tree) {
-      if (file == null || !file.needsHandover()) {
-        return null;
-      }
-    }
+  private void handOver(QueuedChange change, QueuedHandle handle) {
     try {
-      file.handover.open(change.node, tree.delegation.edit(path(change)), file.remainingContent());
-      synchronized (tree) {
-        file.handedOver = true;
-        if (!file.released) {
-          return null;
-        }
+      handle.handOver(path(change));
+    } catch (SkerryException | FuseException | RuntimeException | Error e) {
+      handle.fail(asFailure(e));
+      if (handle.hasRemainingData()) {
+        recordLoss(change, asFailure(e));
       }
-      file.handover.release();
-      return null;
-    } catch (SkerryException | RuntimeException | Error e) {
-      return asFailure(e);
     }
+  }
+
+  private void recordLoss(QueuedChange change, SkerryException failure) {
+    errors.record(tree.user.uid(), change, failure);
+    tree.startReturn(); // the cache no longer matches the cluster
   }
 }

@@ -94,12 +94,16 @@ final class ChangeQueue {
     return change.sequence <= awaitedSequence;
   }
 
+  void onOpened(QueuedChange change) {
+    open.add(change);
+  }
+
   boolean canOpenFile() {
     return open.size() < MAX_OPEN_FILES;
   }
 
   void onReleased(QueuedChange change) {
-    if (open.remove(change) && unsent.getFirst() == change) {
+    if (!change.isOpen() && open.remove(change) && unsent.getFirst() == change) {
       monitor.notifyAll();
     }
   }
@@ -182,7 +186,7 @@ final class ChangeQueue {
       QueuedChange change = unsent.removeFirst();
       open.remove(change);
       change.inode.unsent = null;
-      change.inode.synchronous |= change.file != null && change.file.needsHandover();
+      change.inode.synchronous |= change.isOpen();
       inFlight.add(change);
     } while (!unsent.isEmpty()
         && inFlight.size() < MAX_BATCH

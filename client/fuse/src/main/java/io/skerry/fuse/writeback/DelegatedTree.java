@@ -33,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// holder owns every cached inode or is a superuser, none has an ACL, and all directories are
 /// searchable, which leaves few permission rules to repeat.
 public final class DelegatedTree {
+  private static final int READ = 4;
   private static final int WRITE = 2;
   private static final int SEARCH = 1;
   private static final long MAX_ENTRIES =
@@ -197,18 +198,49 @@ public final class DelegatedTree {
   /// Creates and opens a regular file.
   ///
   /// @param mode permission bits, with the umask applied
-  public Optional<NewFile> createFile(Node parent, String name, int mode, NewFile.Handover handover)
-      throws SkerryException {
+  public Optional<QueuedHandle> createFile(
+      Node parent, String name, int mode, QueuedHandle.Handover handover) throws SkerryException {
     return create(
         parent,
         name,
         FileType.REGULAR,
         mode,
         change -> {
-          NewFile file = new NewFile(this, change, handover);
-          change.file = file;
-          return file;
+          change.file = new NewFile();
+          return new QueuedHandle(this, change, handover, /* writes= */ true);
         });
+  }
+
+  /// Opens a queued file for reading, as `rsync` does to set its mode.
+  public synchronized Optional<QueuedHandle> openReadOnly(
+      Node node, QueuedHandle.Handover handover) {
+    CachedInode inode = cached(node);
+    QueuedChange creation = inode == null || !permits(inode.mode, READ) ? null : inode.unsent;
+    if (creation == null || creation.file == null || !queue.canOpenFile()) {
+      return Optional.empty();
+    }
+    queue.onOpened(creation);
+    return Optional.of(new QueuedHandle(this, creation, handover, /* writes= */ false));
+  }
+
+  /// Returns whether a directory can be opened without listing it, which would wait for the queue.
+  public synchronized boolean openDirectory(Node node) {
+    CachedInode directory = cached(node);
+    if (directory == null || !permits(directory.mode, READ)) {
+      return false;
+    }
+    if (queue.isEmpty()) {
+      // Switch to the committed times now. An archiver would take a later switch for an edit.
+      invalidate(List.of(directory));
+    }
+    return !queue.isEmpty();
+  }
+
+  /// Postpones the return of an idle delegation while the holder is traversing its entries.
+  public synchronized void onOpened(Node node) {
+    if (inodes.containsKey(node.inode()) && queue.isEmpty()) {
+      queue.resetIdleTime();
+    }
   }
 
   private <T> Optional<T> create(
@@ -289,14 +321,17 @@ public final class DelegatedTree {
       return Optional.empty();
     }
     QueuedChange creation = inode.unsent;
-    if (creation != null && creation.file != null && !creation.file.complete()) {
-      return Optional.empty();
+    if (creation != null
+        && creation.isOpen()
+        && !permits(update.mode().orElse(inode.mode), READ)
+        && permits(inode.mode, READ)) {
+      return Optional.empty(); // a read-only handle could no longer be handed over
     }
     inode.apply(update);
     if (creation == null) {
       queueUpdate(inode, node, update.atime(), update.mtime());
     } else {
-      creation.attributes = inode.toEntryAttributes();
+      creation.mergeCurrentState();
     }
     return Optional.of(inode.attributes());
   }
@@ -387,7 +422,6 @@ public final class DelegatedTree {
       case LIST -> {
         if (!subjects.isEmpty() || rootParents.containsAll(footprint.inodes())) {
           flush();
-          invalidate(subjects); // an archiver would take a later change of their times for an edit
         }
       }
       case OPEN -> {

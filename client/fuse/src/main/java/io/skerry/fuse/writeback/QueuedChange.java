@@ -32,7 +32,15 @@ final class QueuedChange {
   }
 
   boolean isOpen() {
-    return file != null && !file.released;
+    return file != null && !file.handles.isEmpty();
+  }
+
+  /// Updates an unsent creation with the inode's content and attributes.
+  void mergeCurrentState() {
+    attributes = inode.toEntryAttributes();
+    if (file != null) {
+      file.complete();
+    }
   }
 
   long bytes() {

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 /// Each test starts with the creation of `/demo/top/dir` in flight, so later changes stay queued.
 @Timeout(60)
-final class WriteBackCacheTest implements NewFile.Handover {
+final class WriteBackCacheTest implements QueuedHandle.Handover {
   private final FakeDelegation cluster = new FakeDelegation();
   private final NodeTable nodes = new NodeTable(FakeDelegation.directory(1));
   private final List<String> log = new CopyOnWriteArrayList<>();
@@ -45,7 +45,12 @@ final class WriteBackCacheTest implements NewFile.Handover {
   }
 
   @Override
-  public void open(Node node, FileEditor editor, MemorySegment remaining) {
+  public void openReader(Node node, String path) {
+    log.add("open reader");
+  }
+
+  @Override
+  public void openWriter(Node node, FileEditor editor, MemorySegment remaining) {
     log.add("open " + StandardCharsets.UTF_8.decode(remaining.asByteBuffer()));
   }
 
@@ -60,13 +65,13 @@ final class WriteBackCacheTest implements NewFile.Handover {
     cache.close(Duration.ofMinutes(1));
   }
 
-  private static boolean append(NewFile file, String text) {
+  private static boolean append(QueuedHandle file, String text) {
     var data = MemorySegment.ofArray(text.getBytes(StandardCharsets.UTF_8));
     return file.write(new Operation.Write(1, 0, true, false, false, false, data), 1);
   }
 
   private Node write(String name, String text) throws SkerryException {
-    NewFile file = tree.createFile(dir, name, 0644, this).orElseThrow();
+    QueuedHandle file = tree.createFile(dir, name, 0644, this).orElseThrow();
     assertTrue(append(file, text) && file.complete() && file.release());
     return file.entry().node();
   }
@@ -95,7 +100,7 @@ final class WriteBackCacheTest implements NewFile.Handover {
 
   @Test
   void openFileIsCommittedOnlyUpToItsLastClose() throws Exception {
-    NewFile file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
     assertTrue(append(file, "closed") && file.complete() && append(file, "partial"));
     drain();
     assertEquals(List.of("dir", "file=closed"), cluster.committed);
@@ -105,12 +110,23 @@ final class WriteBackCacheTest implements NewFile.Handover {
 
   @Test
   void dataOfFileClosedDuringOutageIsKept() throws Exception {
-    NewFile file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
     assertTrue(append(file, "data"));
     assertThrows(SkerryException.class, file::awaitHandover);
     assertTrue(file.release());
     drain();
     assertEquals(List.of("open data", "release"), log);
+  }
+
+  @Test
+  void onlyReadersThatStayOpenAreHandedOver() throws Exception {
+    Node file = write("file", "1");
+    assertTrue(tree.openReadOnly(file, this).orElseThrow().release());
+    QueuedHandle reader = tree.openReadOnly(file, this).orElseThrow();
+    assertFalse(tree.unlink(dir, "file"));
+    drain();
+    reader.awaitHandover();
+    assertEquals(List.of("open reader"), log);
   }
 
   @Test
