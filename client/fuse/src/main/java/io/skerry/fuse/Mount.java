@@ -142,10 +142,13 @@ public final class Mount implements AutoCloseable {
     FuseDevice device = mountPoint.mount(options.source(), options.flags());
     try {
       FuseServer server = new FuseServer(device, options.staleness(), handler, log);
-      CachedFiles.of(skerry.files())
-          .setInvalidationListener(
-              new KernelCacheInvalidator(
-                  dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache()));
+      var invalidator =
+          new KernelCacheInvalidator(
+              dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache());
+      CachedFiles.of(skerry.files()).setInvalidationListener(invalidator);
+      handlers
+          .writeBack()
+          .beforeReturn(() -> invalidator.invalidate("", WriteBackDispatcher.DELEGATED_DENTRIES));
       if (options.hard()) {
         server.startKillable(options.threads(), FatalSignals::isKilled);
       } else {

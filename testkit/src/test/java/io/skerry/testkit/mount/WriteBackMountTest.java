@@ -68,6 +68,20 @@ class WriteBackMountTest extends MountFixture {
   }
 
   @Test
+  void p2KernelForgetsDirectoryThatAnotherClientRenames() throws Exception {
+    String script =
+        """
+        for i in range(20):
+          os.makedirs(f'{i}/old')
+          os.stat(f'{i}/old')
+          os.rename(f'%1$s/{i}/old', f'%1$s/{i}/new')
+          assert not os.path.exists(f'{i}/old')
+        """
+            .formatted(dir("one"));
+    assertEquals("", python(mountWriteBack().dir(), script));
+  }
+
+  @Test
   void syncReportsDeferredQuotaFailureOnce() throws Exception {
     MountProcess mount = exceedQuota();
     assertEquals(

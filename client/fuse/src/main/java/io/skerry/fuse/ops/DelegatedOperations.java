@@ -35,7 +35,6 @@ final class DelegatedOperations {
   /// Returns false, having changed nothing, if the request must go to the cluster.
   boolean serve(Node node, Operation.OnNode operation) throws SkerryException, FuseException {
     return switch (operation) {
-      case Operation.Lookup(String name) -> replyEntry(tree.lookUp(node, name));
       case Operation.GetAttributes _ -> replyAttributes(node, tree.attributes(node));
       case Operation.MakeDirectory(String name, int mode, int umask) ->
           replyEntry(tree.makeDirectory(node, name, masked(mode, umask)));
@@ -97,7 +96,7 @@ final class DelegatedOperations {
         mode, set.uid(), set.gid(), times.now() ? times.mtime() : times.atime(), times.mtime());
   }
 
-  private boolean replyEntry(Optional<DelegatedTree.Entry> found) {
+  boolean replyEntry(Optional<DelegatedTree.Entry> found) {
     found.ifPresent(
         entry -> {
           entry.node().reportedAttributes(entry.attributes());

@@ -24,12 +24,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 
 /// Handles the requests of a write-back mount. Each is either served from the cache, or passed to
 /// the synchronous dispatcher after the changes that it depends on have been committed.
 /// Thread-safe.
 public final class WriteBackDispatcher implements RequestHandler {
   private static final int OWNER_SEARCH = 0100;
+
+  /// The invalidation key of all dentries leased under a write delegation; no inode has this ID.
+  public static final List<Long> DELEGATED_DENTRIES = List.of(Long.MIN_VALUE);
+
+  /// Far less than the time for which a valid delegation is safe from revocation.
+  private static final long LEASE_DEADLINE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final RequestDispatcher synchronous;
   private final WriteBackCache cache;
@@ -101,7 +108,10 @@ public final class WriteBackDispatcher implements RequestHandler {
     Node node = nodes.node(header.node());
     synchronous.dentryLeases().onRequest(header.pid());
     Optional<DelegatedTree> tree = cache.tree(user);
-    if (tree.isPresent() && serve(tree.get(), user, node, operation, reply)) {
+    if (tree.isPresent()
+        && (operation instanceof Operation.Lookup(String name)
+            ? lookUp(tree.get(), node, name, header.pid(), reply)
+            : serve(tree.get(), user, node, operation, reply))) {
       synchronous.changes.count(header.node(), operation, /* commits= */ false);
       return;
     }
@@ -117,6 +127,28 @@ public final class WriteBackDispatcher implements RequestHandler {
         cache.onModified(footprint);
       }
     }
+  }
+
+  /// Leases directory entries to the kernel, whose path walks would otherwise be most requests.
+  private boolean lookUp(DelegatedTree tree, Node parent, String name, int thread, Reply reply)
+      throws FuseException {
+    long deadline = System.nanoTime() + LEASE_DEADLINE_NANOS;
+    Optional<DelegatedTree.Entry> found = tree.lookUp(parent, name);
+    if (!new DelegatedOperations(tree, nodes, reply).replyEntry(found)) {
+      return false;
+    }
+    Node node = found.orElseThrow().node();
+    if (node.type() == FileType.DIRECTORY
+        && synchronous.callers.isSingleUser()
+        && !reply.mayBeStale()) {
+      var dentry = new KernelDentryLeases.Dentry(parent.id(), name, node, DELEGATED_DENTRIES);
+      synchronous
+          .dentryLeases()
+          .grant(thread, dentry)
+          .ifPresent(
+              sent -> reply.cacheDentries(KernelDentryLeases.LEASE_DURATION, deadline, sent));
+    }
+    return true;
   }
 
   private boolean serve(

@@ -3,7 +3,6 @@ package io.skerry.fuse.writeback;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.spi.WriteDelegation;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
@@ -11,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Commits the changes of one tree, one batch at a time, and finally returns its delegation.
+/// Commits the changes of one tree, one batch at a time, until its delegation can be returned.
 final class BatchCommitter implements Runnable {
   /// An unused delegation is returned, because it would delay other clients if this one vanished.
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -28,7 +27,7 @@ final class BatchCommitter implements Runnable {
 
   @Override
   public void run() {
-    try (WriteDelegation _ = tree.delegation) {
+    try {
       for (List<QueuedChange> batch = next(); !batch.isEmpty(); batch = next()) {
         List<CreateOutcome> outcomes = commit(batch);
         for (int i = 0; i < batch.size(); i++) {

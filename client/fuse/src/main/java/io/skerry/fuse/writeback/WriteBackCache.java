@@ -31,6 +31,7 @@ public final class WriteBackCache {
   private final DeferredErrors errors;
   private final List<DelegatedTree> trees = new CopyOnWriteArrayList<>();
   private final ReentrantLock acquisition = new ReentrantLock();
+  private volatile Runnable beforeReturn = () -> {};
   private volatile boolean closed;
 
   /// @param timeout how long a request waits for queued changes while none is committed
@@ -38,6 +39,11 @@ public final class WriteBackCache {
     this.nodes = nodes;
     this.timeout = timeout;
     this.errors = new DeferredErrors(nodes, log);
+  }
+
+  /// Sets the action that invalidates the kernel's caches before a delegation is returned.
+  public void beforeReturn(Runnable action) {
+    beforeReturn = action;
   }
 
   public DeferredErrors errors() {
@@ -108,7 +114,10 @@ public final class WriteBackCache {
   }
 
   private void commitUntilReturned(DelegatedTree tree) {
-    new BatchCommitter(tree, nodes, errors).run();
+    try (WriteDelegation _ = tree.delegation) {
+      new BatchCommitter(tree, nodes, errors).run();
+      beforeReturn.run();
+    }
     synchronized (tree) {
       trees.remove(tree);
       tree.notifyAll();
