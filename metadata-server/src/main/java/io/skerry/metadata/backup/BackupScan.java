@@ -12,12 +12,14 @@ import io.skerry.metadata.state.View;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Scans a consistent view of each metadata group and produces the parts of a backup: the header,
 /// log entries that put the rows, and an empty terminating part. Buffers one part at a time. Not
 /// thread-safe.
 public final class BackupScan implements AutoCloseable {
-  private static final List<Table> TABLES = List.of(Table.values());
+  private static final List<Table> TABLES =
+      Stream.of(Table.values()).filter(table -> !table.isDerived()).toList();
   private static final byte[] EMPTY_PREFIX = new byte[0];
   private static final byte[] END = new byte[0];
 

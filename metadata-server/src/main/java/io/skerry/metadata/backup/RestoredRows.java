@@ -16,6 +16,7 @@ import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.DerivedRow;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
@@ -136,7 +137,7 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       case Mirror r -> Optional.of(r.restored(GAP));
       // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
-      case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
+      case DerivedRow _, MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
       case WriteDelegations _, UsedInodes _ -> Optional.empty();
       case MacRotation _, OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
       case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->

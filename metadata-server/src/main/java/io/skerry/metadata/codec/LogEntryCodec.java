@@ -16,7 +16,7 @@ import java.util.List;
 /// identity.
 public final class LogEntryCodec {
   /// The entry format version. Increment it whenever an older reader would misinterpret an entry.
-  static final int FORMAT = 2;
+  static final int FORMAT = 3;
 
   private static final byte[] EMPTY = new byte[0];
 

@@ -53,6 +53,7 @@ import io.skerry.proto.stored.DeletedRestorePointRow;
 import io.skerry.proto.stored.DentryRow;
 import io.skerry.proto.stored.DetachedInodeRow;
 import io.skerry.proto.stored.DirectoryQuotaRow;
+import io.skerry.proto.stored.ErasureIndexRow;
 import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.FeedBatchRow;
@@ -71,6 +72,7 @@ import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.stored.MacRotationRow;
 import io.skerry.proto.stored.MapVersionRow;
+import io.skerry.proto.stored.MemberBacklogRow;
 import io.skerry.proto.stored.MetadataGroupRow;
 import io.skerry.proto.stored.MirrorRow;
 import io.skerry.proto.stored.MissingReplicaRow;
@@ -78,8 +80,11 @@ import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
+import io.skerry.proto.stored.PendingDeletionRow;
 import io.skerry.proto.stored.PendingReencryptionRow;
+import io.skerry.proto.stored.PlacedChunkRow;
 import io.skerry.proto.stored.PlacementGroupRow;
+import io.skerry.proto.stored.PlacementGroupTotalRow;
 import io.skerry.proto.stored.QuotaScanRow;
 import io.skerry.proto.stored.ReencryptionRow;
 import io.skerry.proto.stored.RestorePointIndexRow;
@@ -124,6 +129,11 @@ final class RowDecoder {
       case CHUNK -> ChunkRows.chunk(ChunkRow.parseFrom(body));
       case ALLOCATION -> allocation(AllocationRow.parseFrom(body));
       case MISSING_REPLICA -> missingReplica(MissingReplicaRow.parseFrom(body));
+      case PLACED_CHUNK -> IndexRows.row(PlacedChunkRow.parseFrom(body));
+      case PLACEMENT_GROUP_TOTAL -> IndexRows.row(PlacementGroupTotalRow.parseFrom(body));
+      case PENDING_DELETION -> IndexRows.row(PendingDeletionRow.parseFrom(body));
+      case MEMBER_BACKLOG -> IndexRows.row(MemberBacklogRow.parseFrom(body));
+      case ERASURE_INDEX -> IndexRows.row(ErasureIndexRow.parseFrom(body));
       case GARBAGE -> garbage(GarbageRow.parseFrom(body));
       case REENCRYPTION -> KeyRows.reencryption(ReencryptionRow.parseFrom(body));
       case PENDING_REENCRYPTION ->
@@ -384,6 +394,7 @@ final class RowDecoder {
         r.getNode(),
         r.getStateEpoch(),
         new ChunkId(r.getCursorHigh(), r.getCursorLow()),
+        r.getScanned(),
         r.getNeedsRescan(),
         r.getDone());
   }

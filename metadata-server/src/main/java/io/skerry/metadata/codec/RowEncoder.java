@@ -19,6 +19,7 @@ import io.skerry.metadata.model.DeletedDirectory;
 import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.DerivedRow;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
 import io.skerry.metadata.model.ExtendedAttribute;
@@ -126,6 +127,7 @@ final class RowEncoder {
       case PendingReencryption r -> KeyRows.message(r);
       case RetiredKey r -> KeyRows.message(r);
       case CompactionCandidate r -> ChunkRows.message(r);
+      case DerivedRow r -> IndexRows.message(r);
       case Garbage r -> garbage(r);
       case RetainedChunk r -> BackupRows.message(r);
       case InlineBytes r -> ChunkRows.message(r);
@@ -404,6 +406,7 @@ final class RowEncoder {
         .setStateEpoch(r.since())
         .setCursorHigh(r.cursor().high())
         .setCursorLow(r.cursor().low())
+        .setScanned(r.scanned())
         .setNeedsRescan(r.needsRetry())
         .setDone(r.done())
         .build();

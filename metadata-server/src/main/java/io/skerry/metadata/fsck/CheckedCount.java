@@ -25,6 +25,13 @@ enum CheckedCount {
   NEWEST_SNAPSHOT(Subject.NAMESPACE, "records generation %d as its newest snapshot, but it is %d"),
   FILE_VERSIONS(Subject.NAMESPACE, "records %d file versions, but has %d"),
   DELETED_RESTORE_POINTS(Subject.NAMESPACE, "records %d restore points to reclaim, but has %d"),
+  INDEX_ENTRIES(Subject.CHUNK, "has missing or incorrect index entries"),
+  PLACED_CHUNKS(Subject.PLACEMENT_GROUP, "records %d chunks, but has %d"),
+  PLACED_BYTES(Subject.PLACEMENT_GROUP, "records %d bytes, but has %d"),
+  DIGEST(Subject.PLACEMENT_GROUP, "records digest %x, but its chunks have %x"),
+  MISSING_REPLICAS(Subject.MEMBER, "records %d missing replicas, but has %d"),
+  CORRUPT_REPLICAS(Subject.MEMBER, "records %d corrupt replicas, but has %d"),
+  PENDING_DELETIONS(Subject.MEMBER, "records %d pending deletions, but has %d"),
   INLINE_BYTES(Subject.GROUP, "records %d inline bytes, but stores %d"),
   RETAINED_BYTES(Subject.GROUP, "records %d bytes retained for backups, but retains %d");
 
@@ -58,6 +65,8 @@ enum CheckedCount {
       case KEY -> "file key " + low + " of namespace " + high;
       case ACL -> "ACL " + low + " of namespace " + high;
       case NAMESPACE -> "namespace " + high;
+      case PLACEMENT_GROUP -> "placement group " + high;
+      case MEMBER -> "node " + low + " in placement group " + high;
       case GROUP -> "metadata group";
     };
   }
@@ -69,6 +78,8 @@ enum CheckedCount {
     KEY,
     ACL,
     NAMESPACE,
+    PLACEMENT_GROUP,
+    MEMBER,
     GROUP
   }
 }

@@ -25,6 +25,7 @@ public final class FsckScan {
     this.context = new FsckContext(state);
     passes.addAll(new NameChecks(context, reconciler).passes());
     passes.addAll(new ContentChecks(context, reconciler).passes());
+    passes.addAll(new IndexChecks(reconciler).passes());
     passes.addAll(new HistoryChecks(context, reconciler).passes());
     passes.addAll(new WriteDelegationChecks(context).passes());
   }

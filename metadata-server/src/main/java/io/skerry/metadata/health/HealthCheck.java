@@ -11,6 +11,7 @@ import io.skerry.metadata.maintenance.repair.SiteBacklog;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.Token;
@@ -35,7 +36,7 @@ public final class HealthCheck {
   private static final int LOW_SPACE_DIVISOR = 20;
 
   /// Limit per metadata group.
-  private static final int MAX_MISSING_REPLICAS_COUNTED = 100_000;
+  private static final int MAX_ASYNC_REPLICAS_EXAMINED = 100_000;
 
   private final LocalGroups groups;
   private final RootGroupCache rootCache;
@@ -217,19 +218,29 @@ public final class HealthCheck {
   /// Returns the number of missing replicas, without the recent backlog of asynchronous sites.
   /// Neither a backlog nor rebalancing is a problem.
   private long addMissingReplicas(RepairReport repair, List<HealthProblem> problems) {
-    boolean anyAsync =
-        rootCache.current().namespaces().stream()
-            .anyMatch(it -> !it.policy().asyncSites().isEmpty());
     long recentMillis = clock.millis() - 1_000 * AsyncSiteReport.MAX_BACKLOG_SECONDS;
     long total = 0;
     long count = 0;
     for (GroupReplica replica : groups.data()) {
       try (View view = replica.appliedView()) {
-        for (MissingReplica row : view.scan(MissingReplica.all(), MAX_MISSING_REPLICAS_COUNTED)) {
-          Optional<Chunk> deferred =
-              anyAsync ? SiteBacklog.deferredChunk(view, row) : Optional.empty();
-          total += deferred.filter(it -> it.committedAtMillis() > recentMillis).isPresent() ? 0 : 1;
-          count += repair.isRebalancing(row) || deferred.isPresent() ? 0 : 1;
+        int budget = MAX_ASYNC_REPLICAS_EXAMINED;
+        for (MemberBacklog backlog : view.scanAll(MemberBacklog.all())) {
+          long missing = backlog.missing();
+          List<Chunk> deferred = List.of();
+          if (missing > 0 && isAtAsyncSite(backlog.node())) {
+            List<MissingReplica> rows =
+                view.scan(MissingReplica.of(backlog.node(), backlog.pg()), budget);
+            budget -= rows.size();
+            missing = rows.size();
+            deferred =
+                rows.stream()
+                    .flatMap(row -> SiteBacklog.deferredChunk(view, row).stream())
+                    .toList();
+          }
+          total +=
+              missing
+                  - deferred.stream().filter(it -> it.committedAtMillis() > recentMillis).count();
+          count += repair.isRebalancing(backlog) ? 0 : missing - deferred.size();
         }
       }
     }
@@ -242,6 +253,13 @@ public final class HealthCheck {
               ""));
     }
     return total;
+  }
+
+  private boolean isAtAsyncSite(int node) {
+    RootGroupSnapshot snapshot = rootCache.current();
+    Optional<Node> row = snapshot.node(node);
+    return snapshot.namespaces().stream()
+        .anyMatch(it -> row.filter(it.policy()::isAsync).isPresent());
   }
 
   private static String describeUnregistered(Token token) {

@@ -4,6 +4,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Inconsistency;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -147,8 +148,12 @@ final class InconsistencyReport {
   }
 
   private static List<MissingReplica> corruptOrRejecting(StateReader state) {
-    return state.scan(MissingReplica.all(), MAX_MISSING_REPLICAS).stream()
-        .filter(row -> row.replace() || !row.rejectedSources().isEmpty())
+    return state.scanAll(MemberBacklog.all()).stream()
+        .filter(backlog -> backlog.corrupt() > 0)
+        .flatMap(
+            it -> state.scan(MissingReplica.of(it.node(), it.pg()), MAX_MISSING_REPLICAS).stream())
+        .limit(MAX_MISSING_REPLICAS)
+        .filter(MissingReplica::reportsCorruption)
         .limit(MAX_REPLICAS)
         .toList();
   }

@@ -8,7 +8,7 @@ import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
-import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -29,9 +29,6 @@ import java.util.stream.Collectors;
 final class RepairReport {
   /// Maximum number of items listed in one message.
   private static final int MAX_LISTED = 8;
-
-  /// Maximum number of missing replicas counted per member.
-  private static final int MAX_COUNTED = 100_000;
 
   private final LocalGroups groups;
   private final RootGroupSnapshot snapshot;
@@ -231,8 +228,7 @@ final class RepairReport {
 
   private long countBackfillReplicas(List<PlacementGroup> placementGroups) {
     return RepairState.of(
-        groups.data(),
-        repairState -> repairState.countBackfillReplicas(placementGroups, MAX_COUNTED));
+        groups.data(), repairState -> repairState.countBackfillReplicas(placementGroups));
   }
 
   /// Returns whether the node holds data that is not yet confirmed to exist elsewhere.
@@ -404,12 +400,12 @@ final class RepairReport {
     return lines;
   }
 
-  /// Returns whether the replica is missing only because it is being rebalanced.
-  boolean isRebalancing(MissingReplica missingReplica) {
+  /// Returns whether the replicas are missing only because they are being rebalanced.
+  boolean isRebalancing(MemberBacklog backlog) {
     return snapshot
-        .placementGroup(missingReplica.pg())
+        .placementGroup(backlog.pg())
         .filter(PlacementGroup::isRebalancing)
-        .filter(group -> group.in(State.BACKFILLING).contains(missingReplica.node()))
+        .filter(group -> group.in(State.BACKFILLING).contains(backlog.node()))
         .isPresent();
   }
 

@@ -18,15 +18,13 @@ import io.skerry.metadata.maintenance.erasure.TranscodeBacklog;
 import io.skerry.metadata.maintenance.gc.BackupExpiry;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.query.UnauthorizedLocks;
@@ -37,12 +35,9 @@ import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.state.View;
 import io.skerry.proto.types.Role;
 import java.time.InstantSource;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
@@ -66,7 +61,7 @@ public final class GroupLeaderTasks {
   private static final int QUOTA_SCAN_ROWS = 500;
 
   /// Number of chunks examined per sweep step.
-  private static final int SWEEP_CHUNKS = 4_096;
+  private static final int SWEEP_CHUNKS = 2_048;
 
   /// The sweep schedules no more replicas for a node whose backlog has reached this size.
   private static final int MAX_MISSING_REPLICAS = 20_000;
@@ -79,14 +74,6 @@ public final class GroupLeaderTasks {
   private final InstantSource clock;
   private final BackupExpiry backups;
   private final TranscodeBacklog transcode = new TranscodeBacklog();
-  private final Set<Integer> purgedNodes = new HashSet<>();
-
-  /// Last garbage row scanned, per removed node.
-  private final Map<Integer, RowKey<Garbage>> purgeCursors = new HashMap<>();
-
-  /// Removed nodes for which the current pass found rows. They need another pass, because rows may
-  /// have been added behind the cursor.
-  private final Set<Integer> foundInPass = new HashSet<>();
 
   /// The deleted users that are known to have no sessions.
   private Map<String, Long> sweptUsers = Map.of();
@@ -334,8 +321,8 @@ public final class GroupLeaderTasks {
       return;
     }
     for (Node node : removedNodes()) {
-      if (!purgedNodes.contains(node.id()) && purgeNode(node.id())) {
-        purgedNodes.add(node.id());
+      for (int step = 0; step < MAX_STEPS && hasTasks(node); step++) {
+        ServiceCommands.submit(replica, new PurgeNode(node.id(), PURGE_PAGE_ROWS));
       }
     }
   }
@@ -346,35 +333,8 @@ public final class GroupLeaderTasks {
         .toList();
   }
 
-  /// Returns true once a full pass finds nothing for the node. There may be millions of garbage
-  /// rows, so each call scans a limited number of pages.
-  private boolean purgeNode(int node)
-      throws InterruptedException, ExecutionException, TimeoutException {
-    for (int pages = 0; pages < MAX_STEPS; pages++) {
-      RowRange<Garbage> all = Garbage.all();
-      RowRange<Garbage> remaining =
-          Optional.ofNullable(purgeCursors.get(node)).map(all::after).orElse(all);
-      List<Garbage> page;
-      boolean hasMissingReplicas;
-      try (View view = replica.appliedView()) {
-        hasMissingReplicas = !view.scan(MissingReplica.of(node), 1).isEmpty();
-        page = view.scan(remaining, PURGE_PAGE_ROWS);
-      }
-      List<Garbage> garbage = page.stream().filter(row -> row.nodes().contains(node)).toList();
-      if (hasMissingReplicas || !garbage.isEmpty()) {
-        ServiceCommands.submit(replica, new PurgeNode(node, garbage, PURGE_PAGE_ROWS));
-        foundInPass.add(node);
-      }
-      if (page.size() == PURGE_PAGE_ROWS) {
-        purgeCursors.put(node, page.getLast().key());
-        continue;
-      }
-      purgeCursors.remove(node);
-      if (!foundInPass.remove(node)) {
-        return true;
-      }
-    }
-    return false;
+  private boolean hasTasks(Node node) {
+    return replica.readApplied(view -> !view.scan(MemberBacklog.of(node.id()), 1).isEmpty());
   }
 
   private List<Namespace> changedNamespaces(RootGroupSnapshot snapshot, View view) {

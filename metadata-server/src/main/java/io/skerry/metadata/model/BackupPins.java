@@ -41,6 +41,18 @@ public record BackupPins(List<Pin> pins) implements Row {
                     && retained.chunk().compareTo(pin.upTo()) <= 0);
   }
 
+  /// Returns the key after which a scan for releasable chunks resumes. It skips the rows after
+  /// `last` that have the same newest backup and are still retained.
+  public RowKey<RetainedChunk> skipRetained(RetainedChunk last) {
+    ChunkId end = last.chunk();
+    for (Pin pin : pins) {
+      if (pin.backup() <= last.newestBackup() && pin.upTo().compareTo(end) > 0) {
+        end = pin.upTo();
+      }
+    }
+    return new RetainedChunk(last.newestBackup(), end).key();
+  }
+
   /// Returns the ID of the newest backup, or 0 if there is none.
   public long newest() {
     return pins.isEmpty() ? 0 : pins.get(pins.size() - 1).backup();

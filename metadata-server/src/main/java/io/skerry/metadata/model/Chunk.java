@@ -125,11 +125,6 @@ public record Chunk(
     return RowRange.all(Table.CHUNK);
   }
 
-  /// Returns the range of chunks starting at `id`.
-  public static RowRange<Chunk> from(ChunkId id) {
-    return new RowRange<>(Table.CHUNK, new byte[0], key(id).bytes());
-  }
-
   /// Returns whether the data is stored in an {@link InlineBytes} row.
   public boolean isInline() {
     return pg == INLINE && shardSet.isEmpty();

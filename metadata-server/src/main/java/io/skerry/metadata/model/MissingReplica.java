@@ -61,6 +61,11 @@ public record MissingReplica(
     return RowRange.all(Table.MISSING_REPLICA);
   }
 
+  /// Returns whether the node's replica, or one that it fetched, was found lost or corrupt.
+  public boolean reportsCorruption() {
+    return replace || !rejectedSources.isEmpty();
+  }
+
   public MissingReplica withRejectedSource(int source) {
     return new MissingReplica(
         node,

@@ -13,6 +13,7 @@ public sealed interface Row
         Mirror,
         MissingReplica,
         Dentry,
+        DerivedRow,
         DetachedInode,
         DirectoryQuota,
         QuotaScan,

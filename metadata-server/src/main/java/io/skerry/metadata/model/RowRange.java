@@ -30,6 +30,11 @@ public record RowRange<R extends Row>(Table table, byte[] prefix, byte[] from) {
     return new RowRange<>(table, prefix, next);
   }
 
+  /// Returns the range of rows with the same prefix that starts at `key`.
+  public RowRange<R> startingAt(RowKey<R> key) {
+    return new RowRange<>(table, prefix, key.bytes());
+  }
+
   /// Skips the rows up to and including a name. In each key, the prefix must be followed by a name
   /// that ends with the key or with NUL.
   public RowRange<R> afterName(Name name) {

@@ -2,19 +2,21 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.ChunkId;
 
-/// The progress of a scan of this metadata group's chunks for a joining or departing placement
-/// group member. The scan records missing replicas for a backfilling member and garbage for a
-/// surplus member. Persisted so that it resumes after a leader change.
+/// The progress of a scan of a placement group's chunks for a joining or departing member. The scan
+/// records missing replicas for a backfilling member and garbage for a surplus member. Persisted so
+/// that it resumes after a leader change.
 ///
 /// @param since the epoch in which the member entered the state that triggered the sweep
 /// @param cursor the last chunk scanned
+/// @param scanned number of chunks scanned in this pass
 /// @param needsRetry whether a chunk was skipped, so that another pass must follow
-public record Sweep(int pg, int node, int since, ChunkId cursor, boolean needsRetry, boolean done)
+public record Sweep(
+    int pg, int node, int since, ChunkId cursor, long scanned, boolean needsRetry, boolean done)
     implements Row {
   private static final ChunkId BEGINNING = new ChunkId(0, 0);
 
   public static Sweep begin(int pg, int node, int since) {
-    return new Sweep(pg, node, since, BEGINNING, false, false);
+    return new Sweep(pg, node, since, BEGINNING, 0, false, false);
   }
 
   public static RowKey<Sweep> key(int pg, int node) {
@@ -30,17 +32,19 @@ public record Sweep(int pg, int node, int since, ChunkId cursor, boolean needsRe
     return key(pg, node);
   }
 
-  public Sweep withCursor(ChunkId last) {
-    return new Sweep(pg, node, since, last, needsRetry, false);
+  public Sweep advance(ChunkId last, int chunks) {
+    return new Sweep(pg, node, since, last, scanned + chunks, needsRetry, false);
   }
 
   public Sweep withRetry() {
-    return new Sweep(pg, node, since, cursor, true, done);
+    return new Sweep(pg, node, since, cursor, scanned, true, done);
   }
 
   /// Returns the state after a full pass: done, or restarted if a chunk was skipped.
   public Sweep finishPass() {
-    return needsRetry ? begin(pg, node, since) : new Sweep(pg, node, since, cursor, false, true);
+    return needsRetry
+        ? begin(pg, node, since)
+        : new Sweep(pg, node, since, cursor, scanned, false, true);
   }
 
   /// Returns whether this sweep belongs to the member's current state.

@@ -69,6 +69,11 @@ public enum Table {
   PENDING_REENCRYPTION(68),
   DELETED_NAMESPACE(72),
   DELETED_ACCOUNT(73),
+  PLACED_CHUNK(79),
+  PLACEMENT_GROUP_TOTAL(80),
+  PENDING_DELETION(81),
+  MEMBER_BACKLOG(82),
+  ERASURE_INDEX(83),
   WRITE_DELEGATIONS(89),
   USED_INODES(90);
 
@@ -92,6 +97,15 @@ public enum Table {
         || this == EXTENT
         || this == EXTENDED_ATTRIBUTE
         || this == LINK_NAME;
+  }
+
+  /// Returns whether this table holds [DerivedRow]s.
+  public boolean isDerived() {
+    return this == PLACED_CHUNK
+        || this == PLACEMENT_GROUP_TOTAL
+        || this == PENDING_DELETION
+        || this == MEMBER_BACKLOG
+        || this == ERASURE_INDEX;
   }
 
   /// Returns the table with this number.

@@ -9,6 +9,8 @@ import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -73,23 +75,23 @@ final class RestoredStates implements AutoCloseable {
   }
 
   private void put(int group, List<Row> rows) {
-    List<EncodedChange> changes = new ArrayList<>(rows.size());
-    for (Row row : rows) {
-      byte[] key = row.key().bytes();
-      changes.add(new EncodedChange(row.key().table(), key, RowCodec.encode(row), false));
-    }
     MetadataStore state = store(group);
-    state.commit(state.appliedIndex() + 1, changes);
+    try (View view = state.view()) {
+      Overlay indexed = new Overlay(view);
+      rows.forEach(indexed::put);
+      state.commit(
+          view.index() + 1, LogEntryCodec.entry(identity(group), indexed.changes()).changes());
+    }
+  }
+
+  private GroupIdentity identity(int group) {
+    return new GroupIdentity(cluster.name(), group, cluster.incarnation());
   }
 
   /// Returns the store of a group, creating it if necessary.
   MetadataStore store(int group) {
     return states.computeIfAbsent(
-        group,
-        missing ->
-            MetadataStore.open(
-                directory.resolve("group-" + group),
-                new GroupIdentity(cluster.name(), group, cluster.incarnation())));
+        group, missing -> MetadataStore.open(directory.resolve("group-" + group), identity(group)));
   }
 
   @Override

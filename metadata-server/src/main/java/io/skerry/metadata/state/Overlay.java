@@ -83,12 +83,19 @@ public final class Overlay implements StateReader {
     return leases;
   }
 
+  /// Inserts or replaces a row, and updates its [DerivedRows].
   public void put(Row row) {
-    change(row.key(), Optional.of(row));
+    write(row.key(), Optional.of(row));
   }
 
+  /// Deletes a row if it exists, and updates its [DerivedRows].
   public void delete(RowKey<?> key) {
-    change(key, Optional.empty());
+    write(key, Optional.empty());
+  }
+
+  private void write(RowKey<?> key, Optional<Row> row) {
+    DerivedRows.update(this, key, row);
+    change(key, row);
   }
 
   /// Deletes the rows from `from` (inclusive) to `end` (exclusive). The deletion is not visible

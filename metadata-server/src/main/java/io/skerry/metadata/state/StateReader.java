@@ -4,17 +4,21 @@ import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.WriteDelegation;
 import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 
 /// A consistent view of one metadata group's rows. Implemented on RocksDB, on sorted maps and by
 /// {@link Overlay}.
@@ -69,6 +73,22 @@ public interface StateReader {
   /// Returns a counter's value, or 0 if it has no row.
   default long counter(Counter.Kind kind, int scope) {
     return get(Counter.key(kind, scope)).map(Counter::value).orElse(0L);
+  }
+
+  /// Returns the sum of a placement group's chunks, which is zero if it has none.
+  default PlacementGroupTotal total(int pg) {
+    return get(PlacementGroupTotal.key(pg))
+        .orElseGet(() -> new PlacementGroupTotal(pg, ChunkDigest.EMPTY, 0));
+  }
+
+  /// Returns a node's task counts in a placement group, which are zero if it has no tasks.
+  default MemberBacklog backlog(int node, int pg) {
+    return get(MemberBacklog.key(node, pg)).orElseGet(() -> new MemberBacklog(node, pg, 0, 0, 0));
+  }
+
+  /// Sums one of a node's task counts over all placement groups.
+  default long countTasks(int node, ToLongFunction<MemberBacklog> count) {
+    return scanAll(MemberBacklog.of(node)).stream().mapToLong(count).sum();
   }
 
   /// Returns a namespace's mirror links, by slot.

@@ -220,10 +220,13 @@ public final class StoreView implements View {
   }
 
   /// Directories can be emptied, and a mirror deletes a snapshot and its history every second.
+  /// Background tasks repeatedly scan tables from which completed work is deleted.
   private static boolean collectsTombstones(RowRange<?> range) {
     return switch (range.table()) {
       case DENTRY, SNAPSHOT, HISTORY -> range.prefix().length > 0;
-      case DELETED_RESTORE_POINT -> true;
+      case DELETED_RESTORE_POINT, RETAINED_CHUNK, ERASURE_INDEX -> true;
+      case PLACED_CHUNK, PENDING_DELETION, MISSING_REPLICA -> true;
+      case ALLOCATION -> range.prefix().length == 0;
       default -> false;
     };
   }

@@ -10,6 +10,7 @@ import io.skerry.metadata.codec.LogEntryCodec;
 import io.skerry.metadata.codec.RowCodec;
 import io.skerry.metadata.codec.SampleRows;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.DerivedRow;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -122,7 +123,7 @@ class BackupFileTest {
   }
 
   @Test
-  void allRowsOfAllGroupsRoundTrip() throws IOException {
+  void allButDerivedRowsRoundTrip() throws IOException {
     root.commit(1, puts(SampleRows.ALL));
     List<Row> many = new ArrayList<>();
     for (int i = 1; i <= MANY_CHUNKS; i++) {
@@ -133,7 +134,8 @@ class BackupFileTest {
     }
     data.commit(1, puts(many));
     Path file = write("all");
-    assertEquals(root.rows(), read(file, 0));
+    assertEquals(
+        root.rows().stream().filter(row -> !(row instanceof DerivedRow)).toList(), read(file, 0));
     assertEquals(data.rows(), read(file, 1));
   }
 

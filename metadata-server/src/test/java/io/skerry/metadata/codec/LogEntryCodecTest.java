@@ -48,7 +48,7 @@ final class LogEntryCodecTest {
             IDENTITY,
             List.of(new Change.Put(new MapVersion(5)), new Change.Delete(UserGroup.key("ab"))));
     assertEquals(
-        "080210021a0263312003"
+        "080310021a0263312003"
             + "2a06"
             + "0815"
             + "1a02"

@@ -19,6 +19,7 @@ import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.DetachedInode;
 import io.skerry.metadata.model.DirectoryQuota;
+import io.skerry.metadata.model.ErasureIndex;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.FeedBatch;
@@ -42,6 +43,7 @@ import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Mirror;
 import io.skerry.metadata.model.MirrorConfig;
@@ -50,8 +52,11 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
 import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.PendingDeletion;
 import io.skerry.metadata.model.PendingReencryption;
+import io.skerry.metadata.model.PlacedChunk;
 import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.QuotaScan;
 import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.RestorePointIndex;
@@ -78,6 +83,7 @@ import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.model.WrappedKey;
 import io.skerry.metadata.model.WriteDelegation;
 import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkSalt;
 import io.skerry.proto.types.CiphertextDigest;
@@ -156,7 +162,7 @@ public final class SampleRows {
               true,
               new Node.Space(1L << 45, 1L << 44))
           .withAdminState(Node.AdminState.DRAINING);
-  static final Sweep SWEEP = new Sweep(22, 6, 6, CHUNK, true, false);
+  static final Sweep SWEEP = new Sweep(22, 6, 6, CHUNK, 0, true, false);
   static final Peer PEER =
       new Peer(
           "m4",
@@ -267,6 +273,12 @@ public final class SampleRows {
           new MissingReplica(4, 21, CHUNK, true, 9),
           new MissingReplica(4, 21, CHUNK, true, 9).withRejectedSource(2),
           new Inconsistency(21, 4, 1_700_000_000_000L, true, 2, 3),
+          new Sweep(23, 6, 6, CHUNK, 500, false, false),
+          new PlacedChunk(21, CHUNK, 2, 4_096, -7),
+          new PlacementGroupTotal(21, new ChunkDigest(2, -3, 4), 8_192),
+          new PendingDeletion(3, 21, CHUNK, 1_700_000_000_000L),
+          new MemberBacklog(3, 21, 5, 1, 9),
+          new ErasureIndex(ErasureIndex.Stage.ENCODED, 3, 1_700_000_000_000L, CHUNK),
           new Garbage(CHUNK, 21, 1_700_000_000_000L, List.of(1, 2, 3)),
           INLINE_BYTES,
           new Backup(7, 1_700_000_000_000L, 1_700_000_000_001L, "admin/admin", true),

@@ -46,7 +46,6 @@ class FsckScanTest {
           Table.FEED_TIMELINE,
           Table.REENCRYPTION,
           Table.PENDING_REENCRYPTION,
-          Table.GARBAGE,
           Table.MAP_VERSION,
           Table.NAMESPACE,
           Table.NODE,

@@ -64,7 +64,7 @@ class P7DataAvailabilityTest {
   }
 
   private void put(Row row) {
-    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(row)));
+    fixture.store().commitIndexed(fixture.store().appliedIndex() + 1, List.of(new Change.Put(row)));
   }
 
   private List<FsckFinding> fsckWithout(Integer... nodes) {
@@ -118,7 +118,7 @@ class P7DataAvailabilityTest {
         fsckWithout(1, 2));
     assertEquals(List.of(UNAVAILABLE), fsckWithout(1, 2, 3));
 
-    put(Sweep.begin(pg, 4, 2).withCursor(id));
+    put(Sweep.begin(pg, 4, 2).advance(id, 1));
     assertEquals(List.of(), fsckWithout(1, 2, 3));
   }
 

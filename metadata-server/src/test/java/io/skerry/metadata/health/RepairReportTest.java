@@ -155,7 +155,7 @@ class RepairReportTest {
       state.put(TestChunks.of(i, 1 + i % 3, 100));
     }
     state.put(new Counter(Counter.Kind.CHUNK, 0, chunks));
-    state.put(Sweep.begin(1, 4, 2).withCursor(chunk(chunks / 2)));
+    state.put(Sweep.begin(1, 4, 2).advance(chunk(chunks / 2), chunks / 6));
     for (int i = 1; i <= 1_000; i++) {
       state.put(new MissingReplica(4, 1, chunk(3L * i)));
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// Tests the scheduling of concurrent sweeps. Two single-replica placement groups, on nodes 1 and
-/// 2, have 20 chunks each. Node 4 joins or leaves them, and one step scans five chunks of each.
+/// 2, have 20 chunks each. Node 4 joins or leaves them, and one step scans ten chunks.
 final class SweepOrderTest {
   private final Overlay state = new Overlay(new MetadataFixture().store());
 
@@ -32,37 +32,47 @@ final class SweepOrderTest {
 
   @Test
   void backfillTakesPriorityAndNoSurplusReplicaIsSkipped() {
-    addMember(1, State.BACKFILLING);
-    runSteps(2);
-    addMember(2, State.SURPLUS);
+    addMember(1, State.SURPLUS);
+    addMember(2, State.BACKFILLING);
     runSteps(2);
     assertEquals(20, state.scan(MissingReplica.of(4), 100).size());
-    runSteps(6);
+    assertEquals(0, runSteps(2));
     assertEquals(20, garbageCount());
   }
 
   @Test
-  void sweepsAtSameCursorShareOnePass() {
+  void equallyUrgentSweepsShareEachStep() {
     addMember(1, State.BACKFILLING);
+    addMember(2, State.BACKFILLING);
+    runSteps(1);
+    assertEquals(5, state.backlog(4, 1).missing());
+    assertEquals(5, state.backlog(4, 2).missing());
+  }
+
+  @Test
+  void sweepsThatSkipChunksRestartTogetherAfterAPause() {
+    state.put(new MissingReplica(1, 1, TestChunks.of(1, 1, 100).id()));
+    state.put(new MissingReplica(2, 2, TestChunks.of(2, 2, 100).id()));
+    addMember(1, State.SURPLUS);
+    runSteps(1);
     addMember(2, State.SURPLUS);
-    runSteps(4);
-    assertEquals(20, garbageCount());
+    assertEquals(1, runSteps(3));
+    assertEquals(0, runSteps(1));
+    assertEquals(38, garbageCount());
+    assertEquals(List.of(Sweep.begin(1, 4, 2), Sweep.begin(2, 4, 2)), state.scanAll(Sweep.all()));
   }
 
   @Test
   void blockedSweepYieldsAndIsNotUrgent() {
+    setNodeUp(1, false);
     addMember(1, State.SURPLUS);
-    runSteps(2);
-    setNodeUp(2, false);
     addMember(2, State.SURPLUS);
     assertEquals(1, runSteps(2));
     assertEquals(20, garbageCount());
     assertEquals(0, runSteps(2));
-
-    setNodeUp(2, true);
-
+    setNodeUp(1, true);
     assertEquals(1, runSteps(1));
-    runSteps(8);
+    runSteps(2);
     assertEquals(40, garbageCount());
   }
 

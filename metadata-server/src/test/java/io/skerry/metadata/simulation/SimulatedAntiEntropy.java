@@ -6,7 +6,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.replication.ReconcileReplicas;
 import io.skerry.metadata.command.replication.RecordInconsistencies;
 import io.skerry.metadata.maintenance.antientropy.ChunkDifference;
-import io.skerry.metadata.maintenance.antientropy.ChunkDigestIndex;
+import io.skerry.metadata.maintenance.antientropy.ChunkTracker;
 import io.skerry.metadata.maintenance.antientropy.DigestProbe;
 import io.skerry.metadata.maintenance.antientropy.DigestResult;
 import io.skerry.metadata.maintenance.antientropy.DigestSnapshot;
@@ -50,7 +50,7 @@ final class SimulatedAntiEntropy {
   private final Map<Integer, List<DigestProbe>> pendingProbes = new TreeMap<>();
   private final Map<Integer, Heartbeat> inFlight = new TreeMap<>();
   private final Map<Integer, Boolean> differed = new TreeMap<>();
-  private ChunkDigestIndex index = new ChunkDigestIndex();
+  private ChunkTracker index = new ChunkTracker();
   private MemoryStore before = new MemoryStore();
   private Optional<DigestSnapshot> snapshot = Optional.empty();
   private long nextProbeId;
@@ -105,7 +105,7 @@ final class SimulatedAntiEntropy {
   }
 
   private void newLeader() {
-    index = new ChunkDigestIndex();
+    index = new ChunkTracker();
     before = new MemoryStore();
     snapshot = Optional.empty();
     verifiers.clear();

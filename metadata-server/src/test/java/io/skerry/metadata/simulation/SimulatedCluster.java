@@ -17,6 +17,7 @@ import io.skerry.metadata.command.erasure.AddStripes;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
 import io.skerry.metadata.command.replication.ChangePlacementGroups;
 import io.skerry.metadata.command.replication.SweepStep;
+import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
@@ -384,6 +385,7 @@ final class SimulatedCluster {
   /// nodes must be replaced even while some disks are full. Once those are freed, every placement
   /// group must become fully replicated.
   void heal() {
+    assertEquals(List.of(), new FsckScan(metadata.store()).step(Integer.MAX_VALUE));
     while (disks.nodes().stream().filter(node -> checks.isUsable(node) && !disk(node).full).count()
         < REPLICAS) {
       assertTrue(disks.size() < 2 * MAX_NODES, "too many nodes");

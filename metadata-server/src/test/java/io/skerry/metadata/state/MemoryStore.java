@@ -33,6 +33,19 @@ public final class MemoryStore implements StateReader {
     appliedIndex = index;
   }
 
+  /// Commits puts and deletions together with the rows derived from them.
+  public void commitIndexed(long index, List<Change> changes) {
+    Overlay overlay = new Overlay(this);
+    for (Change change : changes) {
+      if (change instanceof Change.Put(Row row)) {
+        overlay.put(row);
+      } else {
+        overlay.delete(change.key());
+      }
+    }
+    commit(index, overlay.changes());
+  }
+
   /// Returns an independent store with the same rows.
   public MemoryStore copy() {
     MemoryStore copy = new MemoryStore();

@@ -3,8 +3,10 @@ package io.skerry.metadata.command.replication;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PlacedChunk;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -18,7 +20,6 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,16 +32,13 @@ import java.util.stream.Stream;
 /// backfilling members, and schedules deletion on surplus members once enough others store the
 /// chunk.
 ///
-/// The step starts at the cursor of the most urgent sweep and also advances the sweeps that it
-/// catches up with, so one pass serves them all. Outcome: 1 if another step should follow
-/// immediately, otherwise 0.
+/// The most urgent sweeps share the page equally, and the others share what remains. Outcome: 1 if
+/// another step should follow immediately, otherwise 0.
 ///
+/// @param maxChunks the page size, which is exceeded only to give each sweep one chunk
 /// @param busy sweeps to skip because their members already have a large fetch backlog
 public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     implements Command {
-  /// Maximum number of rows changed per step, excluding the sweep rows.
-  private static final int MAX_ROWS = 8_000;
-
   private static final int BUSY_PARTS = 8;
 
   /// In order of decreasing urgency.
@@ -61,44 +59,36 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
 
   /// Returns whether any sweep is unfinished or obsolete.
   public static boolean isDue(List<PlacementGroup> groups, List<Sweep> sweeps) {
-    long expected = 0;
+    Map<RowKey<Sweep>, Sweep> unmatched = new TreeMap<>();
+    sweeps.forEach(sweep -> unmatched.put(sweep.key(), sweep));
     for (PlacementGroup group : groups) {
       for (Member member : group.members()) {
         if (needsSweep(member)) {
-          expected++;
-          boolean done =
-              sweeps.stream()
-                  .anyMatch(
-                      sweep -> sweep.pg() == group.id() && sweep.appliesTo(member) && sweep.done());
-          if (!done) {
+          Sweep sweep = unmatched.remove(Sweep.key(group.id(), member.node()));
+          if (sweep == null || !sweep.appliesTo(member) || !sweep.done()) {
             return true;
           }
         }
       }
     }
-    return sweeps.size() > expected;
+    return !unmatched.isEmpty();
   }
 
-  /// Returns the sweeps of backfilling members whose node has at least `maxMissingReplicas` to
-  /// fetch, an eighth of them in that placement group. The second condition keeps one stalled
-  /// placement group from blocking the others.
+  /// Returns the running sweeps of members whose node has at least `maxMissingReplicas` to fetch,
+  /// an eighth of them in that placement group. The second condition keeps one stalled placement
+  /// group from blocking the others.
   public static List<RowKey<Sweep>> busy(StateReader state, int maxMissingReplicas) {
     int perGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
-    Map<Integer, Boolean> nodes = new TreeMap<>();
-    List<RowKey<Sweep>> busy = new ArrayList<>();
-    for (PlacementGroup group : state.scanAll(PlacementGroup.all())) {
-      for (int node : group.in(State.BACKFILLING)) {
-        if (nodes.computeIfAbsent(
-                node,
-                id ->
-                    state.scan(MissingReplica.of(id), maxMissingReplicas).size()
-                        == maxMissingReplicas)
-            && state.scan(MissingReplica.of(node, group.id()), perGroup).size() == perGroup) {
-          busy.add(Sweep.key(group.id(), node));
-        }
-      }
-    }
-    return busy;
+    Map<Integer, Long> byNode = new TreeMap<>();
+    return state.scanAll(Sweep.all()).stream()
+        .filter(it -> state.backlog(it.node(), it.pg()).missing() >= perGroup)
+        .filter(
+            it ->
+                byNode.computeIfAbsent(
+                        it.node(), node -> state.countTasks(node, MemberBacklog::missing))
+                    >= maxMissingReplicas)
+        .map(Sweep::key)
+        .toList();
   }
 
   private static boolean needsSweep(Member member) {
@@ -112,47 +102,55 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
   @Override
   public Outcome execute(Overlay state) {
     List<Job> jobs = jobs(state);
-    if (jobs.isEmpty()) {
-      return Outcome.done(0L);
-    }
-    ChunkId cursor = jobs.getFirst().sweep().cursor();
-    jobs.removeIf(job -> job.sweep().cursor().compareTo(cursor) < 0); // they would skip chunks
-    List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(cursor)), maxChunks);
-    Map<Integer, List<Job>> byGroup = new TreeMap<>();
-    jobs.forEach(
-        job -> byGroup.computeIfAbsent(job.group().id(), any -> new ArrayList<>()).add(job));
-    int rows = state.size();
-    boolean truncated = false;
-    ChunkId last = cursor;
-    for (Chunk chunk : chunks) {
-      if (state.size() - rows >= MAX_ROWS) {
-        truncated = true;
-        break;
-      }
-      last = chunk.id();
-      Optional.ofNullable(byGroup.get(chunk.pg()))
-          .ifPresent(
-              groupJobs ->
-                  groupJobs.replaceAll(
-                      job -> appliesTo(job, chunk) ? processChunk(state, job, chunk) : job));
-    }
-    boolean end = !truncated && chunks.size() < maxChunks;
-    for (Job job : byGroup.values().stream().flatMap(List::stream).toList()) {
-      if (end) {
-        state.put(job.sweep().finishPass());
-      } else if (job.sweep().cursor().compareTo(last) < 0) {
-        state.put(job.sweep().withCursor(last));
-      } else if (state.get(job.sweep().key()).isEmpty()) {
-        state.put(job.sweep());
+    List<Sweep> toRepeat = new ArrayList<>();
+    int budget = maxChunks;
+    boolean more = false;
+    for (Urgency urgency : Urgency.values()) {
+      List<Job> peers = jobs.stream().filter(job -> job.urgency() == urgency).toList();
+      for (int i = 0; i < peers.size(); i++) {
+        int share = Math.max(1, budget / (peers.size() - i));
+        Sweep sweep = advance(state, peers.get(i), share);
+        int scanned = (int) (sweep.scanned() - peers.get(i).sweep().scanned());
+        budget -= scanned;
+        if (scanned == share) {
+          more |= urgency != Urgency.BLOCKED;
+        } else if (sweep.needsRetry()) {
+          toRepeat.add(sweep);
+        } else {
+          state.put(sweep.finishPass());
+        }
       }
     }
-    return Outcome.done(end || jobs.getFirst().urgency() == Urgency.BLOCKED ? 0L : 1L);
+    // Sweeps restart together. Otherwise one would always be running, and the caller never pause.
+    if (!more) {
+      toRepeat.forEach(sweep -> state.put(sweep.finishPass()));
+    }
+    return Outcome.done(more ? 1L : 0L);
   }
 
-  /// Returns the unfinished sweeps, ordered by urgency and then by cursor. Deletes the sweeps of
-  /// members whose state has changed.
+  /// Processes up to `limit` chunks, and stores and returns the new position.
+  private Sweep advance(Overlay state, Job start, int limit) {
+    int pg = start.group().id();
+    List<PlacedChunk> chunks =
+        state.scan(PlacedChunk.of(pg).after(PlacedChunk.key(pg, start.sweep().cursor())), limit);
+    if (chunks.isEmpty()) {
+      return start.sweep();
+    }
+    Job job = start;
+    for (PlacedChunk chunk : chunks) {
+      // Commits since the member started backfilling already account for it.
+      if (job.state() != State.BACKFILLING || chunk.epoch() < job.sweep().since()) {
+        job = processChunk(state, job, chunk);
+      }
+    }
+    Sweep advanced = job.sweep().advance(chunks.getLast().id(), chunks.size());
+    state.put(advanced);
+    return advanced;
+  }
+
+  /// Returns the unfinished sweeps. Deletes the sweeps of members whose state has changed.
   private List<Job> jobs(Overlay state) {
-    List<PlacementGroup> groups = state.scanAll(PlacementGroup.all());
+    List<PlacementGroup> groups = state.clusterMap().groups();
     Set<RowKey<Sweep>> waiting = new TreeSet<>(busy);
     List<Job> jobs = new ArrayList<>();
     for (PlacementGroup group : groups) {
@@ -177,7 +175,6 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
         state.delete(sweep.key());
       }
     }
-    jobs.sort(Comparator.comparing(Job::urgency).thenComparing(job -> job.sweep().cursor()));
     return jobs;
   }
 
@@ -190,13 +187,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
         : Urgency.BLOCKED;
   }
 
-  private static boolean appliesTo(Job job, Chunk chunk) {
-    // Commits since the member started backfilling already account for it.
-    boolean before = job.state() != State.BACKFILLING || chunk.epoch() < job.sweep().since();
-    return before && job.sweep().cursor().compareTo(chunk.id()) < 0;
-  }
-
-  private Job processChunk(Overlay state, Job job, Chunk chunk) {
+  private Job processChunk(Overlay state, Job job, PlacedChunk chunk) {
     int node = job.sweep().node();
     MissingReplica missingReplica = new MissingReplica(node, chunk.pg(), chunk.id());
     boolean missing = state.get(missingReplica.key()).isPresent();

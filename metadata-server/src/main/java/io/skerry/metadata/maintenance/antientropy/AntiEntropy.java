@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /// Compares the chunks on storage nodes with one metadata group's rows and proposes repairs for the
 /// differences. Runs on the group leader.
 ///
-/// Only `Inconsistency` rows are persisted. A new leader rebuilds the digest index and repeats the
+/// Only `Inconsistency` rows are persisted. A new leader indexes the allocations and repeats the
 /// comparison.
 public final class AntiEntropy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
@@ -50,7 +50,7 @@ public final class AntiEntropy implements AutoCloseable {
   private final RootGroupCache rootCache;
   private final InstantSource clock;
   private final ChangedKeys changes = new ChangedKeys();
-  private final ChunkDigestIndex digestIndex = new ChunkDigestIndex();
+  private final ChunkTracker tracker = new ChunkTracker();
   private final Map<Integer, NodeVerifier> verifiers = new HashMap<>();
   private final List<PendingRepair> pendingRepairs = new ArrayList<>();
   private Optional<View> view = Optional.empty();
@@ -97,7 +97,7 @@ public final class AntiEntropy implements AutoCloseable {
     if (changes.size() <= MAX_INLINE_CHANGES) {
       advance(0);
     }
-    if (snapshot.isEmpty() || !digestIndex.isIndexed()) {
+    if (snapshot.isEmpty() || !tracker.isIndexed()) {
       return List.of();
     }
     DigestSnapshot current = snapshot.get();
@@ -117,7 +117,7 @@ public final class AntiEntropy implements AutoCloseable {
   }
 
   private void evaluate(int node, NodeVerifier verifier, DigestSnapshot current) {
-    digestIndex.advanceTime(clock.millis());
+    tracker.advanceTime(clock.millis());
     long before = verifier.compared();
     for (ChunkDifference difference : verifier.evaluate(current, System.nanoTime())) {
       if (pendingRepairs.size() < MAX_PENDING_REPAIRS) {
@@ -155,13 +155,13 @@ public final class AntiEntropy implements AutoCloseable {
   /// Returns whether more rows remain to be indexed.
   private synchronized boolean indexBatch() {
     advance(ROWS_PER_BATCH);
-    interrupted = !closed && (isPaused() || (interrupted && !digestIndex.isIndexed()));
+    interrupted = !closed && (isPaused() || (interrupted && !tracker.isIndexed()));
     if (interrupted) {
       caughtUpAtNanos = System.nanoTime() + CATCH_UP_NANOS;
     }
     snapshot.ifPresent(
         current -> verifiers.forEach((node, verifier) -> evaluate(node, verifier, current)));
-    return view.isPresent() && !digestIndex.isIndexed();
+    return view.isPresent() && !tracker.isIndexed();
   }
 
   private void advance(int rows) {
@@ -176,7 +176,7 @@ public final class AntiEntropy implements AutoCloseable {
       changes.start();
     }
     long viewIndex = view.map(View::index).orElse(-1L);
-    if (digestIndex.isIndexed() && viewIndex == replica.appliedIndex()) {
+    if (tracker.isIndexed() && viewIndex == replica.appliedIndex()) {
       return; // the snapshot is current
     }
     View current = replica.appliedView();
@@ -191,17 +191,17 @@ public final class AntiEntropy implements AutoCloseable {
       reset(); // the change buffer overflowed
       return;
     }
-    boolean withinLimit = digestIndex.step(before, current, changed, rows);
+    boolean withinLimit = tracker.step(before, current, changed, rows);
     view.ifPresent(View::close);
     view = Optional.of(current);
-    snapshot = DigestSnapshot.of(current, digestIndex, current.index(), group());
+    snapshot = DigestSnapshot.of(current, tracker, current.index(), group());
     if (!withinLimit) {
       unverified =
           snapshot.map(it -> it.unverified(clock.millis(), MAX_RECORDED_ROWS)).orElse(List.of());
       backoffUntilNanos = System.nanoTime() + BACKOFF_NANOS;
       LOG.atWarn()
           .addKeyValue("group", group())
-          .log("anti-entropy suspended: too many unsettled chunks");
+          .log("anti-entropy suspended: too many allocated chunks");
       reset();
     }
   }
@@ -225,7 +225,7 @@ public final class AntiEntropy implements AutoCloseable {
     view.ifPresent(View::close);
     view = Optional.empty();
     snapshot = Optional.empty();
-    digestIndex.reset();
+    tracker.reset();
     verifiers.clear();
     pendingRepairs.clear();
     term = 0;
@@ -270,12 +270,11 @@ public final class AntiEntropy implements AutoCloseable {
       unverified = List.of();
       return Optional.of(update);
     }
-    if (snapshot.isEmpty() || !digestIndex.isIndexed()) {
+    if (snapshot.isEmpty() || !tracker.isIndexed()) {
       return Optional.empty();
     }
     DigestSnapshot current = snapshot.get();
-    List<Inconsistency> found =
-        new ArrayList<>(current.unverified(clock.millis(), MAX_RECORDED_ROWS));
+    List<Inconsistency> found = new ArrayList<>();
     List<RowKey<Inconsistency>> resolved = new ArrayList<>();
     verifiers
         .values()

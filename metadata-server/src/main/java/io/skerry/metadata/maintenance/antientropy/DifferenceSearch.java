@@ -1,6 +1,7 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.PlacedChunk;
+import io.skerry.metadata.model.RowRange;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
@@ -14,9 +15,6 @@ import java.util.TreeMap;
 /// space in windows and bisects a window whose digest differs. Only windows that are small enough
 /// are listed chunk by chunk.
 final class DifferenceSearch {
-  /// Maximum number of rows read per window.
-  private static final int MAX_ROWS = 4_096;
-
   /// Maximum number of the placement group's committed chunks per window.
   private static final int MAX_CHUNKS = 1_024;
 
@@ -35,7 +33,7 @@ final class DifferenceSearch {
   private record Window(
       long probeId,
       ChunkId to,
-      NavigableMap<ChunkId, Chunk> expected,
+      NavigableMap<ChunkId, PlacedChunk> expected,
       List<ChunkId> excluded,
       boolean last,
       ExpectedChunks baseline) {
@@ -74,15 +72,12 @@ final class DifferenceSearch {
 
   private Window openWindow(DigestSnapshot snapshot, NavigableSet<ChunkId> retained, long probeId) {
     ChunkId to = snapshot.bound();
-    NavigableMap<ChunkId, Chunk> expected = new TreeMap<>();
+    NavigableMap<ChunkId, PlacedChunk> expected = new TreeMap<>();
     if (snapshot.role(node, pg) == DigestSnapshot.Role.FULL) {
-      List<Chunk> rows = snapshot.rows().scan(Chunk.from(from), MAX_ROWS);
-      expected = ExpectedChunks.byId(rows, pg);
-      if (rows.size() == MAX_ROWS) {
-        to = rows.get(MAX_ROWS - 1).id();
-      }
+      RowRange<PlacedChunk> rest = PlacedChunk.of(pg).startingAt(PlacedChunk.key(pg, from));
+      snapshot.rows().scan(rest, MAX_CHUNKS + 1).forEach(row -> expected.put(row.id(), row));
       if (expected.size() > MAX_CHUNKS) {
-        to = min(to, new ArrayList<>(expected.keySet()).get(MAX_CHUNKS));
+        to = min(to, expected.lastKey());
       }
     }
     List<ChunkId> excluded =
@@ -96,13 +91,13 @@ final class DifferenceSearch {
       to = excluded.get(DigestProbe.MAX_EXCLUDED);
       excluded = excluded.subList(0, DigestProbe.MAX_EXCLUDED);
     }
-    NavigableMap<ChunkId, Chunk> inside = new TreeMap<>(expected.headMap(to, false));
+    NavigableMap<ChunkId, PlacedChunk> inside = new TreeMap<>(expected.headMap(to, false));
     excluded.forEach(inside::remove);
     ExpectedChunks baseline =
         new ExpectedChunks(
             ChunkDigest.EMPTY,
             List.of(),
-            snapshot.digestIndex().removals().count(pg),
+            snapshot.tracker().removals().count(pg),
             snapshot.epoch(pg));
     return new Window(probeId, to, inside, excluded, to.equals(snapshot.bound()), baseline);
   }
@@ -126,9 +121,11 @@ final class DifferenceSearch {
     if (to.compareTo(from) <= 0 || to.compareTo(current.to()) > 0) {
       throw new InvalidDigestReplyException("response covers IDs outside the requested range");
     }
-    NavigableMap<ChunkId, Chunk> expected = current.expected().headMap(to, false);
+    NavigableMap<ChunkId, PlacedChunk> expected = current.expected().headMap(to, false);
     ChunkDigest digest =
-        expected.values().stream().map(Chunk::digest).reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
+        expected.values().stream()
+            .map(PlacedChunk::digest)
+            .reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
     boolean complete = response.until().isEmpty();
     if (digest.equals(response.digest())) {
       advance(current, to, complete);
@@ -153,7 +150,7 @@ final class DifferenceSearch {
     finished = current.last() && complete;
   }
 
-  private void bisect(Window current, NavigableMap<ChunkId, Chunk> expected, ChunkId to) {
+  private void bisect(Window current, NavigableMap<ChunkId, PlacedChunk> expected, ChunkId to) {
     List<ChunkId> ids = new ArrayList<>(expected.keySet());
     ChunkId middle = ids.size() < 2 ? to : ids.get(ids.size() / 2);
     window =
@@ -168,7 +165,7 @@ final class DifferenceSearch {
   }
 
   private ChunkDifference compare(
-      NavigableMap<ChunkId, Chunk> expected, DigestResult response, ChunkId to)
+      NavigableMap<ChunkId, PlacedChunk> expected, DigestResult response, ChunkId to)
       throws InvalidDigestReplyException {
     NavigableMap<ChunkId, DigestResult.StoredChunk> stored = new TreeMap<>();
     ChunkDigest digest = ChunkDigest.EMPTY;
@@ -184,7 +181,7 @@ final class DifferenceSearch {
       throw new InvalidDigestReplyException("digest does not match the listed chunks");
     }
     List<ChunkId> missing = new ArrayList<>();
-    for (Chunk chunk : expected.values()) {
+    for (PlacedChunk chunk : expected.values()) {
       DigestResult.StoredChunk actual = stored.remove(chunk.id());
       if (actual == null || !actual.digest().equals(chunk.digest())) {
         missing.add(chunk.id());

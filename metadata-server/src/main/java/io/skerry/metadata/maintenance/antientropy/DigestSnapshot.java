@@ -12,20 +12,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// A consistent view of one metadata group: its rows and the digest index at the same log index.
+/// A consistent view of one metadata group: its rows and the chunk tracker at the same log index.
 ///
 /// @param index last log entry reflected in the rows
 /// @param bound lowest chunk ID that has not been allocated yet
 public record DigestSnapshot(
     StateReader rows,
-    ChunkDigestIndex digestIndex,
+    ChunkTracker tracker,
     long index,
     ChunkId bound,
     Map<Integer, PlacementGroup> placementGroups) {
 
   /// Returns a snapshot, or empty if the group has not imported the cluster identity yet.
   public static Optional<DigestSnapshot> of(
-      StateReader rows, ChunkDigestIndex digestIndex, long index, int group) {
+      StateReader rows, ChunkTracker tracker, long index, int group) {
     Optional<ClusterIdentity> cluster = rows.get(ClusterIdentity.singletonKey());
     if (cluster.isEmpty()) {
       return Optional.empty();
@@ -34,17 +34,15 @@ public record DigestSnapshot(
     Map<Integer, PlacementGroup> groups = new TreeMap<>();
     rows.scan(PlacementGroup.all(), Integer.MAX_VALUE).forEach(row -> groups.put(row.id(), row));
     ChunkId bound = ChunkId.of(cluster.get().incarnation(), group, last + 1);
-    return Optional.of(new DigestSnapshot(rows, digestIndex, index, bound, groups));
+    return Optional.of(new DigestSnapshot(rows, tracker, index, bound, groups));
   }
 
-  /// Returns new "unverified" rows for the full members that the digest index excludes. Existing
-  /// rows are left unchanged.
+  /// Returns new "unverified" rows for all full members. Existing rows are left unchanged.
   public List<Inconsistency> unverified(long nowMillis, int max) {
     return placementGroups.values().stream()
         .flatMap(
             group ->
                 group.fullNodes().stream()
-                    .filter(digestIndex::isExcluded)
                     .map(node -> Inconsistency.unverified(group.id(), node, nowMillis)))
         .filter(row -> rows.get(row.key()).isEmpty())
         .limit(max)

@@ -1,15 +1,17 @@
 package io.skerry.metadata.maintenance.antientropy;
 
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.PendingDeletion;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
+import java.util.Iterator;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// The chunks of a placement group that a node must store, within an ID range.
@@ -22,7 +24,9 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> excluded, long removals,
   /// Covers all IDs allocated so far. Returns empty if too many are unsettled.
   static Optional<ExpectedChunks> forAllIds(
       DigestSnapshot snapshot, int node, int pg, NavigableSet<ChunkId> retained, int maxExcluded) {
-    if (snapshot.digestIndex().unsettled(pg, node) > maxExcluded) {
+    MemberBacklog backlog = snapshot.rows().backlog(node, pg);
+    if (Math.max(backlog.missing(), backlog.deletions()) > maxExcluded
+        || snapshot.tracker().allocatedIn(pg).size() > maxExcluded) {
       return Optional.empty();
     }
     List<ChunkId> excluded =
@@ -37,7 +41,7 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> excluded, long removals,
     }
     ChunkDigest digest = ChunkDigest.EMPTY;
     if (snapshot.role(node, pg) == DigestSnapshot.Role.FULL) {
-      digest = snapshot.digestIndex().total(pg);
+      digest = snapshot.rows().total(pg).digest();
       List<RowKey<Chunk>> keys = excluded.stream().map(Chunk::key).toList();
       for (Optional<Chunk> chunk : snapshot.rows().getAll(keys)) {
         if (chunk.filter(row -> row.pg() == pg).isPresent()) {
@@ -47,12 +51,12 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> excluded, long removals,
     }
     return Optional.of(
         new ExpectedChunks(
-            digest, excluded, snapshot.digestIndex().removals().count(pg), snapshot.epoch(pg)));
+            digest, excluded, snapshot.tracker().removals().count(pg), snapshot.epoch(pg)));
   }
 
   /// Returns whether every chunk expected at probe time must still be on the node.
   boolean isStillValid(DigestSnapshot snapshot, int pg) {
-    return !snapshot.digestIndex().removals().deletableAfter(pg, removals)
+    return !snapshot.tracker().removals().deletableAfter(pg, removals)
         && epoch == snapshot.epoch(pg);
   }
 
@@ -67,18 +71,19 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> excluded, long removals,
     ChunkId to = range.to();
     int max = range.maxExcluded() + 1;
     TreeSet<ChunkId> ids = new TreeSet<>(retained.subSet(from, to));
-    ids.addAll(snapshot.digestIndex().unsettled(pg, node, from, to, max));
-    snapshot.rows().scan(MissingReplica.from(node, pg, from), max).stream()
-        .map(MissingReplica::chunk)
-        .filter(chunk -> chunk.compareTo(to) < 0)
-        .forEach(ids::add);
-    return ids.stream().limit(max).toList();
-  }
-
-  /// Indexes the committed chunks of a placement group by ID.
-  static NavigableMap<ChunkId, Chunk> byId(List<Chunk> chunks, int pg) {
-    NavigableMap<ChunkId, Chunk> byId = new TreeMap<>();
-    chunks.stream().filter(row -> row.pg() == pg).forEach(row -> byId.put(row.id(), row));
-    return byId;
+    Iterator<ChunkId> allocated = snapshot.tracker().allocatedIn(pg).tailSet(from).iterator();
+    for (int i = 0; i < max && allocated.hasNext(); i++) {
+      ids.add(allocated.next());
+    }
+    StateReader rows = snapshot.rows();
+    MemberBacklog backlog = rows.backlog(node, pg);
+    if (backlog.deletions() > 0) {
+      rows.scan(PendingDeletion.of(node, pg).startingAt(PendingDeletion.key(node, pg, from)), max)
+          .forEach(row -> ids.add(row.chunk()));
+    }
+    if (backlog.missing() > 0) {
+      rows.scan(MissingReplica.from(node, pg, from), max).forEach(row -> ids.add(row.chunk()));
+    }
+    return ids.headSet(to).stream().limit(max).toList();
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.metadata.maintenance.antientropy;
 
 import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.RowKey;
 import java.util.ArrayList;
@@ -135,12 +135,8 @@ public final class NodeVerifier {
     syncStates.keySet().removeIf(pg -> !targets.contains(pg));
     targets.forEach(pg -> syncStates.computeIfAbsent(pg, id -> new ReplicaSyncState(node, id)));
     advanceTime(nowNanos);
-    if (snapshot.digestIndex().isExcluded(node)) {
-      return List.of();
-    }
     List<DigestProbe> probes = new ArrayList<>();
-    if (snapshot.rows().scan(MissingReplica.of(node), MAX_MISSING_REPLICAS).size()
-        < MAX_MISSING_REPLICAS) {
+    if (snapshot.rows().countTasks(node, MemberBacklog::missing) < MAX_MISSING_REPLICAS) {
       for (ReplicaSyncState syncState : syncStates.values()) {
         if (probes.size() < MAX_SEARCHES && !busy.contains(syncState)) {
           add(
@@ -266,9 +262,7 @@ public final class NodeVerifier {
       if (overdue && existing.isEmpty() && verdict.filter(it -> !it.isClean()).isEmpty()) {
         found.add(Inconsistency.unverified(syncState.pg(), node, nowMillis));
       } else if (verdict.isPresent() && verdict.get().isClean()) {
-        existing
-            .filter(row -> !overdue && !snapshot.digestIndex().isExcluded(node))
-            .ifPresent(row -> resolved.add(row.key()));
+        existing.filter(row -> !overdue).ifPresent(row -> resolved.add(row.key()));
       } else if (verdict.isPresent()) {
         long since = existing.map(Inconsistency::sinceMillis).orElse(nowMillis);
         Inconsistency row = verdict.get().row(syncState.pg(), node, since);

@@ -219,7 +219,7 @@ final class ReplicaSyncState {
               && !snapshot.canDeleteOldIncarnations();
       if (elsewhere || older) {
         retain(id);
-      } else if (!snapshot.digestIndex().isAllocated(id)) {
+      } else if (!snapshot.tracker().isAllocated(id)) {
         unexpected.add(id);
       }
     }

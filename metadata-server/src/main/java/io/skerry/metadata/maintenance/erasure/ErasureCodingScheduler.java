@@ -3,13 +3,17 @@ package io.skerry.metadata.maintenance.erasure;
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.DropReplicas;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.ErasureIndex;
+import io.skerry.metadata.model.ErasureIndex.Stage;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// Finds the chunks of a metadata group that are due for erasure coding and leases them to workers.
-/// Each request scans a few pages, with a delay between full scans. Thread-safe.
+/// Each request reads a few pages of the [ErasureIndex], with a delay between rounds. Thread-safe.
 ///
 /// Leases exist only in the leader's memory. If two workers encode the same chunk, the second
 /// commit is rejected without harm.
@@ -25,11 +29,11 @@ public final class ErasureCodingScheduler {
   /// A worker that has not finished within this time is assumed to have failed.
   public static final Duration LEASE = Duration.ofMinutes(2);
 
-  private static final int PAGE_SIZE = 1_024;
-  private static final int MAX_PAGES = 8;
+  private static final int PAGE_SIZE = 128;
+  private static final int MAX_PAGES = 64;
 
-  /// Delays between full scans. The idle delay applies if no namespace uses erasure coding; a scan
-  /// then only finds replicas that backups no longer retain.
+  /// Delays between rounds. The idle delay applies if no namespace uses erasure coding; a scan then
+  /// only finds replicas that backups no longer retain.
   private static final long MAX_SCAN_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
   private static final long MIN_SCAN_DELAY_MILLIS = TimeUnit.SECONDS.toMillis(1);
@@ -43,11 +47,24 @@ public final class ErasureCodingScheduler {
   private final Map<Stripes.Kind, Long> noSpaceUntil = new HashMap<>();
 
   private final List<ChunkId> droppable = new ArrayList<>();
-  private RowRange<Chunk> unscanned = Chunk.all();
+
+  /// The ranges left in this round, which take turns.
+  private final Deque<RowRange<ErasureIndex>> unscanned = new ArrayDeque<>();
+
   private long roundEndedMillis;
 
   /// A chunk to encode and the rule that applies to it.
   public record Candidate(Chunk chunk, Namespace namespace, Namespace.ErasureRule rule) {
+    private boolean isOldEnough(long nowMillis) {
+      return nowMillis - chunk.committedAtMillis()
+          >= TimeUnit.SECONDS.toMillis(rule.afterSeconds());
+    }
+
+    private boolean canEncode() {
+      return CommitErasureCoding.isEligible(chunk)
+          && rule.scheme().canEncode(chunk.length(), namespace.policy().blockBytes());
+    }
+
     private Stripes.Kind stripeKind() {
       return Stripes.Kind.of(rule.scheme(), namespace.policy().sites());
     }
@@ -55,16 +72,17 @@ public final class ErasureCodingScheduler {
 
   /// Returns whether a chunk is due, without consuming it.
   public synchronized boolean hasWork(StateReader state, long nowMillis) {
-    RowRange<Chunk> before = unscanned;
-    Optional<Candidate> candidate = find(state, nowMillis);
-    unscanned = candidate.isPresent() ? before : unscanned;
-    return candidate.isPresent();
+    return find(state, nowMillis).isPresent();
   }
 
   /// Leases the next due chunk to the caller.
   public synchronized Optional<Candidate> take(StateReader state, long nowMillis) {
     Optional<Candidate> candidate = find(state, nowMillis);
-    candidate.ifPresent(it -> leases.put(it.chunk().id(), nowMillis + LEASE.toMillis()));
+    if (candidate.isPresent()) {
+      Chunk chunk = candidate.get().chunk();
+      leases.put(chunk.id(), nowMillis + LEASE.toMillis());
+      unscanned.add(unscanned.removeFirst().after(new ErasureIndex(Stage.UNENCODED, chunk).key()));
+    }
     return candidate;
   }
 
@@ -92,44 +110,52 @@ public final class ErasureCodingScheduler {
     if (nowMillis - roundEndedMillis < scanDelayMillis(codedNamespaces)) {
       return Optional.empty();
     }
-    for (int i = 0; i < MAX_PAGES; i++) {
-      List<Chunk> page = state.scan(unscanned, PAGE_SIZE);
-      for (Chunk chunk : page) {
-        if (DropReplicas.isDue(state, chunk) && droppable.size() < DropReplicas.MAX_CHUNKS) {
-          droppable.add(chunk.id());
-        }
-        Optional<Candidate> candidate = candidateFor(chunk, codedNamespaces, nowMillis);
-        if (candidate.isPresent()) {
-          unscanned = unscanned.after(chunk.key());
-          return candidate;
-        }
+    if (unscanned.isEmpty()) {
+      unscanned.add(ErasureIndex.of(Stage.REPLICAS_RETAINED));
+      codedNamespaces.keySet().forEach(id -> unscanned.add(ErasureIndex.of(Stage.UNENCODED, id)));
+    }
+    for (int i = 0; i < MAX_PAGES && !unscanned.isEmpty(); i++) {
+      Optional<Candidate> candidate = scanPage(state, codedNamespaces, nowMillis);
+      if (candidate.isPresent()) {
+        return candidate;
       }
-      if (page.size() < PAGE_SIZE) {
-        unscanned = Chunk.all();
-        roundEndedMillis = nowMillis;
-        return Optional.empty();
-      }
-      unscanned = unscanned.after(page.getLast().key());
+    }
+    if (unscanned.isEmpty()) {
+      roundEndedMillis = nowMillis;
     }
     return Optional.empty();
   }
 
-  private Optional<Candidate> candidateFor(
-      Chunk chunk, Map<Integer, Namespace> codedNamespaces, long nowMillis) {
-    Optional<Namespace> namespace = Optional.ofNullable(codedNamespaces.get(chunk.namespace()));
-    if (namespace.isEmpty()
-        || !CommitErasureCoding.isEligible(chunk)
-        || leases.containsKey(chunk.id())) {
-      return Optional.empty();
+  /// Advances the first range to the next due chunk, or drops it at the first that is too young.
+  private Optional<Candidate> scanPage(
+      StateReader state, Map<Integer, Namespace> codedNamespaces, long nowMillis) {
+    RowRange<ErasureIndex> range = unscanned.removeFirst();
+    List<ErasureIndex> page = state.scan(range, PAGE_SIZE);
+    for (ErasureIndex entry : page) {
+      Chunk chunk = state.get(Chunk.key(entry.chunk())).orElseThrow();
+      if (entry.stage() == Stage.REPLICAS_RETAINED) {
+        if (droppable.size() < DropReplicas.MAX_CHUNKS && DropReplicas.isDue(state, chunk)) {
+          droppable.add(chunk.id());
+        }
+        continue;
+      }
+      Optional<Candidate> candidate =
+          Optional.ofNullable(codedNamespaces.get(chunk.namespace()))
+              .map(it -> new Candidate(chunk, it, it.policy().erasureRule().orElseThrow()))
+              .filter(
+                  it -> it.isOldEnough(nowMillis) && !noSpaceUntil.containsKey(it.stripeKind()));
+      if (candidate.isEmpty()) {
+        return candidate;
+      }
+      if (candidate.get().canEncode() && !leases.containsKey(chunk.id())) {
+        unscanned.addFirst(range.startingAt(entry.key()));
+        return candidate;
+      }
     }
-    Namespace.Policy policy = namespace.get().policy();
-    Namespace.ErasureRule rule = policy.erasureRule().orElseThrow();
-    long age = nowMillis - chunk.committedAtMillis();
-    return age >= TimeUnit.SECONDS.toMillis(rule.afterSeconds())
-            && rule.scheme().canEncode(chunk.length(), policy.blockBytes())
-        ? Optional.of(new Candidate(chunk, namespace.get(), rule))
-            .filter(candidate -> !noSpaceUntil.containsKey(candidate.stripeKind()))
-        : Optional.empty();
+    if (page.size() == PAGE_SIZE) {
+      unscanned.add(range.after(page.getLast().key()));
+    }
+    return Optional.empty();
   }
 
   /// Uses a quarter of the shortest age threshold, so that chunks are encoded soon after they

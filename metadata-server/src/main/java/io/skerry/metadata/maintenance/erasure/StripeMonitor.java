@@ -6,15 +6,12 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.maintenance.repair.PlacementGroupSizes;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.placement.Stripes;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
@@ -28,34 +25,23 @@ import org.slf4j.LoggerFactory;
 public final class StripeMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(StripeMonitor.class);
 
-  /// Minimum delay between scans. The delay is also at least 20 times the duration of the last
-  /// scan.
-  private static final long MIN_SCAN_DELAY_NANOS = Duration.ofSeconds(3).toNanos();
-
-  private static final int SCAN_DELAY_FACTOR = 20;
+  private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(3).toNanos();
 
   private final LocalGroups groups;
   private final RootGroupCache rootCache;
-  private final PlacementGroupSizes sizes;
 
   /// Latest root group index at which all stripes were open and in use.
   private long idleAtIndex = -1;
 
-  /// Stripes that were closed in every data group before the scan began, so they can only shrink.
-  private List<List<PlacementGroup>> candidates = List.of();
-
-  private long scanStartNanos;
-  private long nextScanNanos = System.nanoTime();
+  private long nextCheckNanos = System.nanoTime();
 
   public StripeMonitor(LocalGroups groups, RootGroupCache rootCache) {
     this.groups = groups;
     this.rootCache = rootCache;
-    this.sizes = new PlacementGroupSizes(groups);
   }
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     if (!groups.root().isLeader() || rootCache.isPaused(Job.ERASURE_CODING)) {
-      candidates = List.of();
       return;
     }
     RootGroupSnapshot snapshot = rootCache.current();
@@ -66,32 +52,17 @@ public final class StripeMonitor {
       ServiceCommands.submit(groups.root(), new ReconcileStripes());
     } else if (snapshot.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
       idleAtIndex = snapshot.index();
-      candidates = List.of();
-    } else if (System.nanoTime() - nextScanNanos >= 0) {
-      scanAndRemove(snapshot);
+    } else if (System.nanoTime() - nextCheckNanos >= 0) {
+      removeEmpty(snapshot);
     }
   }
 
-  private void scanAndRemove(RootGroupSnapshot snapshot)
+  private void removeEmpty(RootGroupSnapshot snapshot)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (candidates.isEmpty()) {
-      candidates =
-          RepairState.of(groups.data(), repairState -> closedEverywhere(snapshot, repairState));
-      sizes.reset();
-      scanStartNanos = System.nanoTime();
-    }
-    Optional<Map<Integer, Long>> bytes = candidates.isEmpty() ? Optional.empty() : sizes.step();
-    if (bytes.isEmpty()) {
-      return;
-    }
+    nextCheckNanos = System.nanoTime() + CHECK_INTERVAL_NANOS;
     List<List<PlacementGroup>> empty =
         RepairState.of(
-            groups.data(),
-            repairState -> emptyStripes(candidates, bytes.get().keySet(), repairState));
-    candidates = List.of();
-    long now = System.nanoTime();
-    nextScanNanos =
-        now + Math.max(MIN_SCAN_DELAY_NANOS, SCAN_DELAY_FACTOR * (now - scanStartNanos));
+            groups.data(), state -> emptyStripes(closedEverywhere(snapshot, state), state));
     if (!empty.isEmpty()) {
       List<Long> removed = ServiceCommands.submit(groups.root(), new RemoveStripes(empty)).ids();
       LOG.atInfo().addKeyValue("stripes", removed.size()).log("empty stripes removed");
@@ -113,11 +84,9 @@ public final class StripeMonitor {
         .toList();
   }
 
-  /// @param repairState must be read after the scan, so that a chunk that became garbage during the
-  ///   scan is seen either as a chunk or as garbage
   static List<List<PlacementGroup>> emptyStripes(
-      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairState repairState) {
-    List<List<PlacementGroup>> chunkless = without(stripes, withChunks);
+      List<List<PlacementGroup>> stripes, RepairState repairState) {
+    List<List<PlacementGroup>> chunkless = without(stripes, repairState.sizes().keySet());
     return chunkless.isEmpty() ? chunkless : without(chunkless, repairState.withGarbage());
   }
 

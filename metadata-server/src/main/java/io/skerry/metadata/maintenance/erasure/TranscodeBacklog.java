@@ -3,6 +3,7 @@ package io.skerry.metadata.maintenance.erasure;
 import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.erasure.Transcode;
 import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.ErasureIndex;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.state.StateReader;
 import java.util.LinkedHashMap;
@@ -18,7 +19,7 @@ public final class TranscodeBacklog {
   private static final int IDLE_FACTOR = 2;
 
   private Map<Transcode, Long> bytes = new LinkedHashMap<>();
-  private RowRange<Chunk> unscanned = Chunk.all();
+  private final Map<Transcode, RowRange<ErasureIndex>> unscanned = new LinkedHashMap<>();
   private int steps;
   private int idleSteps;
 
@@ -30,7 +31,9 @@ public final class TranscodeBacklog {
   private void startScan(List<Transcode> transcodes) {
     bytes = new LinkedHashMap<>();
     transcodes.forEach(transcode -> bytes.put(transcode, 0L));
-    unscanned = Chunk.all();
+    unscanned.clear();
+    transcodes.forEach(
+        it -> unscanned.put(it, ErasureIndex.of(ErasureIndex.Stage.ENCODED, it.namespace())));
     steps = 0;
     idleSteps = 0;
   }
@@ -47,7 +50,7 @@ public final class TranscodeBacklog {
       idleSteps--;
       return List.of();
     }
-    if (transcodes.isEmpty() || !countPage(state, transcodes)) {
+    if (transcodes.isEmpty() || !countPage(state)) {
       return List.of();
     }
     List<RecordTranscodeProgress> updates =
@@ -62,18 +65,25 @@ public final class TranscodeBacklog {
   }
 
   /// Returns whether this was the last page.
-  private boolean countPage(StateReader state, List<Transcode> transcodes) {
+  private boolean countPage(StateReader state) {
     steps++;
-    List<Chunk> page = state.scan(unscanned, PAGE_SIZE);
-    for (Transcode transcode : transcodes) {
+    int limit = Math.ceilDiv(PAGE_SIZE, unscanned.size());
+    for (var entry : Map.copyOf(unscanned).entrySet()) {
+      Transcode transcode = entry.getKey();
+      List<ErasureIndex> page = state.scan(entry.getValue(), limit);
       long sum =
-          page.stream().filter(it -> transcode.replaces(state, it)).mapToLong(Chunk::length).sum();
+          page.stream()
+              .map(it -> state.get(Chunk.key(it.chunk())).orElseThrow())
+              .filter(it -> transcode.replaces(state, it))
+              .mapToLong(Chunk::length)
+              .sum();
       bytes.merge(transcode, sum, Long::sum);
+      if (page.size() < limit) {
+        unscanned.remove(transcode);
+      } else {
+        unscanned.put(transcode, entry.getValue().after(page.getLast().key()));
+      }
     }
-    if (page.size() < PAGE_SIZE) {
-      return true;
-    }
-    unscanned = unscanned.after(page.getLast().key());
-    return false;
+    return unscanned.isEmpty();
   }
 }

@@ -127,7 +127,7 @@ public final class BackupExpiry {
       List<RetainedChunk> page = view.scan(cursor.map(all::after).orElse(all), PAGE_SIZE);
       done = page.size() < PAGE_SIZE;
       if (!page.isEmpty()) {
-        cursor = Optional.of(page.getLast().key());
+        cursor = Optional.of(currentPins.skipRetained(page.getLast()));
       }
       return page.stream().filter(retained -> !currentPins.retains(retained)).toList();
     }

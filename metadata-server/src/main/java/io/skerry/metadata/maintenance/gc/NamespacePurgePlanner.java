@@ -48,6 +48,9 @@ public final class NamespacePurgePlanner {
       case INODE, DENTRY, EXTENT, LINK_NAME, EXTENDED_ATTRIBUTE, DETACHED, DIRECTORY_QUOTA -> false;
       // Removed with their last reference.
       case ACL, FILE_KEY, CHUNK, INLINE_BYTES, MISSING_REPLICA, GARBAGE, RETAINED_CHUNK -> false;
+      // Removed with the rows from which they are derived.
+      case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, ERASURE_INDEX -> false;
+      case PENDING_DELETION, MEMBER_BACKLOG -> false;
       // Removed with the snapshots and file versions.
       case SNAPSHOT, FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT, SUCCESSOR -> false;
       case HISTORY, HISTORY_INDEX, TOMBSTONE, DELETED_DIRECTORY, DELETED_DENTRY -> false;

@@ -4,9 +4,11 @@ import io.skerry.metadata.command.replication.SweepStep;
 import io.skerry.metadata.group.ScanRoundLimit;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PendingDeletion;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
@@ -61,7 +63,7 @@ public final class NodeTasks {
   /// Maximum number of rows scanned per response.
   private static final int MAX_ROWS = 4_096;
 
-  private final Map<Integer, RowKey<Garbage>> garbageCursors = new ConcurrentHashMap<>();
+  private final Map<Integer, RowKey<PendingDeletion>> garbageCursors = new ConcurrentHashMap<>();
   private final Map<Integer, ScanRoundLimit> garbageRounds = new ConcurrentHashMap<>();
   private final Map<Integer, RowKey<MissingReplica>> missingReplicaCursors =
       new ConcurrentHashMap<>();
@@ -110,6 +112,7 @@ public final class NodeTasks {
     return selectDeletes(
         state,
         node,
+        nowMillis,
         row ->
             isDeletionDue(row, nowMillis, inUse)
                 && isSafeToDelete(state, row, node)
@@ -132,6 +135,7 @@ public final class NodeTasks {
     return selectDeletes(
         state,
         node,
+        nowMillis,
         row -> isDeletionDue(row, nowMillis, inUse) && liveChunk(state, row).isEmpty());
   }
 
@@ -140,41 +144,40 @@ public final class NodeTasks {
     return overdue >= 0 && (overdue > MAX_READ_MILLIS || !inUse.test(row.chunk()));
   }
 
-  private List<Garbage> selectDeletes(StateReader state, int node, Predicate<Garbage> deletable) {
+  private List<Garbage> selectDeletes(
+      StateReader state, int node, long nowMillis, Predicate<Garbage> deletable) {
     // A read-back could expire before the cursor returns to its row.
     Set<Garbage> due = new LinkedHashSet<>();
     readBacks.completed(state).stream()
         .filter(row -> row.nodes().contains(node) && deletable.test(row))
         .limit(MAX_DELETES - 1)
         .forEach(due::add);
-    List<Garbage> page =
-        nextPage(state, Garbage.all(), Optional.ofNullable(garbageCursors.get(node)));
-    for (Garbage row : page) {
+    List<PendingDeletion> page =
+        state.countTasks(node, MemberBacklog::deletions) == 0
+            ? List.of()
+            : nextPage(
+                state,
+                PendingDeletion.of(node),
+                Optional.ofNullable(garbageCursors.get(node)),
+                MAX_ROWS);
+    for (PendingDeletion row : page) {
       garbageCursors.put(node, row.key());
-      if (row.nodes().contains(node) && deletable.test(row)) {
-        due.add(row);
+      if (row.notBeforeMillis() <= nowMillis) {
+        state.get(Garbage.key(row.chunk())).filter(deletable).ifPresent(due::add);
         if (due.size() == MAX_DELETES) {
           return List.copyOf(due);
         }
       }
     }
     ScanRoundLimit round = garbageRounds.computeIfAbsent(node, any -> new ScanRoundLimit());
-    if (endRoundIfLastPage(page, garbageCursors, node)) {
+    // A short page ends the round. An empty one may never occur, because rows keep being added.
+    if (page.size() < MAX_ROWS) {
+      garbageCursors.remove(node);
       round.endRound();
     } else if (round.step()) {
       garbageCursors.remove(node);
     }
     return List.copyOf(due);
-  }
-
-  /// A short page ends the round. An empty page may never occur, because new rows keep being
-  /// appended.
-  private static boolean endRoundIfLastPage(List<?> page, Map<Integer, ?> cursors, int node) {
-    boolean last = page.size() < MAX_ROWS;
-    if (last) {
-      cursors.remove(node);
-    }
-    return last;
   }
 
   private static Optional<Chunk> liveChunk(StateReader state, Garbage row) {
@@ -206,17 +209,26 @@ public final class NodeTasks {
 
   /// Returns fetch tasks for the node's missing replicas, at-risk placement groups first.
   public List<Fetch> fetches(StateReader state, int node) {
+    if (state.countTasks(node, MemberBacklog::missing) == 0) {
+      missingReplicaCursors.remove(node);
+      atRiskCursors.remove(node);
+      return List.of();
+    }
     long turn = (nanos.getAsLong() - startNanos) / REMOTE_FETCH_TURN.toNanos();
     FetchBatch batch = new FetchBatch(state, turn);
     if (responseCounts.merge(node, 1, Integer::sum) % FAIRNESS_PERIOD != 0) {
       batch.add(atRisk(state, node), atRiskCursors);
     }
-    List<MissingReplica> page =
-        nextPage(
-            state, MissingReplica.of(node), Optional.ofNullable(missingReplicaCursors.get(node)));
-    batch.add(page, missingReplicaCursors);
-    if (!batch.isFull()) {
-      endRoundIfLastPage(page, missingReplicaCursors, node);
+    for (int rows = 0; rows < MAX_ROWS && !batch.isFull(); rows += MAX_SMALL_FETCHES) {
+      Optional<RowKey<MissingReplica>> cursor =
+          Optional.ofNullable(missingReplicaCursors.get(node));
+      List<MissingReplica> page =
+          nextPage(state, MissingReplica.of(node), cursor, MAX_SMALL_FETCHES);
+      batch.add(page, missingReplicaCursors);
+      if (page.size() < MAX_SMALL_FETCHES && !batch.isFull()) {
+        missingReplicaCursors.remove(node);
+        break;
+      }
     }
     return List.copyOf(batch.fetches.values());
   }
@@ -238,18 +250,23 @@ public final class NodeTasks {
   /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
   /// starts over.
   private List<MissingReplica> atRisk(StateReader state, int node) {
-    RowRange<MissingReplica> all = MissingReplica.of(node);
-    List<MissingReplica> next =
-        state.scan(Optional.ofNullable(atRiskCursors.remove(node)).map(all::after).orElse(all), 1);
-    while (!next.isEmpty()) {
-      MissingReplica missingReplica = next.getFirst();
-      Optional<PlacementGroup> group = state.get(PlacementGroup.key(missingReplica.pg()));
-      if (group.filter(it -> it.isAtRisk(member -> isUp(state, member))).isPresent()) {
-        return state.scan(
-            MissingReplica.from(node, missingReplica.pg(), missingReplica.chunk()),
-            MAX_SMALL_FETCHES);
+    Optional<RowKey<MissingReplica>> cursor = Optional.ofNullable(atRiskCursors.remove(node));
+    for (MemberBacklog backlog : state.scanAll(MemberBacklog.of(node))) {
+      RowKey<MissingReplica> end = MissingReplica.key(node, backlog.pg(), MAX_CHUNK_ID);
+      if (backlog.missing() > 0
+          && cursor.filter(it -> it.compareTo(end) > 0).isEmpty()
+          && state
+              .get(PlacementGroup.key(backlog.pg()))
+              .filter(it -> it.isAtRisk(member -> isUp(state, member)))
+              .isPresent()) {
+        RowRange<MissingReplica> all = MissingReplica.of(node, backlog.pg());
+        RowRange<MissingReplica> rest =
+            cursor.filter(it -> all.contains(it.bytes())).map(all::after).orElse(all);
+        List<MissingReplica> next = state.scan(rest, MAX_SMALL_FETCHES);
+        if (!next.isEmpty()) {
+          return next;
+        }
       }
-      next = state.scan(all.after(MissingReplica.key(node, missingReplica.pg(), MAX_CHUNK_ID)), 1);
     }
     return List.of();
   }
@@ -434,13 +451,13 @@ public final class NodeTasks {
 
   /// Returns the page after the cursor, wrapping around at the end.
   private static <R extends Row> List<R> nextPage(
-      StateReader state, RowRange<R> range, Optional<RowKey<R>> cursor) {
+      StateReader state, RowRange<R> range, Optional<RowKey<R>> cursor, int limit) {
     if (cursor.isPresent()) {
-      List<R> page = state.scan(range.after(cursor.get()), MAX_ROWS);
+      List<R> page = state.scan(range.after(cursor.get()), limit);
       if (!page.isEmpty()) {
         return page;
       }
     }
-    return state.scan(range, MAX_ROWS);
+    return state.scan(range, limit);
   }
 }

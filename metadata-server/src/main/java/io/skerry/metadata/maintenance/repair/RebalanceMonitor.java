@@ -10,7 +10,6 @@ import io.skerry.metadata.placement.RebalancePlanner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +27,6 @@ public final class RebalanceMonitor {
   private final LocalGroups groups;
   private final HeartbeatTracker heartbeats;
   private final RebalancePlanner.Rule rule;
-  private final PlacementGroupSizes sizes;
   private long plannedAtNanos = System.nanoTime();
   private long delayNanos;
 
@@ -37,7 +35,6 @@ public final class RebalanceMonitor {
     this.groups = groups;
     this.heartbeats = heartbeats;
     this.rule = rule;
-    this.sizes = new PlacementGroupSizes(groups);
   }
 
   /// Returns the next moves; empty if the nodes are balanced or a repair is pending.
@@ -45,21 +42,17 @@ public final class RebalanceMonitor {
     List<Node> nodes = snapshot.nodes().stream().map(this::withReportedSpace).toList();
     if (!RebalancePlanner.isDue(nodes, snapshot.placementGroups(), rule)
         || !RebalancePlanner.isHealthy(nodes, snapshot.placementGroups(), heartbeats::isOut)) {
-      sizes.reset();
       return List.of();
     }
     if (System.nanoTime() - plannedAtNanos < delayNanos) {
       return List.of();
     }
-    Optional<Map<Integer, Long>> bytes = sizes.step();
-    if (bytes.isEmpty()) {
-      return List.of();
-    }
+    Map<Integer, Long> bytes = RepairState.of(groups.data(), RepairState::sizes);
     long startNanos = System.nanoTime();
     RebalancePlanner.Inputs inputs =
         new RebalancePlanner.Inputs(
             heartbeats::isOut,
-            group -> bytes.get().getOrDefault(group, 0L),
+            group -> bytes.getOrDefault(group, 0L),
             this::membersWithMissingReplicas);
     List<PlacementGroup> moves =
         RebalancePlanner.plan(nodes, snapshot.placementGroups(), rule, inputs);
@@ -81,7 +74,7 @@ public final class RebalanceMonitor {
         groups.data(),
         repairState ->
             group.fullNodes().stream()
-                .filter(node -> repairState.countMissing(node, group.id(), 1) > 0)
+                .filter(node -> repairState.countMissing(node, group.id()) > 0)
                 .toList());
   }
 

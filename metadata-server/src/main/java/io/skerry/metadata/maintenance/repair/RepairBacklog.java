@@ -1,35 +1,19 @@
 package io.skerry.metadata.maintenance.repair;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Sweep;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
 /// Estimates the number of replicas needed to restore all placement groups to full size.
-/// Missing-replica rows cover only the chunks that sweeps have reached; the rest is extrapolated
-/// from samples.
+/// Missing-replica rows cover only the chunks that sweeps have reached; the rest follows from the
+/// totals of the placement groups.
 public final class RepairBacklog {
-  /// Number of partitions of the ID space, and (below) rows sampled from each.
-  private static final int PARTITIONS = 128;
-
-  private static final int SAMPLE_ROWS = 64;
-
-  /// Each incarnation has its own partitions.
-  private static final int MAX_PARTITIONS = 4 * PARTITIONS;
-
-  /// Exceeds the number of rows that sweeps ever create for one member.
-  private static final int MAX_MISSING_REPLICAS = 100_000;
-
   private final Map<Integer, PlacementGroup> degraded = new TreeMap<>();
   private final IntPredicate inService;
 
@@ -54,56 +38,33 @@ public final class RepairBacklog {
   }
 
   public long estimateReplicas(RepairState repairState) {
-    if (degraded.isEmpty()) {
-      return 0;
-    }
-    long replicas = Math.round(repairState.groups().stream().mapToDouble(this::unscheduled).sum());
-    return replicas + repairState.countBackfillReplicas(degraded.values(), MAX_MISSING_REPLICAS);
-  }
-
-  private double unscheduled(StateReader state) {
-    long last = state.counter(Counter.Kind.CHUNK, 0);
-    long width = last / PARTITIONS + 1;
-    double replicas = 0;
-    RowRange<Chunk> unscanned = Chunk.all();
-    for (int part = 0; part < MAX_PARTITIONS; part++) {
-      List<Chunk> page = state.scan(unscanned, SAMPLE_ROWS);
-      if (page.isEmpty()) {
-        break;
-      }
-      ChunkId first = page.getFirst().id();
-      ChunkId end = new ChunkId(first.high(), first.low() + width);
-      List<Chunk> sample = page.stream().filter(row -> row.id().compareTo(end) < 0).toList();
-      double sampledIds = sample.getLast().id().low() - first.low() + 1.0;
-      double weight = sample.size() < SAMPLE_ROWS ? 1 : width / sampledIds;
-      replicas += weight * sample.stream().mapToInt(chunk -> unscheduled(state, chunk)).sum();
-      unscanned = Chunk.from(end);
+    long replicas = repairState.countBackfillReplicas(degraded.values());
+    for (StateReader state : repairState.groups()) {
+      replicas += degraded.values().stream().mapToLong(group -> unscheduled(state, group)).sum();
     }
     return replicas;
   }
 
-  /// Counts the chunk's replicas that have no missing-replica row yet, for both backfilling and
-  /// unassigned members.
-  private int unscheduled(StateReader state, Chunk chunk) {
-    PlacementGroup group = degraded.get(chunk.pg());
-    if (group == null) {
-      return 0;
-    }
-    int replicas = group.replicas();
+  /// Counts the replicas that have no missing-replica row yet, for both backfilling and unassigned
+  /// members.
+  private long unscheduled(StateReader state, PlacementGroup group) {
+    long chunks = state.total(group.id()).chunks();
+    long replicas = chunks * group.replicas();
     for (Member member : group.members()) {
-      boolean covered =
-          member.state() == State.BACKFILLING
-              ? isScheduled(state, chunk, member)
-              : member.acceptsWrites();
-      replicas -= covered && inService.test(member.node()) ? 1 : 0;
+      if (!inService.test(member.node())) {
+        continue;
+      }
+      if (member.state() == State.BACKFILLING) {
+        replicas -=
+            state
+                .get(Sweep.key(group.id(), member.node()))
+                .filter(it -> it.appliesTo(member))
+                .map(it -> it.done() ? chunks : Math.min(chunks, it.scanned()))
+                .orElse(0L);
+      } else if (member.acceptsWrites()) {
+        replicas -= chunks;
+      }
     }
     return Math.max(0, replicas);
-  }
-
-  private static boolean isScheduled(StateReader state, Chunk chunk, Member member) {
-    Optional<Sweep> sweep =
-        state.get(Sweep.key(chunk.pg(), member.node())).filter(it -> it.appliesTo(member));
-    return chunk.epoch() >= member.since()
-        || sweep.filter(it -> it.done() || it.cursor().compareTo(chunk.id()) >= 0).isPresent();
   }
 }

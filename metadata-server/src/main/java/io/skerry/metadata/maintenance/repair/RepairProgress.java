@@ -8,7 +8,7 @@ import java.util.Optional;
 public final class RepairProgress {
   private static final long MAX_MINUTES = 120;
 
-  /// The backlog is sampled, so smaller progress may be noise and yields no time estimate.
+  /// The backlog is estimated, so smaller progress may be noise and yields no time estimate.
   private static final long NOISE_PERCENT = 5;
 
   private long remaining;

@@ -2,12 +2,15 @@ package io.skerry.metadata.maintenance.repair;
 
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MemberBacklog;
 import io.skerry.metadata.model.MissingReplica;
 import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.PendingDeletion;
+import io.skerry.metadata.model.PlacedChunk;
 import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
@@ -18,7 +21,6 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,14 +81,14 @@ public final class RepairState {
     }
     return member.state() == State.BACKFILLING
         ? groups.stream().allMatch(state -> isCaughtUp(state, group, member))
-        : groups.stream().noneMatch(state -> hasPendingDeletes(state, member.node(), group.id()));
+        : groups.stream()
+            .allMatch(state -> state.backlog(member.node(), group.id()).deletions() == 0);
   }
 
   /// Returns whether the member is missing at most a few chunks, all committed after it joined. A
   /// slow member that writers do not wait for always misses some, even as a full member (ADR 0017).
   private static boolean isCaughtUp(StateReader state, PlacementGroup group, Member member) {
-    List<MissingReplica> missingReplicas =
-        state.scan(MissingReplica.of(member.node(), group.id()), MAX_MISSED + 1);
+    long missing = state.backlog(member.node(), group.id()).missing();
     // Without a full member, the leaving member may be the only source of those chunks for readers.
     boolean lagAllowed =
         !group.fullNodes().isEmpty()
@@ -94,9 +96,11 @@ public final class RepairState {
                 .get(Node.key(member.node()))
                 .filter(it -> it.up() && !it.space().isFull())
                 .isPresent();
-    return missingReplicas.size() <= (lagAllowed ? MAX_MISSED : 0)
-        && missingReplicas.stream()
-            .allMatch(missingReplica -> isMissedWrite(state, missingReplica, member));
+    return missing == 0
+        || (lagAllowed
+            && missing <= MAX_MISSED
+            && state.scan(MissingReplica.of(member.node(), group.id()), (int) missing).stream()
+                .allMatch(missingReplica -> isMissedWrite(state, missingReplica, member)));
   }
 
   private static boolean isMissedWrite(
@@ -108,10 +112,11 @@ public final class RepairState {
             .isPresent();
   }
 
-  /// Returns whether the node has pending deletions in the placement group.
-  private static boolean hasPendingDeletes(StateReader state, int node, int pg) {
-    return rows(state, Garbage.all(), Garbage::key)
-        .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
+  /// Returns the bytes of each placement group that has chunks.
+  public Map<Integer, Long> sizes() {
+    return groups.stream()
+        .flatMap(state -> state.scanAll(PlacementGroupTotal.all()).stream())
+        .collect(Collectors.toMap(PlacementGroupTotal::pg, PlacementGroupTotal::bytes, Long::sum));
   }
 
   /// Returns whether every data group has imported this exact version of the placement group.
@@ -122,8 +127,9 @@ public final class RepairState {
   /// Returns the placement groups with garbage chunks, which clients may still be reading.
   public Set<Integer> withGarbage() {
     return groups.stream()
-        .flatMap(state -> rows(state, Garbage.all(), Garbage::key))
-        .map(Garbage::pg)
+        .flatMap(state -> state.scanAll(MemberBacklog.all()).stream())
+        .filter(backlog -> backlog.deletions() > 0)
+        .map(MemberBacklog::pg)
         .collect(Collectors.toSet());
   }
 
@@ -142,19 +148,17 @@ public final class RepairState {
         .anyMatch(row -> row.epoch() < epochs.getOrDefault(row.pg(), 0));
   }
 
-  /// Counts the node's missing replicas in a placement group, up to `limit` per data group.
-  public long countMissing(int node, int pg, int limit) {
-    return groups.stream()
-        .mapToLong(state -> state.scan(MissingReplica.of(node, pg), limit).size())
-        .sum();
+  /// Counts the node's missing replicas in a placement group.
+  public long countMissing(int node, int pg) {
+    return groups.stream().mapToLong(state -> state.backlog(node, pg).missing()).sum();
   }
 
   /// Sums [#countMissing] over the backfilling members of the placement groups.
-  public long countBackfillReplicas(Collection<PlacementGroup> placementGroups, int limit) {
+  public long countBackfillReplicas(Collection<PlacementGroup> placementGroups) {
     long replicas = 0;
     for (PlacementGroup group : placementGroups) {
       for (int node : group.in(State.BACKFILLING)) {
-        replicas += countMissing(node, group.id(), limit);
+        replicas += countMissing(node, group.id());
       }
     }
     return replicas;
@@ -164,7 +168,7 @@ public final class RepairState {
   boolean hasChunkMissingOnAllFull(PlacementGroup group) {
     List<Integer> full = group.fullNodes();
     return !full.isEmpty()
-        && full.stream().allMatch(node -> countMissing(node, group.id(), 1) > 0)
+        && full.stream().allMatch(node -> countMissing(node, group.id()) > 0)
         && groups.stream()
             .anyMatch(state -> missingOnAll(state, group.id(), full).findAny().isPresent());
   }
@@ -226,15 +230,11 @@ public final class RepairState {
   /// read-back; see [ReadBackTracker].
   private static boolean awaitsReadBack(
       StateReader state, int node, List<PlacementGroup> groupsOfNode) {
-    Set<Integer> unreplicated =
-        groupsOfNode.stream()
+    return state.get(Node.key(node)).filter(Node::up).isPresent()
+        && groupsOfNode.stream()
             .filter(group -> group.replicas() == 1)
-            .map(PlacementGroup::id)
-            .collect(Collectors.toSet());
-    return !unreplicated.isEmpty()
-        && state.get(Node.key(node)).filter(Node::up).isPresent()
-        && rows(state, Garbage.all(), Garbage::key)
-            .filter(row -> unreplicated.contains(row.pg()) && row.nodes().contains(node))
+            .flatMap(
+                group -> rows(state, PendingDeletion.of(node, group.id()), PendingDeletion::key))
             .anyMatch(
                 row ->
                     state
@@ -244,7 +244,7 @@ public final class RepairState {
   }
 
   /// Counts the chunks that would be lost with this node. If a group has another consistent full
-  /// member, only that member's missing replicas are checked. Otherwise all chunk rows are scanned.
+  /// member, only that member's missing replicas are checked. Otherwise all of its chunks are.
   public long lastReplicasOn(int node, List<PlacementGroup> placementGroups) {
     return groups.stream().mapToLong(state -> lastReplicas(state, node, placementGroups)).sum();
   }
@@ -252,7 +252,6 @@ public final class RepairState {
   private static long lastReplicas(
       StateReader state, int node, List<PlacementGroup> placementGroups) {
     long count = 0;
-    Set<Integer> withoutHealthyPeer = new HashSet<>();
     for (PlacementGroup group : placementGroups) {
       List<Integer> others =
           group.fullNodes().stream()
@@ -261,21 +260,24 @@ public final class RepairState {
                       member != node
                           && !ErasureCodedChunks.mayLackChunks(state, group.id(), member))
               .toList();
-      if (others.isEmpty()) {
-        withoutHealthyPeer.add(group.id());
-      } else {
+      if (!others.isEmpty()) {
         count += countUnrecoverable(state, node, missingOnAll(state, group.id(), others));
+      } else if (group.isStriped()) {
+        Stream<Chunk> shards =
+            rows(state, PlacedChunk.of(group.id()), PlacedChunk::key)
+                .map(it -> state.get(Chunk.key(it.id())).orElseThrow());
+        count += countUnrecoverable(state, node, shards);
+      } else {
+        count += state.total(group.id()).chunks();
       }
     }
-    if (withoutHealthyPeer.isEmpty()) {
-      return count;
-    }
-    Stream<Chunk> candidates =
-        rows(state, Chunk.all(), Chunk::key).filter(it -> withoutHealthyPeer.contains(it.pg()));
-    return count + countUnrecoverable(state, node, candidates);
+    return count;
   }
 
   private static Stream<Chunk> missingOnAll(StateReader state, int pg, List<Integer> nodes) {
+    if (nodes.stream().anyMatch(node -> state.backlog(node, pg).missing() == 0)) {
+      return Stream.empty();
+    }
     return rows(state, MissingReplica.of(nodes.getFirst(), pg), MissingReplica::key)
         .map(MissingReplica::chunk)
         .filter(

@@ -1,7 +1,9 @@
 package io.skerry.metadata.rules.extent;
 
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.state.Overlay;
@@ -18,9 +20,13 @@ public final class FileContent {
   /// in steps.
   public static final int MAX_EXTENTS = 10_000;
 
-  /// Maximum number of extents that one commit may overwrite, which yields a log entry of up to 32
+  /// Maximum number of extents that one commit may overwrite, which yields a log entry of up to 42
   /// MiB. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
   public static final int MAX_OVERWRITTEN = 100_000;
+
+  /// Maximum number of replicas that one command may discard, a shard counting as three. Each adds
+  /// 60 bytes to the log entry. The other limits are lower for up to five replicas or 16 shards.
+  private static final int MAX_DISCARDED = 5 * MAX_OVERWRITTEN;
 
   /// Maximum number of extents that one command may copy or move. Each changes two rows.
   static final int MAX_COPIED = 4_000;
@@ -42,6 +48,7 @@ public final class FileContent {
   private long boundary;
 
   private int overwritten;
+  private int discarded;
 
   public FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
@@ -93,6 +100,10 @@ public final class FileContent {
         }
         visitor.accept(extent);
         visited++;
+        discarded += discardedReplicas(extent);
+        if (discarded > MAX_DISCARDED) {
+          throw tooMany();
+        }
       }
       if (search.isExhausted()) {
         return visited;
@@ -101,6 +112,15 @@ public final class FileContent {
         throw tooMany();
       }
     }
+  }
+
+  private int discardedReplicas(Extent extent) {
+    Chunk chunk = state.get(Chunk.key(extent.chunk())).orElseThrow();
+    if (chunk.liveBytes() > 0 || chunk.isInline()) {
+      return 0;
+    }
+    return state.get(PlacementGroup.key(chunk.pg())).map(it -> it.members().size()).orElse(0)
+        + chunk.shardSet().map(it -> 3 * it.scheme().shards()).orElse(0);
   }
 
   /// Removes up to `maxExtents` extents from the start of the file.

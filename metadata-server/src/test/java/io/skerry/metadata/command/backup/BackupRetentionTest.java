@@ -11,6 +11,7 @@ import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.command.replication.ReconcileReplicas;
 import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
@@ -167,5 +168,21 @@ class BackupRetentionTest {
   private static ImportClusterMap restored(ImportClusterMap map, ClusterIdentity cluster) {
     return new ImportClusterMap(
         map.nowNanos(), 1, cluster, 3, map.nodes(), map.placementGroups(), map.namespaces());
+  }
+
+  @Test
+  void scanSkipsOnlyChunksThatAreStillRetained() {
+    ChunkId pinned = ChunkId.of(1, 1, 10);
+    BackupPins pins =
+        new BackupPins(
+            List.of(new BackupPins.Pin(2, pinned), new BackupPins.Pin(4, BackupPins.UNBOUNDED)));
+    RetainedChunk beforeAllPins = new RetainedChunk(1, ChunkId.of(1, 1, 5));
+    RetainedChunk beyondPin = new RetainedChunk(3, ChunkId.of(1, 1, 11));
+
+    assertEquals(beforeAllPins.key(), pins.skipRetained(beforeAllPins));
+    assertEquals(beyondPin.key(), pins.skipRetained(beyondPin));
+    assertEquals(
+        new RetainedChunk(3, pinned).key(),
+        pins.skipRetained(new RetainedChunk(3, ChunkId.of(1, 1, 5))));
   }
 }

@@ -17,6 +17,7 @@ import io.skerry.metadata.maintenance.gc.NamespacePurgePlanner;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DeletedNamespace;
+import io.skerry.metadata.model.DerivedRow;
 import io.skerry.metadata.model.FileVersion;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
@@ -90,6 +91,7 @@ public final class PurgeCheck {
                 switch (row) {
                   case Counter counter -> counter.scope() != 0;
                   case Chunk chunk -> chunk.liveBytes() > 0;
+                  case DerivedRow _ -> false; // fsck has matched it with its source
                   default -> !SHARED.contains(row.key().table());
                 })
         .limit(50)

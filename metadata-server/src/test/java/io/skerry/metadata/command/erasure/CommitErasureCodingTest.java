@@ -118,7 +118,7 @@ class CommitErasureCodingTest {
   }
 
   private void change(Change change) {
-    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(change));
+    fixture.store().commitIndexed(fixture.store().appliedIndex() + 1, List.of(change));
   }
 
   @Test

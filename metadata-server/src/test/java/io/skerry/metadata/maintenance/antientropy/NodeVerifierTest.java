@@ -20,6 +20,7 @@ import io.skerry.metadata.model.PlacementGroup.Member;
 import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Overlay;
@@ -36,7 +37,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// P9: tests anti-entropy with concurrent deletions. Node 1 is a member of a placement group with
-/// ten chunks. The digest index tracks at most 20 unsettled IDs unless a test replaces it.
+/// ten chunks.
 class NodeVerifierTest {
   private static final int PG = 1;
   private static final int NODE = 1;
@@ -47,7 +48,7 @@ class NodeVerifierTest {
   private final MemoryStore fixture = new MetadataFixture().store();
   private final Overlay state = new Overlay(fixture);
   private final NodeVerifier verifier = new NodeVerifier(NODE, new AtomicLong()::incrementAndGet);
-  private ChunkDigestIndex index = new ChunkDigestIndex(20);
+  private final ChunkTracker index = new ChunkTracker(20);
   private MemoryStore before = new MemoryStore();
   private long clock;
 
@@ -116,7 +117,6 @@ class NodeVerifierTest {
 
   @Test
   void groupsWithManyDeletionsAreVerifiedRoundRobinOnePerSecond() {
-    index = new ChunkDigestIndex();
     state.put(new PlacementGroup(2, 1, List.of(1, 2, 3)));
     discard(100, 6_000, NODE);
     for (int i = 6_000; i < 12_000; i++) {
@@ -135,7 +135,6 @@ class NodeVerifierTest {
 
   @Test
   void groupIsMarkedUnverifiedAfterFiveMinutesUntilVerified() {
-    index = new ChunkDigestIndex();
     discard(1, 11, NODE);
     assertEquals(1, respondEmpty(snapshot(), 0).size());
     discard(100, 9_000, NODE);
@@ -282,26 +281,11 @@ class NodeVerifierTest {
   }
 
   @Test
-  void nodeWithTooMuchGarbageIsUnverifiedUntilBacklogShrinks() {
-    DigestProbe probe = verifier.nextProbes(snapshot(), 0).getFirst();
-    DigestResult matching =
-        new DigestResult(probe.id(), index.total(PG), List.of(), Optional.empty());
-    verifier.onHeartbeat(List.of(PG), List.of(matching), 2);
-    assertEquals(List.of(), verifier.evaluate(snapshot(), 0));
-
-    discard(100, 130, NODE);
-    assertEquals(List.of(), verifier.nextProbes(snapshot(), 0));
-    assertEquals(List.of(Inconsistency.unverified(PG, NODE, 7)), snapshot().unverified(7, 10));
-    state.put(Inconsistency.unverified(PG, NODE, 7));
-    assertEquals(List.of(), rowsToClear());
-
-    for (int i = 102; i < 130; i++) {
-      state.delete(Garbage.key(chunk(i)));
-    }
-    assertFalse(snapshot().digestIndex().isIndexed());
-    assertEquals(
-        List.of(chunk(100), chunk(101)), verifier.nextProbes(snapshot(), 0).getFirst().excluded());
-    assertEquals(List.of(Inconsistency.key(PG, NODE)), rowsToClear());
+  void garbageIsUnsettledUntilTheNodeConfirmsItsDeletion() {
+    state.put(new Garbage(chunk(100), PG, 0, List.of(NODE, LOST)));
+    assertEquals(List.of(chunk(100)), verifier.nextProbes(snapshot(), 0).getFirst().excluded());
+    GarbageRows.confirm(state, chunk(100), NODE);
+    assertEquals(List.of(), verifier.nextProbes(snapshot(), 0).getFirst().excluded());
   }
 
   private List<RowKey<Inconsistency>> rowsToClear() {
@@ -317,6 +301,7 @@ class NodeVerifierTest {
     }
     state.put(new Inconsistency(PG, NODE, 0, true, 0, 0));
     List<Inconsistency> unverified = snapshot().unverified(0, 10);
+    assertFalse(index.step(state, state, List.of(), 0));
     assertEquals(5, unverified.size());
     assertTrue(unverified.stream().noneMatch(row -> row.node() == NODE));
   }

@@ -7,6 +7,8 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.ErasureCodingReport;
 import io.skerry.metadata.maintenance.repair.RepairState;
+import io.skerry.metadata.membership.TestChunks;
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.PlacementGroup;
@@ -15,7 +17,6 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -49,12 +50,14 @@ class ClosedStripesTest {
   void stripeWithShardOrGarbageIsNotEmpty() {
     Overlay data = stateWith(CLOSED);
     RepairState repairState = new RepairState(List.of(stateWith(CLOSED), data));
-    assertEquals(
-        List.of(CLOSED), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(1, 2), repairState));
-    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(13), repairState));
+    assertEquals(List.of(CLOSED), StripeMonitor.emptyStripes(List.of(CLOSED), repairState));
+    Chunk shard = TestChunks.of(2, 13, 0);
+    data.put(shard);
+    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), repairState));
+    data.delete(shard.key());
 
     data.put(new Garbage(ChunkId.of(1, 1, 1), 14, 0, List.of(4)));
-    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(), repairState));
+    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), repairState));
   }
 
   @Test

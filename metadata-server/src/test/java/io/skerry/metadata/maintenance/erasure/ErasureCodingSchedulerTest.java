@@ -28,7 +28,7 @@ class ErasureCodingSchedulerTest {
   private int index;
 
   private void put(Change change) {
-    store.commit(++index, List.of(change));
+    store.commitIndexed(++index, List.of(change));
   }
 
   private void setErasureRule(Optional<Namespace.ErasureRule> rule) {

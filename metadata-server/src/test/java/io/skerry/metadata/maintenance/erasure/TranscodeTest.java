@@ -395,6 +395,6 @@ class TranscodeTest {
   }
 
   private void put(Row row) {
-    store.commit(store.appliedIndex() + 1, List.of(new Change.Put(row)));
+    store.commitIndexed(store.appliedIndex() + 1, List.of(new Change.Put(row)));
   }
 }

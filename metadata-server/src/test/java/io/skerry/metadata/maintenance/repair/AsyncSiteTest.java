@@ -246,7 +246,7 @@ class AsyncSiteTest {
   }
 
   private void put(Row row) {
-    fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(row)));
+    fixture.store().commitIndexed(fixture.store().appliedIndex() + 1, List.of(new Change.Put(row)));
   }
 
   private Namespace demo() {

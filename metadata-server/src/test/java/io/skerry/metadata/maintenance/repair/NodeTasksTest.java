@@ -37,7 +37,7 @@ class NodeTasksTest {
   @BeforeEach
   void addGarbage() {
     List<Integer> nodes = List.of(3, 4);
-    store.commit(
+    store.commitIndexed(
         1,
         List.of(
             new Change.Put(new Garbage(LEASED, 1, NOT_BEFORE, nodes)),
@@ -68,7 +68,7 @@ class NodeTasksTest {
   void p10NewGarbageDoesNotStarveOlderGarbage() {
     assertEquals(List.of(), deletes(3, NOT_BEFORE - 1));
     Garbage recent = new Garbage(ChunkId.of(1, 1, 3), 1, 2 * NOT_BEFORE, List.of(3));
-    store.commit(2, List.of(new Change.Put(recent)));
+    store.commitIndexed(2, List.of(new Change.Put(recent)));
 
     assertEquals(List.of(UNLEASED), deletes(3, NOT_BEFORE));
   }
@@ -183,7 +183,7 @@ class NodeTasksTest {
             new Change.Put(
                 new Garbage(ChunkId.of(1, 1, ++counter), 1, 2 * NOT_BEFORE, List.of(3))));
       }
-      store.commit(2 + heartbeat, recent);
+      store.commitIndexed(2 + heartbeat, recent);
       deleted = deletes(3, NOT_BEFORE - 1 + heartbeat);
     }
     assertEquals(List.of(UNLEASED), deleted);

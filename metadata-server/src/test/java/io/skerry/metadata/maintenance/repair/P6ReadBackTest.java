@@ -104,6 +104,6 @@ class P6ReadBackTest {
   }
 
   private void put(Row row) {
-    store.commit(store.appliedIndex() + 1, List.of(new Change.Put(row)));
+    store.commitIndexed(store.appliedIndex() + 1, List.of(new Change.Put(row)));
   }
 }

@@ -79,7 +79,7 @@ class NodeAdminStateTest {
     members.set(0, new Member(first, oldMemberState, current.epoch() + 1));
     int fourth = 10 - current.nodes().stream().mapToInt(Integer::intValue).sum();
     members.add(new Member(fourth, newMemberState, current.epoch() + 1));
-    fixture.store().commit(100, List.of(new Change.Put(current.withMembers(members))));
+    fixture.store().commitIndexed(100, List.of(new Change.Put(current.withMembers(members))));
     return newMemberState == State.BACKFILLING ? fourth : first;
   }
 
@@ -139,12 +139,12 @@ class NodeAdminStateTest {
     Chunk chunk = chunk(2);
     int laggingNode = fixture.store().all(MissingReplica.class).get(0).node();
     markDown(laggingNode);
-    fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, new PurgeNode(laggingNode, List.of(), 10));
+    fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, new PurgeNode(laggingNode, 10));
     fixture.runOk(new RemoveNode(laggingNode, true, List.of()));
     Garbage garbage = new Garbage(chunk.id(), chunk.pg(), 0, List.of(laggingNode));
-    fixture.store().commit(100, List.of(new Change.Put(garbage)));
+    fixture.store().commitIndexed(100, List.of(new Change.Put(garbage)));
 
-    fixture.runOk(new PurgeNode(laggingNode, List.of(garbage), 10));
+    fixture.runOk(new PurgeNode(laggingNode, 10));
 
     assertEquals(List.of(), fixture.store().all(MissingReplica.class));
     assertEquals(List.of(), fixture.store().all(Garbage.class));
@@ -200,12 +200,12 @@ class NodeAdminStateTest {
     int surplus = replaceFirstMember(chunk, State.SURPLUS, State.FULL);
     int laggingNode = group(chunk.pg()).fullNodes().get(2);
     MissingReplica missingReplica = new MissingReplica(laggingNode, chunk.pg(), chunk.id());
-    fixture.store().commit(101, List.of(new Change.Put(missingReplica)));
+    fixture.store().commitIndexed(101, List.of(new Change.Put(missingReplica)));
     fixture.runOk(new SweepStep(0, 100, List.of()));
     assertEquals(
         List.of(), fixture.store().all(Garbage.class), "one full member is missing the chunk");
 
-    fixture.store().commit(102, List.of(new Change.Delete(missingReplica.key())));
+    fixture.store().commitIndexed(102, List.of(new Change.Delete(missingReplica.key())));
     markDown(laggingNode);
     fixture.runOk(new SweepStep(0, 100, List.of()));
     assertEquals(List.of(), fixture.store().all(Garbage.class), "one full member is down");
@@ -230,7 +230,7 @@ class NodeAdminStateTest {
     int second = group(chunk.pg()).fullNodes().get(1);
     assertEquals(0, repairState.lastReplicasOn(first, groups));
     MissingReplica missingReplica = new MissingReplica(second, chunk.pg(), chunk.id());
-    fixture.store().commit(100, List.of(new Change.Put(missingReplica)));
+    fixture.store().commitIndexed(100, List.of(new Change.Put(missingReplica)));
 
     assertEquals(1, repairState.lastReplicasOn(first, groups));
     assertTrue(
@@ -238,7 +238,7 @@ class NodeAdminStateTest {
     List<MissingReplica> missing = repairState.missingOnPeers(first, groups, 10);
     assertTrue(missing.contains(missingReplica));
     for (MissingReplica repaired : missing) {
-      fixture.store().commit(101, List.of(new Change.Delete(repaired.key())));
+      fixture.store().commitIndexed(101, List.of(new Change.Delete(repaired.key())));
     }
     assertEquals(List.of(), repairState.stillMissing(missing));
   }
@@ -260,7 +260,7 @@ class NodeAdminStateTest {
         rows.add(new Change.Put(new MissingReplica(full.get(2), chunk.pg(), id)));
       }
     }
-    fixture.store().commit(100, rows);
+    fixture.store().commitIndexed(100, rows);
     RepairState byMissingReplicas =
         new RepairState(List.of(new NoChunkScanReader(fixture.store())));
     assertEquals(1_000, byMissingReplicas.lastReplicasOn(full.get(0), List.of(group)));
@@ -276,7 +276,8 @@ class NodeAdminStateTest {
   private void markInconsistent(PlacementGroup group, int node) {
     fixture
         .store()
-        .commit(101, List.of(new Change.Put(new Inconsistency(group.id(), node, 0, true, 0, 0))));
+        .commitIndexed(
+            101, List.of(new Change.Put(new Inconsistency(group.id(), node, 0, true, 0, 0))));
   }
 
   private record NoChunkScanReader(StateReader state) implements StateReader {
@@ -298,7 +299,7 @@ class NodeAdminStateTest {
     Chunk chunk = chunk(3);
     int backfilling = replaceFirstMember(chunk, State.LEAVING, State.BACKFILLING);
     MissingReplica other = new MissingReplica(backfilling, chunk.pg() + 1, chunk.id());
-    fixture.store().commit(200, List.of(new Change.Put(other)));
+    fixture.store().commitIndexed(200, List.of(new Change.Put(other)));
     assertEquals(List.of(), SweepStep.busy(fixture.store(), 1));
 
     fixture.runOk(new SweepStep(0, 100, List.of()));
@@ -313,7 +314,7 @@ class NodeAdminStateTest {
     fixture.runOk(new SweepStep(0, 100, List.of()));
     List<Garbage> scheduled = fixture.store().all(Garbage.class);
     Sweep restarted = Sweep.begin(chunk.pg(), surplus, group(chunk.pg()).epoch());
-    fixture.store().commit(200, List.of(new Change.Put(restarted)));
+    fixture.store().commitIndexed(200, List.of(new Change.Put(restarted)));
 
     fixture.runOk(new SweepStep(5_000, 100, List.of()));
 

@@ -7,6 +7,7 @@ import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.backup.RestoredRows;
@@ -30,6 +31,8 @@ import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.command.gc.ReclaimHistory;
 import io.skerry.metadata.fsck.FsckFinding;
 import io.skerry.metadata.fsck.FsckScan;
+import io.skerry.metadata.membership.TestChunks;
+import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.DeletedRestorePoint;
 import io.skerry.metadata.model.Dentry;
@@ -58,6 +61,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -260,11 +264,32 @@ final class HistoryStorageTest {
           fixture.commit(
               ALICE, session, file, fixture.writtenChunk(session, chunk, i * 500L, 500, 3)));
     }
+    int discarding = scale * entryBytes(overwrite(file, extents * 500));
+    assertTrue(discarding < 32 << 20, discarding + " bytes without a snapshot");
     history.snapshot("s");
 
     int bytes = scale * entryBytes(overwrite(file, extents * 500));
 
     assertTrue(bytes < 32 << 20, bytes + " bytes; the limit for a whole batch is 48 MiB");
+  }
+
+  @Test
+  void discardingTooManyShardsForOneLogEntryIsRejected() {
+    int extents = 6_000;
+    Inode file = fixture.createFile(ALICE, "f", 0644);
+    fixture.runOk(overwrite(file, extents));
+    Overlay state = new Overlay(store);
+    Chunk.ShardSet shards = new Chunk.ShardSet(new ErasureScheme(28, 4), ChunkId.of(1, 1, 1), 0);
+    for (int i = 0; i < extents; i++) {
+      Chunk chunk = TestChunks.of(100 + i, 1, 1).withShards(shards, false);
+      state.put(chunk);
+      state.put(new Extent(NAMESPACE, file.id(), i, chunk.id(), 0, 1));
+    }
+    FileContent content = new FileContent(state, fixture.stat("f"), 0);
+
+    assertEquals(
+        ErrorCode.FILE_TOO_LARGE,
+        assertThrows(RejectedException.class, () -> content.removeRange(0, extents)).code());
   }
 
   @Test

@@ -1,0 +1,59 @@
+package io.skerry.metadata.fsck;
+
+import io.skerry.metadata.model.DerivedRow;
+import io.skerry.metadata.model.ErasureIndex;
+import io.skerry.metadata.model.MemberBacklog;
+import io.skerry.metadata.model.PendingDeletion;
+import io.skerry.metadata.model.PlacedChunk;
+import io.skerry.metadata.model.PlacementGroupTotal;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.state.DerivedRows;
+import java.util.List;
+import java.util.function.ObjLongConsumer;
+import java.util.stream.Stream;
+
+/// Checks that the [DerivedRow]s are exactly those that follow from their sources.
+final class IndexChecks {
+  private final CountReconciler reconciler;
+
+  IndexChecks(CountReconciler reconciler) {
+    this.reconciler = reconciler;
+  }
+
+  List<TableScan<?>> passes() {
+    return Stream.concat(
+            Stream.of(Table.CHUNK, Table.GARBAGE, Table.MISSING_REPLICA),
+            Stream.of(Table.values()).filter(Table::isDerived))
+        .<TableScan<?>>map(table -> new TableScan<Row>(RowRange.all(table), this::check))
+        .toList();
+  }
+
+  private void check(Row row) {
+    DerivedRows.of(row).forEach(expected -> count(expected, reconciler::addActual));
+    if (row instanceof DerivedRow stored) {
+      count(stored, reconciler::addRecorded);
+    }
+  }
+
+  /// Index entries are compared by the sum of their hashes, which needs no random reads.
+  private static void count(DerivedRow row, ObjLongConsumer<CheckedCount.Key> sum) {
+    long hash = 2L * row.hashCode() + 1;
+    switch (row) {
+      case PlacedChunk it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.id()), hash);
+      case PendingDeletion it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
+      case ErasureIndex it -> sum.accept(CheckedCount.INDEX_ENTRIES.of(it.chunk()), hash);
+      case PlacementGroupTotal it -> {
+        sum.accept(CheckedCount.PLACED_CHUNKS.of(it.pg(), 0), it.chunks());
+        sum.accept(CheckedCount.PLACED_BYTES.of(it.pg(), 0), it.bytes());
+        sum.accept(CheckedCount.DIGEST.of(it.pg(), 0), it.digest().low());
+      }
+      case MemberBacklog it -> {
+        sum.accept(CheckedCount.MISSING_REPLICAS.of(it.pg(), it.node()), it.missing());
+        sum.accept(CheckedCount.CORRUPT_REPLICAS.of(it.pg(), it.node()), it.corrupt());
+        sum.accept(CheckedCount.PENDING_DELETIONS.of(it.pg(), it.node()), it.deletions());
+      }
+    }
+  }
+}

@@ -1,0 +1,115 @@
+package io.skerry.metadata.state;
+
+import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.DerivedRow;
+import io.skerry.metadata.model.ErasureIndex;
+import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.MemberBacklog;
+import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.PendingDeletion;
+import io.skerry.metadata.model.PlacedChunk;
+import io.skerry.metadata.model.PlacementGroupTotal;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.ChunkDigest;
+import io.skerry.proto.types.ErasureScheme;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Defines the [DerivedRow]s and updates them whenever an [Overlay] changes their source (ADR
+public final class DerivedRows {
+  private DerivedRows() {}
+
+  /// Returns a row's index entries and its contributions to totals. A contribution has the type of
+  /// the total to which it is added.
+  public static List<DerivedRow> of(Row row) {
+    return switch (row) {
+      case Chunk chunk -> ofChunk(chunk);
+      case Garbage garbage ->
+          garbage.nodes().stream()
+              .<DerivedRow>map(
+                  node ->
+                      new PendingDeletion(
+                          node, garbage.pg(), garbage.chunk(), garbage.notBeforeMillis()))
+              .toList();
+      case PlacedChunk it -> List.of(new PlacementGroupTotal(it.pg(), it.digest(), it.length()));
+      case PendingDeletion it -> List.of(new MemberBacklog(it.node(), it.pg(), 0, 0, 1));
+      case MissingReplica it ->
+          List.of(new MemberBacklog(it.node(), it.pg(), 1, it.reportsCorruption() ? 1 : 0, 0));
+      default -> List.of();
+    };
+  }
+
+  private static List<DerivedRow> ofChunk(Chunk chunk) {
+    List<DerivedRow> rows = new ArrayList<>();
+    if (chunk.shardSet().isPresent()) {
+      rows.add(new ErasureIndex(ErasureIndex.Stage.ENCODED, chunk));
+    }
+    if (chunk.hasNoReplicas()) {
+      return rows;
+    }
+    rows.add(
+        new PlacedChunk(chunk.pg(), chunk.id(), chunk.epoch(), chunk.length(), chunk.checksum()));
+    if (chunk.shardSet().isPresent()) {
+      rows.add(new ErasureIndex(ErasureIndex.Stage.REPLICAS_RETAINED, chunk));
+    } else if (chunk.partOf().isEmpty() && chunk.length() >= ErasureScheme.MIN_CHUNK_BYTES) {
+      rows.add(new ErasureIndex(ErasureIndex.Stage.UNENCODED, chunk));
+    }
+    return rows;
+  }
+
+  /// Applies the consequences of a change that the overlay is about to make.
+  ///
+  /// @param row empty for a deletion
+  static void update(Overlay state, RowKey<?> key, Optional<Row> row) {
+    Table table = key.table();
+    if (table != Table.CHUNK && table != Table.GARBAGE && table != Table.MISSING_REPLICA) {
+      return;
+    }
+    if (row.orElse(null) instanceof Chunk chunk && chunk.isInline()) {
+      return; // it has always been inline, so a small file needs no lookup
+    }
+    List<DerivedRow> before = state.get(key).map(DerivedRows::of).orElse(List.of());
+    List<DerivedRow> after = row.map(DerivedRows::of).orElse(List.of());
+    before.stream().filter(it -> !after.contains(it)).forEach(it -> apply(state, it, -1));
+    after.stream().filter(it -> !before.contains(it)).forEach(it -> apply(state, it, 1));
+  }
+
+  /// @param sign 1 to add the row, or -1 to remove it
+  private static void apply(Overlay state, DerivedRow row, int sign) {
+    switch (row) {
+      case PlacementGroupTotal part -> {
+        PlacementGroupTotal old = state.total(part.pg());
+        ChunkDigest digest =
+            sign > 0 ? old.digest().plus(part.digest()) : old.digest().minus(part.digest());
+        long bytes = old.bytes() + sign * part.bytes();
+        store(state, new PlacementGroupTotal(part.pg(), digest, bytes), digest.count() != 0);
+      }
+      case MemberBacklog part -> {
+        MemberBacklog old = state.backlog(part.node(), part.pg());
+        MemberBacklog sum =
+            new MemberBacklog(
+                part.node(),
+                part.pg(),
+                old.missing() + sign * part.missing(),
+                old.corrupt() + sign * part.corrupt(),
+                old.deletions() + sign * part.deletions());
+        store(state, sum, sum.missing() != 0 || sum.deletions() != 0);
+      }
+      case PlacedChunk _, PendingDeletion _, ErasureIndex _ -> {
+        store(state, row, sign > 0);
+        of(row).forEach(part -> apply(state, part, sign));
+      }
+    }
+  }
+
+  private static void store(Overlay state, DerivedRow row, boolean present) {
+    if (present) {
+      state.put(row);
+    } else {
+      state.delete(row.key());
+    }
+  }
+}
