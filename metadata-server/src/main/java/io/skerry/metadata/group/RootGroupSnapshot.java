@@ -79,6 +79,9 @@ public final class RootGroupSnapshot {
   private final Map<String, Node> nodesByName = new HashMap<>();
   private final Set<String> revokedTokenIds = new HashSet<>();
 
+  /// Parsed on first use; every heartbeat needs it.
+  private volatile Optional<TrustBundle> trust = Optional.empty();
+
   public RootGroupSnapshot(long index, StateReader state) {
     this.index = index;
     cluster = state.get(ClusterIdentity.singletonKey());
@@ -371,7 +374,10 @@ public final class RootGroupSnapshot {
 
   /// Returns the trusted CAs. Empty before bootstrap.
   public Optional<TrustBundle> trust() {
-    return caCertificate.map(row -> CaCertificates.of(row).trust());
+    if (trust.isEmpty()) {
+      trust = caCertificate.map(row -> CaCertificates.of(row).trust());
+    }
+    return trust;
   }
 
   /// Returns when the previous CA is to be retired, or 0 if no CA rotation is in progress.

@@ -45,6 +45,7 @@ final class GroupHeartbeatLoop implements AutoCloseable {
   private final ProgressTokenFile progressToken;
   private final TaskResults results = new TaskResults();
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private final IdleBackoff backoff = new IdleBackoff();
   private long newestIndex;
   private long newestIncarnation;
   private boolean lastSucceeded = true;
@@ -107,6 +108,9 @@ final class GroupHeartbeatLoop implements AutoCloseable {
     List<ChunkKey> corrupt = executor.corruptReplicas().dueReports(group, MAX_CORRUPT_REPLICAS);
     List<ChunkKey> suspect = executor.corruptReplicas().suspects(group, MAX_SUSPECTS);
     List<TaskResults.Rejection> rejected = results.rejections();
+    if (backoff.skip(batch.size() + corrupt.size() + suspect.size() + rejected.size() > 0)) {
+      return INTERVAL_MILLIS;
+    }
     GroupHeartbeatRequest.Builder request = request(member, batch);
     corrupt.forEach(key -> request.addCorrupt(reference(key)));
     suspect.forEach(key -> request.addSuspect(reference(key)));
@@ -127,6 +131,8 @@ final class GroupHeartbeatLoop implements AutoCloseable {
     }
     long requestedMillis =
         reply.getNextHeartbeatMillis() == 0 ? INTERVAL_MILLIS : reply.getNextHeartbeatMillis();
+    int tasks = reply.getDeleteCount() + reply.getFetchCount() + reply.getReadBackCount();
+    backoff.onResponse(reply.getIndex(), tasks > 0 || requestedMillis < INTERVAL_MILLIS);
     return Math.clamp(
         requestedMillis,
         reply.getFetchCount() > 0 ? busyIntervalMillis : MIN_INTERVAL_MILLIS,

@@ -54,6 +54,13 @@ enum RaftMethod {
           .setResponseMarshaller(new Envelope.ReplyMarshaller())
           .build();
 
+  /// Periodic pings, each with one response.
+  static final MethodDescriptor<Message, Message> PING_STREAM =
+      PING.descriptor.toBuilder()
+          .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+          .setFullMethodName(fullName("PingStream"))
+          .build();
+
   private final Message request;
 
   @SuppressWarnings("ImmutableEnumChecker") // gRPC descriptors are immutable but not annotated

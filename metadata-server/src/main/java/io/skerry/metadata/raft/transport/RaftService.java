@@ -109,6 +109,8 @@ final class RaftService implements AutoCloseable {
     }
     service.addMethod(
         RaftMethod.APPEND_STREAM, ServerCalls.asyncBidiStreamingCall(AppendRequests::new));
+    service.addMethod(
+        RaftMethod.PING_STREAM, ServerCalls.asyncBidiStreamingCall(PingRequests::new));
     return service.build();
   }
 
@@ -121,8 +123,7 @@ final class RaftService implements AutoCloseable {
 
   private void unary(RaftMethod method, Message request, StreamObserver<Message> observer) {
     if (method == RaftMethod.PING) {
-      String unresponsive = String.join("\n", pings.unresponsivePeers());
-      observer.onNext(ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(unresponsive).build());
+      observer.onNext(pingResponse());
       observer.onCompleted();
       return;
     }
@@ -230,6 +231,36 @@ final class RaftService implements AutoCloseable {
     }
     FieldDescriptor sender = request.getDescriptorForType().findFieldByName(SENDER_FIELD);
     return sender != null && blocked.test(String.valueOf(request.getField(sender)));
+  }
+
+  private Message pingResponse() {
+    String unresponsive = String.join("\n", pings.unresponsivePeers());
+    return ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(unresponsive).build();
+  }
+
+  /// The receiving side of a [PingStream].
+  private final class PingRequests implements StreamObserver<Message> {
+    private final ServerCallStreamObserver<Message> responses;
+
+    PingRequests(StreamObserver<Message> responses) {
+      this.responses = (ServerCallStreamObserver<Message>) responses;
+      this.responses.setOnCancelHandler(() -> {});
+    }
+
+    @Override
+    public void onNext(Message ping) {
+      responses.onNext(pingResponse());
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+      LOG.debug("ping stream closed", failure);
+    }
+
+    @Override
+    public void onCompleted() {
+      responses.onCompleted();
+    }
   }
 
   /// The receiving side of one stream of log entries.

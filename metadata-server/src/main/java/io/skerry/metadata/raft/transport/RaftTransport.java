@@ -1,15 +1,9 @@
 package io.skerry.metadata.raft.transport;
 
-import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
-import com.alipay.sofa.jraft.rpc.RpcRequests.PingRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
-import com.google.protobuf.Message;
-import io.grpc.CallOptions;
 import io.grpc.Channel;
-import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.ServerServiceDefinition;
 import io.netty.handler.ssl.SslContext;
 import io.skerry.daemon.heartbeat.HeartbeatChannels;
@@ -22,6 +16,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
@@ -40,7 +36,6 @@ public final class RaftTransport implements AutoCloseable {
   public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
-  private static final int PING_SECONDS = 10;
   private static final int SWEEP_MILLIS = 250;
   private static final int FLOW_WINDOW_BYTES = 4 << 20;
 
@@ -54,6 +49,10 @@ public final class RaftTransport implements AutoCloseable {
   private final Set<GroupRpcClient> clients = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<String, LeaderLeaseTracker> leases = new ConcurrentHashMap<>();
+
+  /// Confined to the timer thread.
+  private final Map<Endpoint, PingStream> pingStreams = new HashMap<>();
+
   private final ScheduledExecutorService timer;
   private volatile boolean closed;
 
@@ -189,6 +188,9 @@ public final class RaftTransport implements AutoCloseable {
         known,
         () -> {
           ConnectivityState state = channel.getState(false);
+          if (known == ConnectivityState.READY) {
+            schedule(Duration.ZERO, () -> finishPings(endpoint));
+          }
           if (state == ConnectivityState.READY) {
             schedule(Duration.ZERO, () -> clients.forEach(client -> client.onConnected(endpoint)));
           }
@@ -228,21 +230,24 @@ public final class RaftTransport implements AutoCloseable {
     if (!isReachable(endpoint, true)) {
       return;
     }
-    CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PING_SECONDS, TimeUnit.SECONDS);
-    ClientCall<Message, Message> call =
-        channel(endpoint).newCall(RaftMethod.PING.descriptor(), options);
-    call.start(
-        new ClientCall.Listener<>() {
-          @Override
-          public void onMessage(Message response) {
-            String unresponsive = ((ErrorResponse) response).getErrorMsg();
-            pings.onResponse(address, unresponsive.lines().noneMatch(selfAddress::equals));
-          }
-        },
-        new Metadata());
-    call.request(1);
-    call.sendMessage(PingRequest.newBuilder().setSendTimestamp(0).build());
-    call.halfClose();
+    PingStream stream = pingStreams.get(endpoint);
+    if (stream == null || stream.isClosed()) {
+      stream =
+          new PingStream(
+              channel(endpoint),
+              unresponsive ->
+                  pings.onResponse(address, unresponsive.lines().noneMatch(selfAddress::equals)));
+      pingStreams.put(endpoint, stream);
+    }
+    stream.send();
+  }
+
+  /// A stream must not keep a draining connection open, or report it as working.
+  private void finishPings(Endpoint endpoint) {
+    PingStream stream = pingStreams.remove(endpoint);
+    if (stream != null) {
+      stream.finish();
+    }
   }
 
   private void expire() {

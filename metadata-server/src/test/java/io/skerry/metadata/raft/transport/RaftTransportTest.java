@@ -146,6 +146,7 @@ final class RaftTransportTest {
             "GetFile",
             "InstallSnapshot",
             "Ping",
+            "PingStream",
             "ReadIndex",
             "RequestInvitedVote",
             "RequestVote",
@@ -220,6 +221,18 @@ final class RaftTransportTest {
     client.init(new TransportOptions(transport, newLeaseTracker(), () -> others));
     assertTrue(connected.await(30, TimeUnit.SECONDS));
     client.shutdown();
+  }
+
+  @Test
+  void pingStreamAnswersEveryPingAndThenCloses() throws InterruptedException {
+    CountDownLatch responses = new CountDownLatch(PingStream.MAX_PINGS);
+    PingStream stream =
+        new PingStream(transport.peer("127.0.0.1:" + server.getPort()), _ -> responses.countDown());
+    for (int i = 0; i < PingStream.MAX_PINGS; i++) {
+      stream.send();
+    }
+    assertTrue(stream.isClosed());
+    assertTrue(responses.await(30, TimeUnit.SECONDS));
   }
 
   @Test
