@@ -1,5 +1,6 @@
 package io.skerry.metadata.store;
 
+import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Cache;
 import org.rocksdb.LRUCache;
@@ -10,7 +11,7 @@ public final class StoreResources {
   private static final long MIN_SHARD_BYTES = 4 << 20;
   private static final int MAX_SHARDS = 64;
 
-  private static @Nullable Shared shared;
+  private static final AtomicReference<@Nullable Shared> CONFIGURED = new AtomicReference<>();
 
   record Shared(Cache blockCache, long writeBufferBytes, int backgroundJobs) {}
 
@@ -19,12 +20,13 @@ public final class StoreResources {
   /// Sets the sizes for the life of the process. Has no effect once they are set.
   public static synchronized void initialize(
       long cacheBytes, long writeBufferBytes, int backgroundJobs) {
-    if (shared == null) {
-      shared = create(cacheBytes, writeBufferBytes, backgroundJobs);
+    if (CONFIGURED.get() == null) {
+      CONFIGURED.set(create(cacheBytes, writeBufferBytes, backgroundJobs));
     }
   }
 
-  static synchronized Shared get() {
+  static Shared get() {
+    Shared shared = CONFIGURED.get();
     return shared == null ? Offline.SHARED : shared;
   }
 
