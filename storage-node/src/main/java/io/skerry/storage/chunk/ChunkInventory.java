@@ -8,7 +8,8 @@ import java.util.Optional;
 /// A snapshot of the chunks that the node stores durably. Valid only within {@link
 /// ChunkStore#withInventory}. Not thread-safe.
 public interface ChunkInventory {
-  /// Returns whether the initial scan of the store has finished. Totals are invalid until then.
+  /// Returns whether the totals are valid. They are not while duplicates may exist on several
+  /// disks.
   boolean hasTotals();
 
   /// Returns the digest of a metadata group's chunks in a placement group.

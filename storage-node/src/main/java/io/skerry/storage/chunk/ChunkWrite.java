@@ -4,6 +4,9 @@ import java.util.concurrent.CompletableFuture;
 
 /// A chunk write in progress. Memory use is independent of the chunk's size. Not thread-safe.
 public interface ChunkWrite extends AutoCloseable {
+  /// Gives an estimate of the chunk's size before the first block. It affects only performance.
+  void expectLength(int bytes);
+
   /// Appends the next block. The caller may reuse the block's buffer afterwards.
   void append(EncryptedBlock block);
 

@@ -13,18 +13,12 @@ public interface DiskStore extends ChunkStore {
   /// Returns the greatest key less than or equal to `end`.
   Optional<ChunkKey> floorKey(ChunkKey end);
 
-  /// Enables or disables blob garbage collection, which relocates small chunks to reclaim the space
-  /// of deleted ones. Initially disabled: hitting a corrupt block stops all writes, so the chunks
-  /// should be scrubbed first.
-  void setBlobGcEnabled(boolean enabled);
-
-  /// Sets a listener for chunks suspected of corruption because an adjacent chunk could not be
-  /// stored. The listener must not block.
+  /// Sets a listener for chunks that the store suspects of corruption. It must not block.
   void setSuspectListener(Consumer<ChunkKey> listener);
 
   /// Returns the approximate disk usage.
   long bytes();
 
-  /// Returns the approximate number of chunks.
+  /// Returns the number of chunks, or 0 if it is unreadable.
   long chunks();
 }

@@ -6,6 +6,7 @@ import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.IncarnationStore;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
+import io.skerry.storage.store.StoreResources;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       long capacityBytes,
       long minFreeBytes,
       long timeoutSeconds,
-      boolean bufferedWrites) {}
+      boolean bufferedWrites,
+      StoreResources resources) {}
 
   /// The state of one configured disk. An offline disk has a failure and no space.
   public record Status(Path directory, DiskSpace space, Optional<String> failure) {}
@@ -98,8 +100,11 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
               + directory
               + " does not exist; mount its disk, or create the directory on a replacement disk");
     }
-    DataDirectory data = DataDirectory.open(directory, spec.cluster(), spec.node(), clock);
-    if (!spec.bufferedWrites()) {
+    DataDirectory data =
+        DataDirectory.open(directory, spec.cluster(), spec.node(), clock, spec.resources());
+    if (spec.bufferedWrites()) {
+      data.store().shareAllSegments();
+    } else {
       var _ = data.tryDirectWrites();
     }
     return data;

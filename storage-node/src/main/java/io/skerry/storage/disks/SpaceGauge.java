@@ -14,6 +14,9 @@ final class SpaceGauge implements Supplier<DiskSpace> {
   private static final Logger log = LoggerFactory.getLogger(SpaceGauge.class);
   private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /// Repair avoids nodes with less than this fraction free.
+  private static final double NEARLY_FULL = 0.05;
+
   private final DataDirectory data;
   private final long capacityBytes;
   private final long minFreeBytes;
@@ -48,9 +51,7 @@ final class SpaceGauge implements Supplier<DiskSpace> {
       if (last.hasFreeSpace() != current.hasFreeSpace() && measured) {
         log.atWarn().addKeyValue("freeBytes", current.freeBytes()).log("disk full state changed");
       }
-      if (!current.hasFreeSpace()) {
-        data.store().reclaimSpace();
-      }
+      data.store().setFull(current.freeBytes() <= current.capacityBytes() * NEARLY_FULL);
       return current;
     } catch (IOException e) {
       log.atError().setCause(e).log("cannot measure free space");

@@ -99,6 +99,7 @@ final class WriteCall
     context.space().get().requireFreeSpace();
     Target opened =
         new Target(authorized.key(), authorized.capability().epoch(), header.getBlockBytes());
+    opened.expectedBytes = header.getExpectedBytes();
     target = Optional.of(opened);
     deadlineMillis = authorized.capability().expiresAtMillis() + GRACE_MILLIS;
     Runnable proceed = () -> context.workers().execute(() -> onAdmitted(opened));
@@ -125,6 +126,7 @@ final class WriteCall
       if (opened.existing.isEmpty()) {
         opened.write =
             Optional.of(context.store().write(opened.key, opened.blockBytes, opened.epoch));
+        opened.write.get().expectLength(opened.expectedBytes);
       }
       requestNext();
       requestNext();
@@ -285,6 +287,7 @@ final class WriteCall
     private final int epoch;
     private final int blockBytes;
     private final IncomingChunkValidator validator;
+    private int expectedBytes;
     private Optional<ChunkRecord> existing = Optional.empty();
     private Optional<ChunkWrite> write = Optional.empty();
 

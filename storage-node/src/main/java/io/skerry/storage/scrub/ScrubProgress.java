@@ -13,30 +13,24 @@ import java.util.List;
 /// @param startedMillis start of the current or most recent pass; 0 before the first
 /// @param completedMillis end of the last complete pass; 0 before the first
 /// @param inProgress whether a pass is in progress
-/// @param clean whether a pass has completed and no known corruption remains
 /// @param last the last chunk verified in the current pass
-record ScrubProgress(
-    long startedMillis, long completedMillis, boolean inProgress, boolean clean, ChunkKey last) {
-  static final ScrubProgress NONE = new ScrubProgress(0, 0, false, false, ChunkKey.BEFORE_ALL);
+record ScrubProgress(long startedMillis, long completedMillis, boolean inProgress, ChunkKey last) {
+  static final ScrubProgress NONE = new ScrubProgress(0, 0, false, ChunkKey.BEFORE_ALL);
 
   private static final String HEADING = "skerry-storage-scrub-v1";
-  private static final int FIELDS = 7;
+  private static final int FIELDS = 6;
   private static final int HEX = 16;
 
   ScrubProgress startPass(long nowMillis) {
-    return new ScrubProgress(nowMillis, completedMillis, true, clean, ChunkKey.BEFORE_ALL);
+    return new ScrubProgress(nowMillis, completedMillis, true, ChunkKey.BEFORE_ALL);
   }
 
   ScrubProgress advanceTo(ChunkKey chunk) {
-    return new ScrubProgress(startedMillis, completedMillis, inProgress, clean, chunk);
+    return new ScrubProgress(startedMillis, completedMillis, inProgress, chunk);
   }
 
   ScrubProgress completePass(long nowMillis) {
-    return new ScrubProgress(startedMillis, nowMillis, false, clean, ChunkKey.BEFORE_ALL);
-  }
-
-  ScrubProgress withClean(boolean isClean) {
-    return new ScrubProgress(startedMillis, completedMillis, inProgress, isClean, last);
+    return new ScrubProgress(startedMillis, nowMillis, false, ChunkKey.BEFORE_ALL);
   }
 
   /// Loads the progress. A missing or corrupt file only causes an early pass.
@@ -52,13 +46,12 @@ record ScrubProgress(
       }
       ChunkId chunk =
           new ChunkId(
-              Long.parseUnsignedLong(fields[5], HEX), Long.parseUnsignedLong(fields[6], HEX));
+              Long.parseUnsignedLong(fields[4], HEX), Long.parseUnsignedLong(fields[5], HEX));
       return new ScrubProgress(
           Long.parseLong(fields[0]),
           Long.parseLong(fields[1]),
           Boolean.parseBoolean(fields[2]),
-          Boolean.parseBoolean(fields[3]),
-          new ChunkKey(Integer.parseInt(fields[4]), chunk));
+          new ChunkKey(Integer.parseInt(fields[3]), chunk));
     } catch (IOException | IllegalArgumentException e) {
       return NONE;
     }
@@ -67,12 +60,11 @@ record ScrubProgress(
   /// Replaces the file atomically. Not synced, so a power failure may lose recent progress.
   void write(Path file) throws IOException {
     String line =
-        "%d %d %s %s %d %x %x"
+        "%d %d %s %d %x %x"
             .formatted(
                 startedMillis,
                 completedMillis,
                 inProgress,
-                clean,
                 last.pg(),
                 last.chunk().high(),
                 last.chunk().low());

@@ -56,11 +56,6 @@ public final class Scrubber implements AutoCloseable {
   /// The last chunk of the current run (see [#endOfRun]) at the time the pass entered it.
   private Optional<ChunkKey> lastOfRun = Optional.empty();
 
-  /// Whether a full pass has completed since the disk's state was last unknown.
-  private boolean fullyScrubbed;
-
-  private boolean blobGcEnabled;
-
   /// The node-wide state that a scrubber depends on.
   ///
   /// @param allDisks the store spanning all disks; a suspect chunk is verified by the first idle
@@ -86,7 +81,6 @@ public final class Scrubber implements AutoCloseable {
     this.file = file;
     this.clock = clock;
     this.progress = ScrubProgress.read(file);
-    this.fullyScrubbed = progress.clean();
     this.thread = Thread.ofPlatform().name("scrub").daemon().unstarted(this::run);
   }
 
@@ -121,7 +115,6 @@ public final class Scrubber implements AutoCloseable {
   private long resetProgress() {
     if (progress.startedMillis() != 0) {
       progress = ScrubProgress.NONE;
-      fullyScrubbed = false;
       saveProgress();
     }
     return MAX_WAIT_MILLIS;
@@ -131,7 +124,6 @@ public final class Scrubber implements AutoCloseable {
   ///
   /// @return milliseconds to wait before the next batch
   private long scrubBatch() throws InterruptedException {
-    updateBlobGc();
     if (nodeState.paused().getAsBoolean()) {
       return RETRY_MILLIS;
     }
@@ -191,35 +183,8 @@ public final class Scrubber implements AutoCloseable {
     return new ChunkKey(key.pg(), new ChunkId(key.chunk().high(), Long.MAX_VALUE));
   }
 
-  /// Enables blob garbage collection only while the disk has no known corruption.
-  private void updateBlobGc() {
-    boolean allowed = isClean();
-    if (allowed != blobGcEnabled) {
-      try {
-        store.setBlobGcEnabled(allowed);
-        blobGcEnabled = allowed;
-      } catch (ChunkRefusedException e) {
-        log.atWarn()
-            .addKeyValue("error", e.getMessage())
-            .log("cannot configure blob garbage collection");
-      }
-    }
-  }
-
-  /// Ignores corruption on other disks, which may never be repaired.
-  private boolean isClean() {
-    try {
-      return fullyScrubbed
-          && corruptReplicas.all().stream().noneMatch(key -> store.find(key).isPresent());
-    } catch (RuntimeException e) {
-      log.atWarn().addKeyValue("error", e.getMessage()).log("cannot locate corrupt replicas");
-      return false; // they may be on this disk
-    }
-  }
-
   private void completePass() {
     progress = progress.completePass(clock.millis());
-    fullyScrubbed = true;
     checkpoint();
     log.atInfo()
         .addKeyValue("millis", progress.completedMillis() - progress.startedMillis())
@@ -255,7 +220,6 @@ public final class Scrubber implements AutoCloseable {
     }
     if (corruption.isPresent() && corruptReplicas.add(key)) {
       corruptFound.increment();
-      updateBlobGc();
       log.atError()
           .addKeyValue("chunk", key)
           .addKeyValue("error", corruption.get())
@@ -299,7 +263,6 @@ public final class Scrubber implements AutoCloseable {
   /// does not skip it.
   private void checkpoint() {
     if (corruptReplicas.allReported()) {
-      progress = progress.withClean(isClean());
       saveProgress();
     }
   }

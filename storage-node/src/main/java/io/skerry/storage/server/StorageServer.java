@@ -36,6 +36,7 @@ import io.skerry.storage.scrub.PriorityScrubQueue;
 import io.skerry.storage.scrub.ScrubSchedule;
 import io.skerry.storage.scrub.Scrubber;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.traffic.StalledStreamMonitor;
 import io.skerry.storage.traffic.StreamLimiter;
 import io.skerry.storage.traffic.TrafficCounters;
@@ -432,6 +433,8 @@ public final class StorageServer implements Daemon.Server {
   }
 
   static DiskSet.Spec diskSpec(StorageConfig config) {
+    Machine machine = Machine.current();
+    int disks = config.dataDir().size();
     return new DiskSet.Spec(
         config.cluster(),
         config.node(),
@@ -439,6 +442,9 @@ public final class StorageServer implements Daemon.Server {
         config.capacity().map(ByteSize::bytes).orElse(0L),
         config.minFreeSpace().map(ByteSize::bytes).orElse(0L),
         config.diskTimeout().toSeconds(),
-        config.bufferedWrites());
+        config.bufferedWrites(),
+        new StoreResources(
+            config.store().cacheBytesPerDisk(machine, disks),
+            config.store().threadsPerDisk(machine, disks)));
   }
 }

@@ -12,23 +12,15 @@ final class BlockValue {
 
   private BlockValue() {}
 
-  static byte[] encode(EncryptedBlock block) {
-    byte[] value = new byte[HEADER_BYTES + block.bytes().remaining()];
-    put(ByteBuffer.wrap(value), block);
-    return value;
-  }
-
   /// Clears `target`, encodes the block into it and flips it.
   static ByteBuffer encode(ByteBuffer target, EncryptedBlock block) {
-    return put(target.clear(), block).flip();
-  }
-
-  private static ByteBuffer put(ByteBuffer target, EncryptedBlock block) {
     return target
+        .clear()
         .put(VERSION)
         .putInt(block.bytes().remaining())
         .putInt(block.checksum())
-        .put(block.bytes().duplicate());
+        .put(block.bytes().duplicate())
+        .flip();
   }
 
   /// Reads the header, leaving the buffer positioned at the encrypted bytes.

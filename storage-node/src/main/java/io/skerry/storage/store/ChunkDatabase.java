@@ -3,6 +3,7 @@ package io.skerry.storage.store;
 import io.skerry.daemon.runtime.ResourceExhaustion;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.EnvOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
@@ -45,33 +47,32 @@ final class ChunkDatabase implements AutoCloseable {
     this.handles = handles;
   }
 
-  static ChunkDatabase open(Path directory, boolean mayCreate) throws RocksDBException {
+  static ChunkDatabase open(Path directory, boolean mayCreate, StoreResources limits)
+      throws RocksDBException {
     List<AutoCloseable> resources = new ArrayList<>();
     boolean opened = false;
     try {
-      LRUCache cache = register(resources, DatabaseSettings.cache());
-      ColumnFamilyOptions blocks = register(resources, DatabaseSettings.blocks(cache));
+      LRUCache cache = register(resources, DatabaseSettings.cache(limits));
       ColumnFamilyOptions rows = register(resources, DatabaseSettings.rows(cache));
-      var byChunk = register(resources, DatabaseSettings.byChunk());
-      ColumnFamilyOptions bulkOptions = register(resources, DatabaseSettings.bulk(cache, byChunk));
-      DBOptions options = register(resources, DatabaseSettings.database(mayCreate));
-      EnvOptions environment = register(resources, new EnvOptions());
-      Options bulkFile = register(resources, DatabaseSettings.bulkFile());
-      List<ColumnFamilyHandle> families = new ArrayList<>();
+      ColumnFamilyOptions sealed = register(resources, DatabaseSettings.segments());
+      DBOptions options = register(resources, DatabaseSettings.database(mayCreate, limits));
+      EnvOptions sharedIo = register(resources, DatabaseSettings.sharedIo());
+      EnvOptions dedicatedIo = register(resources, new EnvOptions());
+      Options segmentFile = register(resources, DatabaseSettings.segmentFile());
+      List<ColumnFamilyHandle> all = new ArrayList<>();
       List<ColumnFamilyDescriptor> descriptors =
-          new ArrayList<>(
-              List.of(family("default", rows), family("chunks", rows), family("blocks", blocks)));
-      BulkFamilies.names(directory).forEach(name -> descriptors.add(family(name, bulkOptions)));
+          new ArrayList<>(List.of(family("default", rows), family("chunks", rows)));
+      SegmentFamilies.names(directory).forEach(name -> descriptors.add(family(name, sealed)));
       RocksDB db =
-          register(resources, RocksDB.open(options, directory.toString(), descriptors, families));
-      resources.addAll(families);
-      BulkFamilies bulk =
-          register(
-              resources, new BulkFamilies(db, bulkOptions, families.subList(3, families.size())));
+          register(resources, RocksDB.open(options, directory.toString(), descriptors, all));
+      resources.addAll(all);
+      db.setDBOptions(DatabaseSettings.afterOpen(limits));
+      SegmentFamilies families =
+          register(resources, new SegmentFamilies(db, sealed, all.subList(2, all.size())));
       opened = true;
       return new ChunkDatabase(
           resources,
-          new Handles(db, families.get(1), families.get(2), bulk, environment, bulkFile));
+          new Handles(db, all.get(0), all.get(1), families, sharedIo, dedicatedIo, segmentFile));
     } finally {
       if (!opened) {
         closeAll(resources);
@@ -109,10 +110,16 @@ final class ChunkDatabase implements AutoCloseable {
     return calls.call(() -> run(work, Access.GENERAL));
   }
 
-  /// Like [#use], but exempt from hang detection. The calling thread must be dedicated to this
-  /// disk.
-  <T> T useUnmonitored(Work<T> work) {
-    return run(work, Access.GENERAL);
+  /// Moves the index from the write-ahead log to table files.
+  void flush() {
+    var _ =
+        write(
+            open -> {
+              try (FlushOptions options = new FlushOptions().setAllowWriteStall(true)) {
+                open.db().flush(options, List.of(open.ledger(), open.chunks()));
+                return true;
+              }
+            });
   }
 
   /// Starts a synced write to test whether the disk is responsive.
@@ -120,16 +127,16 @@ final class ChunkDatabase implements AutoCloseable {
     return calls.submit(() -> run(ChunkDatabase::tryWrite, Access.GENERAL));
   }
 
-  /// See {@link BulkFamilies#setMaxFiles}. Accesses neither the disk nor native objects.
+  /// See {@link SegmentFamilies#setMaxFiles}. Accesses neither the disk nor native objects.
   void setMaxFilesPerFamily(int files) {
-    handles.bulk().setMaxFiles(files);
+    handles.families().setMaxFiles(files);
   }
 
   DiskCalls calls() {
     return calls;
   }
 
-  /// Reads from the chunk index (the `chunks` column family).
+  /// Reads from the chunk index or the ledger.
   <T> T readIndex(Work<T> work) {
     return calls.call(() -> run(work, Access.INDEX_READ));
   }
@@ -159,6 +166,9 @@ final class ChunkDatabase implements AutoCloseable {
       return work.run(handles);
     } catch (RocksDBException e) {
       throw classify(e, access);
+    } catch (IOException e) {
+      Status status = new Status(Status.Code.IOError, Status.SubCode.None, e.toString());
+      throw classify(new RocksDBException(e.toString(), status), access);
     } finally {
       closeLock.readLock().unlock();
     }
@@ -219,7 +229,7 @@ final class ChunkDatabase implements AutoCloseable {
     return outOfSpace;
   }
 
-  /// Writes a dummy key to the otherwise unused default column family.
+  /// Writes a dummy key to the default column family.
   private static boolean tryWrite(Handles handles) throws RocksDBException {
     try (WriteOptions synced = new WriteOptions().setSync(true)) {
       handles.db().put(synced, SPACE_PROBE, new byte[0]);
@@ -296,15 +306,16 @@ final class ChunkDatabase implements AutoCloseable {
   /// An operation on the open database.
   @FunctionalInterface
   interface Work<T> {
-    T run(Handles handles) throws RocksDBException;
+    T run(Handles handles) throws RocksDBException, IOException;
   }
 
   /// The native objects. Valid only within {@link #use} and its variants.
   record Handles(
       RocksDB db,
+      ColumnFamilyHandle ledger,
       ColumnFamilyHandle chunks,
-      ColumnFamilyHandle blocks,
-      BulkFamilies bulk,
-      EnvOptions environment,
-      Options bulkFile) {}
+      SegmentFamilies families,
+      EnvOptions sharedIo,
+      EnvOptions dedicatedIo,
+      Options segmentFile) {}
 }

@@ -1,54 +1,77 @@
 package io.skerry.storage.store;
 
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.EncryptedBlock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
-/// Group commit: a single thread combines the queued writes into one batch and syncs it once.
+/// Group commit: a single thread appends the queued small chunks to one segment and syncs it, and
+/// then writes their rows and all other queued changes in one synced batch.
 final class CommitLoop implements AutoCloseable {
   private static final int MAX_WAITING = 1_024;
   private static final int MAX_BATCH_BYTES = 8 << 20;
 
   /// Sentinel that wakes the thread on close.
-  private static final PendingWrite END =
-      new PendingWrite((handles, batch) -> {}, totals -> {}, new CompletableFuture<>());
+  private static final Pending END = new PendingChange(_ -> {}, new CompletableFuture<>());
 
   private final ChunkDatabase database;
-  private final ChunkTotals totals;
-  private final BlockingQueue<PendingWrite> queue = new ArrayBlockingQueue<>(MAX_WAITING);
+  private final Segments segments;
+  private final BlockingQueue<Pending> queue = new ArrayBlockingQueue<>(MAX_WAITING);
   private final Thread thread;
   private volatile boolean stopping;
 
-  CommitLoop(ChunkDatabase database, ChunkTotals totals) {
+  /// A change of the index.
+  @FunctionalInterface
+  interface Change {
+    void applyTo(IndexUpdate update) throws RocksDBException;
+  }
+
+  private sealed interface Pending {
+    CompletableFuture<Void> done();
+  }
+
+  private record PendingChange(Change change, CompletableFuture<Void> done) implements Pending {}
+
+  private record PendingChunk(
+      ChunkRecord chunk, List<EncryptedBlock> blocks, CompletableFuture<Void> done)
+      implements Pending {}
+
+  CommitLoop(ChunkDatabase database, Segments segments) {
     this.database = database;
-    this.totals = totals;
+    this.segments = segments;
     this.thread = Thread.ofPlatform().name("chunk-commit").start(this::run);
   }
 
-  /// Queues a write. The future completes when it is durable, or fails with a {@link
+  /// Queues a change. The future completes when it is durable, or fails with a {@link
   /// ChunkRefusedException}.
-  ///
-  /// @param effect applies the write to the totals
-  CompletableFuture<Void> submit(Rows rows, Consumer<ChunkTotals> effect) {
-    PendingWrite pending = new PendingWrite(rows, effect, new CompletableFuture<>());
-    if (stopping) {
-      pending.fail(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
-    } else if (!queue.offer(pending)) {
-      pending.fail(
+  CompletableFuture<Void> submit(Change change) {
+    return enqueue(new PendingChange(change, new CompletableFuture<>()));
+  }
+
+  /// Queues a small chunk together with its blocks.
+  CompletableFuture<Void> submit(ChunkRecord chunk, List<EncryptedBlock> blocks) {
+    return enqueue(new PendingChunk(chunk, blocks, new CompletableFuture<>()));
+  }
+
+  private CompletableFuture<Void> enqueue(Pending pending) {
+    if (!queue.offer(pending)) {
+      fail(
+          List.of(pending),
           new ChunkRefusedException(
               ErrorCode.BUSY, MAX_WAITING + " writes are already queued for this disk"));
     } else if (stopping && queue.remove(pending)) {
-      pending.fail(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
+      fail(
+          List.of(pending),
+          new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     }
-    return pending.done;
+    return pending.done();
   }
 
   int queued() {
@@ -56,81 +79,90 @@ final class CommitLoop implements AutoCloseable {
   }
 
   private void run() {
-    while (!stopping || !queue.isEmpty()) {
-      List<PendingWrite> writes = new ArrayList<>();
+    while (!stopping) {
       try {
-        PendingWrite first = queue.take();
-        if (first.equals(END)) {
-          continue;
-        }
-        writes.add(first);
-        commit(writes);
+        commitBatch(queue.take());
       } catch (InterruptedException e) {
-        // Interrupts are unexpected. Stop, but commit the queued writes first.
-        stopping = true;
-      } catch (ChunkRefusedException e) {
-        fail(writes, e);
-      } catch (RuntimeException e) {
-        ChunkRefusedException failure =
-            new ChunkRefusedException(ErrorCode.INTERNAL, "a write failed: " + e, e);
-        fail(writes, failure);
+        stopping = true; // unexpected; commit the queued writes first
       }
     }
-  }
-
-  private void commit(List<PendingWrite> writes) {
-    boolean _ =
-        database.write(
-            handles -> {
-              try (var _ = database.syncs().begin();
-                  WriteBatch batch = new WriteBatch();
-                  WriteOptions synced = new WriteOptions().setSync(true)) {
-                writes.getFirst().rows.addTo(handles, batch);
-                while (batch.getDataSize() < MAX_BATCH_BYTES && takeNext(writes)) {
-                  writes.getLast().rows.addTo(handles, batch);
-                }
-                write(handles, synced, batch, writes);
-              }
-              return true;
-            });
-    writes.forEach(pending -> pending.done.complete(null));
-  }
-
-  /// Takes nothing once the disk is abandoned: an I/O thread that resumes later must not dequeue
-  /// writes whose futures would never complete.
-  private synchronized boolean takeNext(List<PendingWrite> writes) {
-    return database.calls().abandonReason().isEmpty() && queue.drainTo(writes, 1) == 1;
-  }
-
-  private void fail(List<PendingWrite> writes, ChunkRefusedException reason) {
-    List<PendingWrite> all;
-    synchronized (this) {
-      all = List.copyOf(writes);
+    for (Pending next = queue.poll(); next != null; next = queue.poll()) {
+      commitBatch(next);
     }
-    all.forEach(pending -> pending.fail(reason));
   }
 
-  /// Writes under the totals' lock, so that rows and totals change atomically.
-  private void write(
-      ChunkDatabase.Handles handles,
-      WriteOptions synced,
-      WriteBatch batch,
-      List<PendingWrite> writes)
-      throws RocksDBException {
-    totals.lock();
-    boolean written = false;
+  private void commitBatch(Pending first) {
+    List<PendingChange> changes = new ArrayList<>();
+    List<PendingChunk> chunks = new ArrayList<>();
+    long bytes = 0;
+    Pending next = first;
+    while (next != null && !next.equals(END)) {
+      switch (next) {
+        case PendingChange change -> changes.add(change);
+        case PendingChunk chunk -> {
+          chunks.add(chunk);
+          bytes += chunk.chunk().length();
+        }
+      }
+      boolean full = bytes >= MAX_BATCH_BYTES || changes.size() + chunks.size() == MAX_WAITING;
+      next = full ? null : queue.poll();
+    }
+    Optional<SegmentWriter> segment = chunks.isEmpty() ? Optional.empty() : append(chunks, changes);
+    boolean committed = !changes.isEmpty() && commit(changes);
+    segment.ifPresent(writer -> segments.release(writer, committed));
+    if (committed) {
+      changes.forEach(pending -> pending.done().complete(null));
+    }
+  }
+
+  /// Makes the chunks' blocks durable and adds their rows to `changes`. A failure affects only the
+  /// chunks, so that deletions succeed on a full disk.
+  ///
+  /// @return the segment to release once the rows are committed
+  private Optional<SegmentWriter> append(List<PendingChunk> chunks, List<PendingChange> changes) {
+    Optional<SegmentWriter> segment = Optional.empty();
     try {
-      long startNanos = System.nanoTime();
-      handles.db().write(synced, batch);
-      database.latency().sync().recordSince(startNanos);
-      writes.forEach(pending -> pending.effect.accept(totals));
-      written = true;
-    } finally {
-      if (!written) {
-        totals.invalidate();
+      SegmentWriter writer = segments.acquire();
+      segment = Optional.of(writer);
+      List<PendingChange> rows = new ArrayList<>();
+      for (PendingChunk pending : chunks) {
+        writer.append(pending.blocks());
+        StoredChunk stored = new StoredChunk(pending.chunk(), writer.endChunk());
+        rows.add(new PendingChange(update -> update.add(stored), pending.done()));
       }
-      totals.unlock();
+      writer.sync();
+      changes.addAll(rows);
+    } catch (RuntimeException e) {
+      fail(chunks, e);
     }
+    return segment;
+  }
+
+  private boolean commit(List<PendingChange> changes) {
+    try (var _ = database.syncs().begin()) {
+      return database.write(
+          handles -> {
+            IndexUpdate update = new IndexUpdate(handles);
+            for (PendingChange pending : changes) {
+              pending.change().applyTo(update);
+            }
+            long startNanos = System.nanoTime();
+            update.commit();
+            database.latency().sync().recordSince(startNanos);
+            return true;
+          });
+    } catch (RuntimeException e) {
+      fail(changes, e);
+      return false;
+    }
+  }
+
+  private static void fail(List<? extends Pending> writes, RuntimeException cause) {
+    RuntimeException reason =
+        cause instanceof ChunkRefusedException
+            ? cause
+            : new ChunkRefusedException(ErrorCode.INTERNAL, "a write failed: " + cause, cause);
+    writes.forEach(pending -> pending.done().completeExceptionally(reason));
   }
 
   /// Commits the queued writes and stops the thread.
@@ -142,19 +174,6 @@ final class CommitLoop implements AutoCloseable {
       thread.join();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /// Adds one write to a batch.
-  @FunctionalInterface
-  interface Rows {
-    void addTo(ChunkDatabase.Handles handles, WriteBatch batch) throws RocksDBException;
-  }
-
-  private record PendingWrite(
-      Rows rows, Consumer<ChunkTotals> effect, CompletableFuture<Void> done) {
-    void fail(ChunkRefusedException reason) {
-      done.completeExceptionally(reason);
     }
   }
 }

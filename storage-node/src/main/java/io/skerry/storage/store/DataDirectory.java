@@ -2,6 +2,7 @@ package io.skerry.storage.store;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.IncarnationStore;
@@ -21,12 +22,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /// An open, validated data directory. It contains the `identity` file, the database in `chunks`,
-/// unfinished SST files in `ingest`, RocksDB's native library in `native`, and the {@link Ballast}.
+/// unsealed segments in `open`, RocksDB's native library in `native`, and the {@link Ballast}.
 public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// Entries that may exist before the identity file is written. A dedicated file system also has
   /// `lost+found`.
   private static final Set<String> ALLOWED_ENTRIES =
-      Set.of("native", "chunks", "ingest", "identity.next", "lost+found");
+      Set.of("native", "chunks", "open", "identity.next", "lost+found");
 
   private final Path directory;
   private final FileStore fileStore;
@@ -61,10 +62,17 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
+  /// Opens the directory with [StoreResources#SMALL].
+  public static DataDirectory open(Path directory, String cluster, String node, Clock clock)
+      throws StartRefusedException {
+    return open(directory, cluster, node, clock, StoreResources.SMALL);
+  }
+
   /// Opens the directory, initializing it if it is missing or empty.
   ///
   /// @throws StartRefusedException if it belongs to another node or is corrupt
-  public static DataDirectory open(Path directory, String cluster, String node, Clock clock)
+  public static DataDirectory open(
+      Path directory, String cluster, String node, Clock clock, StoreResources resources)
       throws StartRefusedException {
     try {
       Files.createDirectories(directory);
@@ -81,7 +89,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
         ballast.release(fileStore.getUsableSpace(), false);
       }
       loadLibrary(directory);
-      RocksChunkStore store = openStore(directory, found.isEmpty(), clock);
+      RocksChunkStore store = openStore(directory, found.isEmpty(), clock, resources);
       IdentityFile.Identity identity =
           found.orElseGet(() -> new IdentityFile.Identity(cluster, node, 0));
       DataDirectory data = new DataDirectory(directory, fileStore, file, identity, store, ballast);
@@ -128,9 +136,9 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     NativeLibraryLoader.getInstance().loadLibrary(libraries.toString());
   }
 
-  private static RocksChunkStore openStore(Path directory, boolean fresh, Clock clock)
+  private static RocksChunkStore openStore(
+      Path directory, boolean fresh, Clock clock, StoreResources resources)
       throws StartRefusedException, IOException {
-    Path temporary = directory.resolve("ingest");
     Path database = directory.resolve("chunks");
     if (!fresh && !Files.exists(database.resolve("CURRENT"))) {
       throw new StartRefusedException(
@@ -139,10 +147,9 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
               + " is missing its chunk store: restore it, or start with an empty data directory");
     }
     try {
-      ChunkDatabase opened = ChunkDatabase.open(database, fresh);
-      Files.createDirectories(temporary);
-      removeLeftovers(temporary);
-      return new RocksChunkStore(opened, database, temporary, clock);
+      Path unsealed = Files.createDirectories(directory.resolve("open"));
+      ChunkDatabase opened = ChunkDatabase.open(database, fresh, resources);
+      return new RocksChunkStore(opened, new Segments(opened, unsealed, clock), clock);
     } catch (RocksDBException e) {
       if (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
         throw new StartRefusedException(
@@ -160,19 +167,11 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  private static void removeLeftovers(Path temporary) throws IOException {
-    try (DirectoryStream<Path> leftovers = Files.newDirectoryStream(temporary, "*.sst")) {
-      for (Path leftover : leftovers) {
-        Files.delete(leftover);
-      }
-    }
-  }
-
   /// Writes this node's identity to a new directory.
   private void claim() throws StartRefusedException, IOException {
     boolean claimed = false;
     try {
-      if (store.chunks() > 0) {
+      if (!store.keysAfter(ChunkKey.BEFORE_ALL, 1).isEmpty()) {
         throw new StartRefusedException(
             "data directory "
                 + directory
@@ -203,7 +202,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   ///
   /// @return whether direct I/O was enabled
   public boolean tryDirectWrites() {
-    return BulkFile.tryDirectWrites(store.database(), directory.resolve("ingest/trial.sst"));
+    return SegmentWriter.tryDirectWrites(store.database(), directory.resolve("open/trial.tmp"));
   }
 
   public RocksChunkStore store() {
@@ -229,8 +228,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// Measures the file system and adjusts the ballast. The ballast counts as free space because it
-  /// is part of the reserve.
+  /// Measures the file system and adjusts the ballast and the segment size. The ballast counts as
+  /// free space because it is part of the reserve.
   ///
   /// @param reserve computes the reserve in bytes from the disk's size
   public DiskSpace.FileSystemStats fileSystemStats(LongUnaryOperator reserve) throws IOException {
@@ -239,6 +238,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
 
   private DiskSpace.FileSystemStats measure(LongUnaryOperator reserve) throws IOException {
     long total = fileStore.getTotalSpace();
+    store.segments().fitTo(total, reserve.applyAsLong(total));
     boolean outOfSpace = store.isOutOfSpace();
     if (!ballast.release(fileStore.getUsableSpace(), outOfSpace) && !outOfSpace) {
       ballast.fill(fileStore.getUsableSpace(), reserve.applyAsLong(total));

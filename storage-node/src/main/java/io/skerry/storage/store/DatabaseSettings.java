@@ -4,34 +4,30 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.DBOptions;
+import org.rocksdb.EnvOptions;
+import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
-import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
-import org.rocksdb.SstPartitionerFactory;
-import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WALRecoveryMode;
 
-/// RocksDB options. Regardless of load, native memory use is about 32 MiB of block cache plus at
-/// most 50 MiB of memtables.
+/// RocksDB options. Memtables take at most 16 MiB, and [StoreResources] bounds the caches.
 final class DatabaseSettings {
   private static final long MIB = 1L << 20;
-  private static final long CACHE_BYTES = 32 * MIB;
-  private static final long BLOCKS_BUFFER_BYTES = 16 * MIB;
   private static final long ROWS_BUFFER_BYTES = 4 * MIB;
-  private static final long MAX_LOG_BYTES = 64 * MIB;
-  private static final int MAX_OPEN_FILES = 512;
+  private static final long MAX_LOG_BYTES = 16 * MIB;
 
-  /// Larger than any chunk.
-  private static final long BULK_FILE_BYTES = 128 * MIB;
+  /// An upper bound for the index of one segment.
+  private static final long OPEN_FILE_BYTES = MIB / 4;
 
-  /// Default blob garbage collection age cutoff. [SpaceReclaimer] overrides it when the disk is
-  /// full.
-  static final double DEFAULT_BLOB_GC_CUTOFF = 0.25;
+  /// RocksDB preloads up to a quarter of its table cache, and fails to open if one of those files
+  /// is corrupt. With this limit, its minimum, it preloads two files, starting with the index.
+  private static final int OPEN_FILES_AT_STARTUP = 20;
 
   private DatabaseSettings() {}
 
-  static DBOptions database(boolean mayCreate) {
+  static DBOptions database(boolean mayCreate, StoreResources limits) {
     return new DBOptions()
         .setCreateIfMissing(mayCreate)
         .setCreateMissingColumnFamilies(mayCreate)
@@ -43,8 +39,12 @@ final class DatabaseSettings {
         // restores it.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setMaxTotalWalSize(MAX_LOG_BYTES)
-        .setMaxBackgroundJobs(2)
-        .setMaxOpenFiles(MAX_OPEN_FILES)
+        .setMaxBackgroundJobs(limits.backgroundThreads())
+        .setMaxOpenFiles(OPEN_FILES_AT_STARTUP)
+        .setTableCacheNumshardbits(2)
+        .setSkipStatsUpdateOnDbOpen(true)
+        // Keeps the index and the ledger consistent even if the log is truncated.
+        .setAtomicFlush(true)
         .setBytesPerSync(MIB)
         .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
         .setKeepLogFileNum(4)
@@ -52,59 +52,45 @@ final class DatabaseSettings {
         .setStatsDumpPeriodSec(0);
   }
 
-  static LRUCache cache() {
-    return new LRUCache(CACHE_BYTES);
+  static MutableDBOptions afterOpen(StoreResources limits) {
+    int files = Math.clamp(limits.cacheBytes() / OPEN_FILE_BYTES, OPEN_FILES_AT_STARTUP, 1_024);
+    return MutableDBOptions.builder().setMaxOpenFiles(files).build();
   }
 
-  /// Stores small chunks' blocks in blob files so that compaction does not read them: one corrupt
-  /// byte would make RocksDB reject all further writes. {@link #blobGc} controls when it may read
-  /// them.
-  static ColumnFamilyOptions blocks(LRUCache cache) {
-    return family(cache, BLOCKS_BUFFER_BYTES)
-        .setEnableBlobFiles(true)
-        .setMinBlobSize(0)
-        .setEnableBlobGarbageCollection(false)
-        .setBlobGarbageCollectionAgeCutoff(DEFAULT_BLOB_GC_CUTOFF);
+  static LRUCache cache(StoreResources limits) {
+    return new LRUCache(limits.cacheBytes());
   }
 
-  /// Enables or disables blob garbage collection, which moves live blocks out of old blob files to
-  /// reclaim space.
-  static MutableColumnFamilyOptions blobGc(boolean enabled) {
-    return MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(enabled).build();
-  }
-
-  /// Sets the fraction of blob files, oldest first, that garbage collection rewrites.
-  static MutableColumnFamilyOptions blobGcCutoff(double fraction) {
-    return MutableColumnFamilyOptions.builder().setBlobGarbageCollectionAgeCutoff(fraction).build();
-  }
-
+  /// The table indexes grow with the chunk count, so they are partitioned and kept in the cache.
   static ColumnFamilyOptions rows(LRUCache cache) {
-    return family(cache, ROWS_BUFFER_BYTES);
-  }
-
-  /// Partitions compaction output by chunk, so that each bulk chunk stays in its own file and can
-  /// be dropped whole.
-  static ColumnFamilyOptions bulk(LRUCache cache, SstPartitionerFactory byChunk) {
-    return rows(cache).setSstPartitionerFactory(byChunk).setTargetFileSizeBase(BULK_FILE_BYTES);
-  }
-
-  static SstPartitionerFactory byChunk() {
-    return new SstPartitionerFixedPrefixFactory(ChunkKeys.ROW_BYTES);
-  }
-
-  private static ColumnFamilyOptions family(LRUCache cache, long bufferBytes) {
     return new ColumnFamilyOptions()
-        .setCompressionType(CompressionType.NO_COMPRESSION) // ciphertext does not compress
-        .setWriteBufferSize(bufferBytes)
+        .setCompressionType(CompressionType.NO_COMPRESSION)
+        .setWriteBufferSize(ROWS_BUFFER_BYTES)
         .setMaxWriteBufferNumber(2)
-        .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
+        .setTableFormatConfig(
+            new BlockBasedTableConfig()
+                .setBlockCache(cache)
+                .setIndexType(IndexType.kTwoLevelIndexSearch));
   }
 
-  /// Options for writing the SST file of a bulk chunk.
-  static Options bulkFile() {
+  /// RocksDB must not compact segments: that would invalidate offsets, and one corrupt byte would
+  /// make it reject all further writes.
+  static ColumnFamilyOptions segments() {
+    return new ColumnFamilyOptions()
+        .setDisableAutoCompactions(true)
+        .setWriteBufferSize(ROWS_BUFFER_BYTES)
+        .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+  }
+
+  /// Produces the layout of [SegmentFormat].
+  static Options segmentFile() {
     return new Options()
         .setCompressionType(CompressionType.NO_COMPRESSION)
-        .setBytesPerSync(MIB)
-        .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true));
+        .setTableFormatConfig(new BlockBasedTableConfig().setNoBlockCache(true).setBlockSize(1));
+  }
+
+  /// Disables RocksDB's write buffer, so that an unfinished segment can be synced.
+  static EnvOptions sharedIo() {
+    return new EnvOptions().setWritableFileMaxBufferSize(0);
   }
 }

@@ -16,7 +16,7 @@ import java.util.Optional;
 /// synced.
 final class IdentityFile {
   private static final String PREFIX = "skerry-storage-identity-v";
-  private static final String HEADING = PREFIX + 3;
+  private static final String HEADING = PREFIX + 4;
 
   private final Path file;
 

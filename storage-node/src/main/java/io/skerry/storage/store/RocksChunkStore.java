@@ -9,7 +9,7 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.DiskStore;
 import io.skerry.storage.chunk.EncryptedRun;
-import io.skerry.transport.marshal.ArrayPool;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -18,74 +18,48 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 import org.rocksdb.Env;
 import org.rocksdb.Priority;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stores the chunks of one data directory in RocksDB.
 public final class RocksChunkStore implements DiskStore {
-  /// Chunks up to this encrypted size go through the write-ahead log; larger ones are ingested as
-  /// SST files.
-  static final int MAX_SMALL_ENCRYPTED_BYTES = 256 * 1024;
+  /// Chunks up to this encrypted size are buffered in memory, so that they can share a sync.
+  private static final int MAX_BUFFERED_BYTES = 256 * 1024;
 
   /// Threshold for reporting a stall. A busy disk can block all I/O for several seconds.
   private static final long STALL_THRESHOLD_SECONDS = 10;
 
-  private static final long MAX_POOLED_BYTES = 4 << 20;
-
+  private static final boolean LINUX = System.getProperty("os.name").equals("Linux");
   private static final Logger log = LoggerFactory.getLogger(RocksChunkStore.class);
 
-  /// Placeholder for a row that exists but cannot be read.
-  private static final byte[] CORRUPT_ROW = {0};
-
-  /// Shared by all disks, because demand depends on the number of reading threads.
-  private static final ArrayPool READ_BUFFERS = new ArrayPool(MAX_POOLED_BYTES);
-
   private final ChunkDatabase database;
-  private final ChunkTotals totals = new ChunkTotals();
-  private final ChunkTotalsLoader totalsLoader;
+  private final Segments segments;
+  private final ChunkReader reader;
   private final CommitLoop commits;
-  private final BulkFileDeleter bulkDeleter;
   private final SpaceReclaimer reclaimer;
-  private final CacheEvictor evictor;
-  private final Path temporary;
   private final Clock clock;
   private final Set<ChunkKey> inProgress = ConcurrentHashMap.newKeySet();
   private final RecentlyDeleted deleted = new RecentlyDeleted();
-  private final AtomicLong fileNumber = new AtomicLong();
   private volatile Consumer<ChunkKey> suspectListener = key -> {};
+  private volatile int maxBufferedBytes = MAX_BUFFERED_BYTES;
 
-  RocksChunkStore(ChunkDatabase database, Path files, Path temporary, Clock clock) {
+  RocksChunkStore(ChunkDatabase database, Segments segments, Clock clock) {
     this.database = database;
-    this.temporary = temporary;
+    this.segments = segments;
     this.clock = clock;
-    this.commits = new CommitLoop(database, totals);
-    this.bulkDeleter = new BulkFileDeleter(database, commits);
-    this.reclaimer = new SpaceReclaimer(database, files);
-    this.evictor = new CacheEvictor(database, files, clock);
-    this.totalsLoader = new ChunkTotalsLoader(database, totals);
-    totalsLoader.start();
+    this.reader = new ChunkReader(database, segments);
+    this.commits = new CommitLoop(database, segments);
+    this.reclaimer = new SpaceReclaimer(this, segments);
+    reclaimer.start();
   }
 
   @Override
   public Optional<ChunkRecord> find(ChunkKey key) {
-    byte[] row = row(key);
-    if (row.length == 0) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(ChunkRowCodec.decode(key, row));
-    } catch (IllegalArgumentException e) {
-      throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, "corrupt chunk row: " + e.getMessage(), e);
-    }
+    return reader.locate(key).map(StoredChunk::chunk);
   }
 
   @Override
@@ -96,15 +70,6 @@ public final class RocksChunkStore implements DiskStore {
   @Override
   public Optional<ChunkKey> floorKey(ChunkKey end) {
     return database.readIndex(handles -> ChunkIndex.floorKey(handles, end));
-  }
-
-  /// Returns the encoded row, or an empty array if there is none.
-  private byte[] row(ChunkKey key) {
-    return database.readIndex(h -> orEmpty(h.db().get(h.chunks(), ChunkKeys.row(key))));
-  }
-
-  private static byte[] orEmpty(byte @Nullable [] row) {
-    return row == null ? new byte[0] : row;
   }
 
   @Override
@@ -140,25 +105,28 @@ public final class RocksChunkStore implements DiskStore {
       throw new ChunkRefusedException(
           ErrorCode.INVALID_ARGUMENT, chunk.key() + " has " + total + " blocks");
     }
-    int encryptedBytes = encryptedBytes(chunk, firstBlock, blocks);
-    byte[] bytes = READ_BUFFERS.acquire(BlockValue.HEADER_BYTES + encryptedBytes);
-    return new RunReader(database, chunk, bytes).read(firstBlock, blocks);
+    return reader.read(chunk, firstBlock, blocks);
   }
 
+  /// Blocks enter neither a memtable nor RocksDB's cache, so only the page cache can hold them.
   @Override
   public void evictFromCache(ChunkRecord chunk) {
-    evictor.evict(chunk);
+    reader
+        .locate(chunk.key())
+        .flatMap(stored -> segments.file(stored.location().segment()))
+        .ifPresent(this::evict);
+  }
+
+  private void evict(Path file) {
+    if (LINUX && !calls().call(() -> PageCache.evict(file) || Files.notExists(file))) {
+      throw new ChunkRefusedException(
+          ErrorCode.BUSY, "cannot evict " + file + " from the page cache");
+    }
   }
 
   @Override
   public void release(EncryptedRun run) {
-    READ_BUFFERS.release(run.payload().array());
-  }
-
-  private static int encryptedBytes(ChunkRecord chunk, int firstBlock, int blocks) {
-    long from = (long) firstBlock * chunk.blockBytes();
-    long to = Math.min(chunk.length(), from + (long) blocks * chunk.blockBytes());
-    return (int) (to - from) + blocks * BlockLayout.TAG_BYTES;
+    reader.release(run);
   }
 
   @Override
@@ -179,72 +147,48 @@ public final class RocksChunkStore implements DiskStore {
     }
   }
 
-  /// Small chunks' blocks are written and deleted atomically with their row. A bulk chunk's file is
-  /// added before its row and deleted after it, so a row never lacks its blocks. Without a row,
-  /// only an orphaned bulk file can remain, and deleting a chunk that never existed needs no write.
+  /// Deleting a chunk that never existed needs no write.
   private CompletableFuture<Void> drop(ChunkKey key) {
-    byte[] row = rowOrPlaceholder(key);
-    if (row.length == 0) {
-      return database.use(handles -> !handles.bulk().mayContainAny(List.of(key)).isEmpty())
-          ? bulkDeleter.submit(key)
-          : CompletableFuture.completedFuture(null);
-    }
-    Optional<ChunkRecord> chunk = ChunkRowCodec.tryDecode(ChunkKeys.row(key), row);
-    CompletableFuture<Void> rows = dropRows(key, chunk);
-    boolean onlySmall = chunk.filter(it -> !it.isBulk()).isPresent();
-    return onlySmall
-        ? rows.thenRun(reclaimer::recordDelete)
-        : rows.thenCompose(_ -> bulkDeleter.submit(key));
-  }
-
-  /// Returns a placeholder for an unreadable row so that it can still be deleted.
-  private byte[] rowOrPlaceholder(ChunkKey key) {
+    Optional<StoredChunk> stored;
     try {
-      return row(key);
+      stored = reader.locate(key);
     } catch (ChunkRefusedException e) {
       e.rethrowUnlessCorruption();
-      return CORRUPT_ROW;
+      return dropUnreadable(key);
     }
+    if (stored.isEmpty()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    long segment = stored.get().location().segment();
+    return commits.submit(update -> update.remove(key)).thenRun(() -> reclaimer.onGarbage(segment));
   }
 
-  private CompletableFuture<Void> dropRows(ChunkKey key, Optional<ChunkRecord> chunk) {
-    return commits.submit(
-        (handles, batch) -> {
-          batch.delete(handles.chunks(), ChunkKeys.row(key));
-          if (chunk.isPresent()) {
-            dropSmall(handles, batch, chunk.get());
-          } else {
-            batch.deleteRange(
-                handles.blocks(), ChunkKeys.block(key, 0), ChunkKeys.blockUpperBound(key));
-          }
-        },
-        chunkTotals -> chunk.ifPresentOrElse(chunkTotals::remove, chunkTotals::invalidate));
+  /// Deletes a corrupt row and recounts its placement group. Waits for the commit, so that two
+  /// calls cannot apply the same correction.
+  private synchronized CompletableFuture<Void> dropUnreadable(ChunkKey key) {
+    Ledger.Total surplus = surplus(key);
+    CompletableFuture<Void> done =
+        commits.submit(
+            update -> {
+              update.removeRow(key);
+              update.changeTotal(key, total -> total.minus(surplus));
+            });
+    var _ = done.handle((_, _) -> true).join();
+    return done;
   }
 
-  /// Uses point deletes: after each range delete, the next read would sort all range tombstones in
-  /// the memtable again.
-  private static void dropSmall(ChunkDatabase.Handles handles, WriteBatch batch, ChunkRecord chunk)
-      throws RocksDBException {
-    int blocks = chunk.isBulk() ? 0 : BlockLayout.blocks(chunk.length(), chunk.blockBytes());
-    for (int block = 0; block < blocks; block++) {
-      batch.delete(handles.blocks(), ChunkKeys.block(chunk.key(), block));
+  private Ledger.Total surplus(ChunkKey key) {
+    try {
+      return RocksInventory.withSnapshot(database, it -> it.surplus(key.pg(), key.chunk().group()));
+    } catch (ChunkRefusedException e) {
+      e.rethrowUnlessCorruption(); // reported as index corruption
+      return Ledger.Total.EMPTY;
     }
   }
 
   @Override
   public <T> T withInventory(Function<ChunkInventory, T> query) {
-    return RocksInventory.withSnapshot(database, totals, query);
-  }
-
-  @Override
-  public void setBlobGcEnabled(boolean enabled) {
-    var _ =
-        database.use(
-            handles -> {
-              handles.db().setOptions(handles.blocks(), DatabaseSettings.blobGc(enabled));
-              return true;
-            });
-    reclaimer.setRelocationAllowed(enabled);
+    return RocksInventory.withSnapshot(database, query);
   }
 
   @Override
@@ -257,18 +201,14 @@ public final class RocksChunkStore implements DiskStore {
     suspectListener.accept(key);
   }
 
-  /// Marks the next bulk chunk as suspect after a failed ingestion, because RocksDB reads that
-  /// chunk's first block when it ingests a file.
-  void suspectNextBulkChunk(ChunkKey failed) {
-    database
-        .readIndex(handles -> ChunkIndex.nextBulkChunk(handles, failed))
-        .ifPresent(suspectListener);
+  /// Appends even large chunks to shared segments, which minimizes the number of files.
+  public void shareAllSegments() {
+    segments.shareAll();
   }
 
-  /// Starts reclaiming the space of deleted chunks in the background. Called while the disk is
-  /// full.
-  public void reclaimSpace() {
-    reclaimer.trigger();
+  /// Sets whether the disk is full, in which case even segments with little garbage are rewritten.
+  public void setFull(boolean full) {
+    reclaimer.setFull(full);
   }
 
   @Override
@@ -291,30 +231,24 @@ public final class RocksChunkStore implements DiskStore {
 
   @Override
   public long bytes() {
-    return database.use(
-        h ->
-            h.bulk().bytes()
-                + h.db().getLongProperty(h.blocks(), "rocksdb.live-sst-files-size")
-                + h.db().getLongProperty(h.blocks(), "rocksdb.live-blob-file-size")
-                + h.db().getLongProperty(h.blocks(), "rocksdb.cur-size-all-mem-tables"));
+    return segments.bytes();
   }
 
   @Override
   public long chunks() {
-    return database.use(h -> h.db().getLongProperty(h.chunks(), "rocksdb.estimate-num-keys"));
+    return total().digest().count();
   }
 
-  /// Returns the total plaintext size of all chunks, or 0 until the totals are loaded.
+  /// Returns the total plaintext size of all chunks, or 0 if it is unreadable.
   public long logicalBytes() {
-    return calls().call(this::readLogicalBytes); // the lock is held during disk writes
+    return total().bytes();
   }
 
-  private long readLogicalBytes() {
-    totals.lock();
+  private Ledger.Total total() {
     try {
-      return totals.isLoaded() ? totals.logicalBytes() : 0;
-    } finally {
-      totals.unlock();
+      return database.readIndex(Ledger::diskTotal);
+    } catch (ChunkRefusedException e) {
+      return Ledger.Total.EMPTY; // the health check reports the cause
     }
   }
 
@@ -370,29 +304,46 @@ public final class RocksChunkStore implements DiskStore {
     return clock.millis();
   }
 
-  Path temporaryFile(ChunkKey key) {
-    return temporary.resolve(key.chunk() + "-" + fileNumber.incrementAndGet() + ".sst");
+  Segments segments() {
+    return segments;
+  }
+
+  ChunkReader reader() {
+    return reader;
+  }
+
+  SpaceReclaimer reclaimer() {
+    return reclaimer;
+  }
+
+  int maxBufferedBytes() {
+    return maxBufferedBytes;
+  }
+
+  /// Scales the limit down for measurements. Must be called before the first write.
+  void setMaxBufferedBytes(int bytes) {
+    maxBufferedBytes = bytes;
   }
 
   void release(ChunkKey key) {
     inProgress.remove(key);
   }
 
-  void logLeakedFile(ChunkRefusedException reason) {
-    log.atWarn().addKeyValue("error", reason.getMessage()).log("cannot delete temporary file");
-  }
-
   @Override
   public void close() {
     reclaimer.close();
-    if (calls().abandonReason().isPresent()) {
-      bulkDeleter.close();
-      commits.close();
-      return; // blocked I/O threads are still using the database
-    }
-    totalsLoader.close();
-    bulkDeleter.close();
     commits.close();
-    database.close();
+    segments.close();
+    try {
+      if (failure().isEmpty()) {
+        database.flush();
+      }
+    } catch (ChunkRefusedException e) {
+      log.atDebug().addKeyValue("error", e.getMessage()).log("the next start will replay the log");
+    }
+    // Blocked I/O threads of an abandoned disk are still using the database.
+    if (calls().abandonReason().isEmpty()) {
+      database.close();
+    }
   }
 }

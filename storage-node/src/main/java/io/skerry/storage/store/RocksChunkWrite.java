@@ -1,30 +1,29 @@
 package io.skerry.storage.store;
 
-import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/// A chunk write that buffers in memory while the chunk is small and spills to a {@link BulkFile}
-/// when it grows.
+/// A chunk write that buffers in memory while the chunk is small, and streams to a segment when it
+/// grows.
 final class RocksChunkWrite implements ChunkWrite {
   private final RocksChunkStore store;
   private final ChunkKey key;
   private final int blockBytes;
   private final int epoch;
-  private List<byte[]> buffered = new ArrayList<>();
+  private final List<EncryptedBlock> buffered = new ArrayList<>();
   private int appendedBytes;
-  private Optional<BulkFile> bulk = Optional.empty();
+  private Optional<SegmentWriter> segment = Optional.empty();
+  private boolean large;
   private boolean finished;
-  private boolean committing;
-  private boolean released;
 
   RocksChunkWrite(RocksChunkStore store, ChunkKey key, int blockBytes, int epoch) {
     this.store = store;
@@ -34,92 +33,80 @@ final class RocksChunkWrite implements ChunkWrite {
   }
 
   @Override
-  public void append(EncryptedBlock block) {
-    if (finished || released) {
-      throw new IllegalStateException(key + " is already committed or closed");
-    }
-    appendedBytes += block.bytes().remaining();
-    if (bulk.isEmpty() && appendedBytes <= RocksChunkStore.MAX_SMALL_ENCRYPTED_BYTES) {
-      buffered.add(BlockValue.encode(block));
-      return;
-    }
-    if (bulk.isEmpty()) {
-      spill();
-    }
-    bulk.orElseThrow().put(key, block);
+  public void expectLength(int bytes) {
+    large = bytes >= BlockLayout.LARGE_CHUNK_BYTES;
   }
 
-  private void spill() {
-    BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key));
-    bulk = Optional.of(file);
-    for (int block = 0; block < buffered.size(); block++) {
-      file.put(ChunkKeys.block(key, block), buffered.get(block));
+  @Override
+  public void append(EncryptedBlock block) {
+    requireUnfinished();
+    appendedBytes += block.bytes().remaining();
+    if (appendedBytes <= store.maxBufferedBytes()) {
+      ByteBuffer copy = ByteBuffer.allocate(block.bytes().remaining());
+      copy.put(block.bytes().duplicate()).flip();
+      buffered.add(new EncryptedBlock(block.number(), block.checksum(), copy));
+      return;
     }
-    buffered = List.of();
+    if (segment.isEmpty()) {
+      Segments segments = store.segments();
+      segment = Optional.of(large ? segments.acquireForLargeChunk() : segments.acquire());
+    }
+    buffered.add(block);
+    segment.orElseThrow().append(List.copyOf(buffered));
+    buffered.clear();
   }
 
   @Override
   public CompletableFuture<ChunkRecord> commit(int length, int checksum) {
-    if (finished || released) {
-      throw new IllegalStateException(key + " is already committed or closed");
+    requireUnfinished();
+    var chunk = new ChunkRecord(key, length, checksum, blockBytes, epoch, store.clockMillis());
+    CompletableFuture<Void> done;
+    if (segment.isPresent()) {
+      StoredChunk stored = new StoredChunk(chunk, segment.get().endChunk());
+      segment.get().sync();
+      done = submitAndRelease(segment.get(), update -> update.add(stored));
+    } else {
+      done = store.commits().submit(chunk, buffered);
     }
     finished = true;
-    OptionalInt family =
-        bulk.isPresent() ? OptionalInt.of(ingest(bulk.get())) : OptionalInt.empty();
-    ChunkRecord chunk =
-        new ChunkRecord(key, length, checksum, blockBytes, epoch, family, store.clockMillis());
-    List<byte[]> values = buffered;
-    committing = true;
-    return store
-        .commits()
-        .submit(
-            (handles, batch) -> {
-              for (int block = 0; block < values.size(); block++) {
-                batch.put(handles.blocks(), ChunkKeys.block(key, block), values.get(block));
-              }
-              batch.put(handles.chunks(), ChunkKeys.row(key), ChunkRowCodec.encode(chunk));
-            },
-            totals -> totals.add(chunk))
-        .whenComplete((done, failure) -> release())
-        .thenApply(done -> chunk);
+    return done.whenComplete((_, _) -> store.release(key)).thenApply(_ -> chunk);
   }
 
-  private int ingest(BulkFile file) {
-    try {
-      return file.ingest();
-    } catch (ChunkRefusedException e) {
-      if (e.code() == ErrorCode.CHECKSUM_MISMATCH) {
-        store.suspectNextBulkChunk(key);
-      }
-      throw e;
+  private void requireUnfinished() {
+    if (finished) {
+      throw new IllegalStateException(key + " is already committed or closed");
     }
+  }
+
+  private CompletableFuture<Void> submitAndRelease(SegmentWriter writer, CommitLoop.Change change) {
+    return store
+        .commits()
+        .submit(change)
+        .whenComplete((_, failure) -> store.segments().release(writer, failure == null));
   }
 
   @Override
-  public void close() {
-    if (!committing) {
-      release();
+  public synchronized void close() {
+    if (!finished) {
+      finished = true;
+      store.release(key);
+      segment.ifPresent(this::abandon);
     }
   }
 
-  private synchronized void release() {
-    if (released) {
+  /// Leaves the appended blocks as garbage, so that a shared segment remains usable.
+  private void abandon(SegmentWriter writer) {
+    if (!writer.isShared() || writer.isRetired()) {
+      store.segments().release(writer, /* recorded= */ false);
       return;
     }
-    released = true;
     try {
-      closeFile();
-    } finally {
-      store.release(key);
-    }
-  }
-
-  private void closeFile() {
-    try {
-      bulk.ifPresent(BulkFile::close);
+      Location garbage = writer.endChunk();
+      var _ =
+          submitAndRelease(writer, update -> update.discard(garbage))
+              .thenRun(() -> store.reclaimer().onGarbage(writer.id()));
     } catch (ChunkRefusedException e) {
-
-      store.logLeakedFile(e);
+      store.segments().release(writer, /* recorded= */ false);
     }
   }
 }

@@ -5,10 +5,8 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.store.ChunkTotals.Partition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.rocksdb.ReadOptions;
@@ -18,27 +16,14 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
 /// A RocksDB snapshot of the chunk index together with the matching totals.
-record RocksInventory(
-    ChunkDatabase database,
-    Snapshot snapshot,
-    Map<Partition, ChunkDigest> totals,
-    boolean hasTotals)
-    implements ChunkInventory {
+record RocksInventory(ChunkDatabase database, Snapshot snapshot) implements ChunkInventory {
+  private static final int PAGE_ROWS = 8_192;
+
+  private record Partition(int pg, int group) {}
 
   /// Runs a query on a new snapshot and releases it.
-  static <T> T withSnapshot(
-      ChunkDatabase database, ChunkTotals totals, Function<ChunkInventory, T> query) {
-    RocksInventory inventory =
-        database.use(
-            handles -> {
-              totals.lock();
-              try {
-                return new RocksInventory(
-                    database, handles.db().getSnapshot(), totals.copy(), totals.isLoaded());
-              } finally {
-                totals.unlock();
-              }
-            });
+  static <T> T withSnapshot(ChunkDatabase database, Function<? super RocksInventory, T> query) {
+    var inventory = new RocksInventory(database, database.use(it -> it.db().getSnapshot()));
     try {
       return query.apply(inventory);
     } finally {
@@ -47,17 +32,42 @@ record RocksInventory(
   }
 
   @Override
+  public boolean hasTotals() {
+    return true;
+  }
+
+  @Override
   public ChunkDigest total(int pg, int group) {
-    return totals.getOrDefault(new Partition(pg, group), ChunkDigest.EMPTY);
+    return storedTotal(pg, group).digest();
+  }
+
+  private Ledger.Total storedTotal(int pg, int group) {
+    return database.readIndex(
+        handles -> {
+          try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
+            return Ledger.Total.decode(
+                Ledger.orEmpty(handles.db().get(options, Ledger.totalKey(group, pg))));
+          }
+        });
+  }
+
+  /// Scans a placement group and returns the part of its total that no readable row explains.
+  Ledger.Total surplus(int pg, int group) {
+    Ledger.Total surplus = storedTotal(pg, group);
+    Optional<ChunkId> from = Optional.of(new ChunkId(0, 0));
+    while (from.isPresent()) {
+      Page page = range(pg, group, from.get(), new ChunkId(-1, -1), PAGE_ROWS);
+      for (ChunkRecord chunk : page.chunks()) {
+        surplus = surplus.minus(Ledger.Total.of(chunk));
+      }
+      from = page.until();
+    }
+    return surplus;
   }
 
   @Override
   public List<Integer> placementGroups(int group) {
-    return totals.keySet().stream()
-        .filter(partition -> partition.group() == group)
-        .map(Partition::pg)
-        .sorted()
-        .toList();
+    return database.readIndex(handles -> Ledger.placementGroups(handles, snapshot, group));
   }
 
   @Override
@@ -67,7 +77,9 @@ record RocksInventory(
         handles -> {
           try (ReadOptions options = new ReadOptions()) {
             byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
-            return value == null ? Optional.empty() : ChunkRowCodec.tryDecode(row, value);
+            return value == null
+                ? Optional.empty()
+                : ChunkRowCodec.tryDecode(row, value).map(StoredChunk::chunk);
           }
         });
   }
@@ -95,7 +107,9 @@ record RocksInventory(
           return new Page(chunks, Optional.of(key.chunk()));
         }
         if (key.chunk().group() == group) {
-          ChunkRowCodec.tryDecode(rows.key(), rows.value()).ifPresent(chunks::add);
+          ChunkRowCodec.tryDecode(rows.key(), rows.value())
+              .map(StoredChunk::chunk)
+              .ifPresent(chunks::add);
           rows.next();
         } else {
           rows.seek(ChunkKeys.row(new ChunkKey(pg, nextIdInGroup(key.chunk(), group))));

@@ -6,12 +6,11 @@ import io.skerry.storage.chunk.Checksums;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.EncryptedRun;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -19,8 +18,9 @@ import org.rocksdb.RocksDBException;
 /// read so that its header overlaps the end of the previous block, and the overwritten bytes are
 /// then restored.
 final class RunReader {
-  private final ChunkDatabase database;
   private final ChunkRecord chunk;
+  private final int firstBlock;
+  private final int blocks;
   private final int uncompressedBytes;
   private final byte[] bytes;
   private final List<Integer> checksums = new ArrayList<>();
@@ -29,42 +29,40 @@ final class RunReader {
   /// Offset at which the next value's header is written.
   private int offset;
 
+  /// The stored values of the chunk's blocks.
+  @FunctionalInterface
+  interface BlockSource {
+    /// Copies as much of a value as fits, and returns its full size or `RocksDB.NOT_FOUND`.
+    int read(int block, byte[] target, int offset) throws RocksDBException, IOException;
+  }
+
   /// @param bytes sized for one header plus all blocks uncompressed
-  RunReader(ChunkDatabase database, ChunkRecord chunk, byte[] bytes) {
-    this.database = database;
+  RunReader(ChunkRecord chunk, int firstBlock, int blocks, byte[] bytes) {
+    this.firstBlock = firstBlock;
+    this.blocks = blocks;
     this.chunk = chunk;
     this.uncompressedBytes = bytes.length - BlockValue.HEADER_BYTES;
     this.bytes = bytes;
   }
 
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if a block is missing or corrupt
-  EncryptedRun read(int firstBlock, int blocks) {
-    return database.readBlock(handles -> read(handles, firstBlock, blocks));
-  }
-
-  private EncryptedRun read(ChunkDatabase.Handles handles, int firstBlock, int blocks)
-      throws RocksDBException {
-    try (ReadOptions options = new ReadOptions()) {
-      options.setFillCache(false);
-      for (int block = firstBlock; block < firstBlock + blocks; block++) {
-        readBlock(handles, block, options);
-      }
+  EncryptedRun read(BlockSource source) throws RocksDBException, IOException {
+    offset = 0;
+    checksums.clear();
+    lengths.clear();
+    for (int block = firstBlock; block < firstBlock + blocks; block++) {
+      readBlock(source, block);
     }
     ByteBuffer payload = ByteBuffer.wrap(bytes, BlockValue.HEADER_BYTES, offset);
     return new EncryptedRun(
         firstBlock, checksums, offset < uncompressedBytes ? lengths : List.of(), payload);
   }
 
-  private void readBlock(ChunkDatabase.Handles handles, int block, ReadOptions options)
-      throws RocksDBException {
+  private void readBlock(BlockSource source, int block) throws RocksDBException, IOException {
     byte[] overwritten = Arrays.copyOfRange(bytes, offset, offset + BlockValue.HEADER_BYTES);
-    byte[] key = ChunkKeys.block(chunk.key(), block);
-    int available = bytes.length - offset;
-    ColumnFamilyHandle family =
-        chunk.isBulk() ? handles.bulk().of(chunk).handle() : handles.blocks();
-    int length = handles.db().get(family, options, key, 0, key.length, bytes, offset, available);
-    if (length == RocksDB.NOT_FOUND || length > available) {
-      throw mismatch("a block of " + chunk.key() + " is missing");
+    int length = source.read(block, bytes, offset);
+    if (length == RocksDB.NOT_FOUND || length > bytes.length - offset) {
+      throw mismatch("a block of " + chunk.key() + " is missing or corrupt");
     }
     checksums.add(verify(block, ByteBuffer.wrap(bytes, offset, length)));
     System.arraycopy(overwritten, 0, bytes, offset, overwritten.length);

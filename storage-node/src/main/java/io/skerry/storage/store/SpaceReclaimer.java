@@ -1,196 +1,193 @@
 package io.skerry.storage.store;
 
 import io.skerry.storage.chunk.ChunkRefusedException;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.Map;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
-import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reclaims the space of deleted small chunks with manual compactions. RocksDB normally does this
-/// as a side effect of writes, but a full node receives none.
+/// Reclaims the space of deleted chunks on its own thread. It deletes empty segments, and rewrites
+/// retired ones and those with enough garbage, emptiest first. Its work list is in the [Ledger] and
+/// survives a restart. Thread-safe.
 final class SpaceReclaimer implements AutoCloseable {
-  /// Live blocks are relocated only when more than 1/8 of the blob files' bytes are garbage.
-  private static final int GARBAGE_DIVISOR = 8;
-
-  /// A compaction rewrites all keys, so a node that stays full compacts at most a fifth of the
-  /// time.
-  private static final int COOLDOWN_FACTOR = 4;
-
-  private static final long MIN_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
 
-  private final ChunkDatabase database;
-  private final Path directory;
+  /// A rewrite copies at most four bytes for each byte that it frees.
+  private static final double MIN_GARBAGE = 0.2;
 
-  /// Runs one pass at a time, without a queue.
-  private final ThreadPoolExecutor executor =
-      new ThreadPoolExecutor(
-          0,
-          1,
-          1,
-          TimeUnit.SECONDS,
-          new SynchronousQueue<>(),
-          Thread.ofPlatform().name("space-reclaimer").factory());
+  private static final double MIN_GARBAGE_WHEN_FULL = 0.03;
 
-  /// Initially true, because deletes from before the restart are unknown.
-  private volatile boolean hasDeletes = true;
+  /// Deletions come in bursts, which often empty a segment and make its rewrite unnecessary.
+  private static final Duration SETTLE_TIME = Duration.ofSeconds(10);
 
-  /// Whether the last pass only dropped fully dead blob files.
-  private volatile boolean dropOnly;
+  private static final Duration CORRUPTION_DELAY = Duration.ofHours(1);
+  private static final Duration MIN_PAUSE = Duration.ofMillis(250);
+  private static final int MAX_SEGMENTS_PER_PASS = 1_024;
+  private static final long MAX_COPIED_BYTES_PER_PASS = 1L << 30;
 
-  private volatile boolean relocationAllowed;
-  private volatile long endedNanos = System.nanoTime();
-  private volatile long cooldownNanos;
-  private Optional<CompactRangeOptions> runningCompaction = Optional.empty();
-  private boolean stopping;
+  /// Free space that a rewrite leaves for the index.
+  private static final long HEADROOM_BYTES = 1 << 20;
 
-  /// @param directory the database directory
-  SpaceReclaimer(ChunkDatabase database, Path directory) {
-    this.database = database;
-    this.directory = directory;
+  private final RocksChunkStore store;
+  private final Segments segments;
+  private final SegmentRewriter rewriter;
+
+  /// The [System#nanoTime] before which a segment is not rewritten.
+  private final Map<Long, Long> deferred = new ConcurrentHashMap<>();
+
+  private final Semaphore wakeups = new Semaphore(1);
+  private final CountDownLatch stop = new CountDownLatch(1);
+  private final Thread thread;
+  private volatile boolean full;
+
+  SpaceReclaimer(RocksChunkStore store, Segments segments) {
+    this.store = store;
+    this.segments = segments;
+    this.rewriter = new SegmentRewriter(store, this::isStopping);
+    this.thread = Thread.ofPlatform().name("space-reclaimer").daemon().unstarted(this::run);
   }
 
-  /// Records that a small chunk was deleted.
-  void recordDelete() {
-    hasDeletes = true;
+  void start() {
+    segments.setRetirementListener(wakeups::release);
+    thread.start();
   }
 
-  /// Sets whether live blocks may be relocated, which requires reading them.
-  void setRelocationAllowed(boolean allowed) {
-    relocationAllowed = allowed;
+  /// Reports that the ledger shows new garbage in a segment.
+  void onGarbage(long segment) {
+    defer(segment, full ? Duration.ZERO : SETTLE_TIME);
+    wakeups.release();
   }
 
-  /// Starts a background pass if there is space to reclaim and none is running or cooling down.
-  void trigger() {
-    boolean cooledDown = System.nanoTime() - endedNanos >= cooldownNanos;
-    if (!cooledDown || (!hasDeletes && !(relocationAllowed && hasEnoughGarbage()))) {
-      return;
+  void setFull(boolean isFull) {
+    if (full != isFull) {
+      full = isFull;
+      wakeups.release();
     }
+  }
+
+  private void defer(long segment, Duration delay) {
+    deferred.put(segment, System.nanoTime() + delay.toNanos());
+  }
+
+  private boolean isStopping() {
+    return stop.getCount() == 0;
+  }
+
+  private void run() {
     try {
-      executor.execute(this::runPass);
-    } catch (RejectedExecutionException e) {
-      // A pass is already running, or the node is stopping.
+      while (!isStopping() && store.failure().isEmpty()) {
+        long now = System.nanoTime();
+        long wait =
+            deferred.values().stream().mapToLong(it -> it - now).min().orElse(Long.MAX_VALUE);
+        var _ = wakeups.tryAcquire(wait, TimeUnit.NANOSECONDS);
+        wakeups.drainPermits();
+        var _ = stop.await(tryPass(), TimeUnit.NANOSECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 
-  private boolean hasEnoughGarbage() {
-    return database.use(
-        handles -> {
-          long garbage =
-              handles.db().getLongProperty(handles.blocks(), "rocksdb.live-blob-file-garbage-size");
-          long all = handles.db().getLongProperty(handles.blocks(), "rocksdb.live-blob-file-size");
-          return garbage > all / GARBAGE_DIVISOR;
-        });
-  }
-
-  /// Runs one pass. After deletes, it drops fully dead blob files, which needs no free space. The
-  /// next pass relocates live blocks from the other files, even if deletes continue.
-  void runPass() {
+  /// Returns the nanoseconds to pause, which leave half of the time to clients unless the disk is
+  /// full.
+  private long tryPass() {
     long startNanos = System.nanoTime();
     try {
-      dropOnly = hasDeletes && !(dropOnly && relocationAllowed && hasEnoughGarbage());
-      if (dropOnly) {
-        hasDeletes = false;
-        compact(0, BottommostLevelCompaction.kIfHaveCompactionFilter);
-      } else {
-        double fraction = relocatableFraction();
-        if (fraction > 0) {
-          compact(fraction, BottommostLevelCompaction.kForce);
-        }
+      deferred.values().removeIf(due -> due - startNanos <= 0);
+      if (!isStopping() && runPass()) {
+        wakeups.release();
       }
-    } catch (ChunkRefusedException | IOException e) {
+      return Math.max(MIN_PAUSE.toNanos(), full ? 0 : System.nanoTime() - startNanos);
+    } catch (RuntimeException e) {
       log.atWarn().addKeyValue("error", e.getMessage()).log("space reclamation failed");
-    } finally {
-      endedNanos = System.nanoTime();
-      cooldownNanos = Math.max(MIN_COOLDOWN_NANOS, COOLDOWN_FACTOR * (endedNanos - startNanos));
+      wakeups.release();
+      return SETTLE_TIME.toNanos();
     }
   }
 
-  /// Returns the fraction of blob files, oldest first, that fits into half of the free space.
-  /// Relocated blocks exist twice until the compaction ends.
-  private double relocatableFraction() throws IOException {
-    List<Path> oldestFirst;
-    try (Stream<Path> all = Files.list(directory)) {
-      oldestFirst = all.filter(file -> file.toString().endsWith(".blob")).sorted().toList();
-    }
-    long budget = Files.getFileStore(directory).getUsableSpace() / 2;
-    int fitting = 0;
-    for (Path file : oldestFirst) {
-      budget -= Files.size(file);
-      if (budget < 0) {
+  /// Reclaims what it can without waiting for deletions to settle, for tests.
+  synchronized void reclaimNow() {
+    deferred.clear();
+    var _ = runPass();
+  }
+
+  /// @return whether another pass may find more work
+  private synchronized boolean runPass() {
+    List<Ledger.Usage> candidates = candidates();
+    long copied = 0;
+    for (Ledger.Usage usage : candidates) {
+      if (isStopping() || copied >= MAX_COPIED_BYTES_PER_PASS) {
         break;
       }
-      fitting++;
+      if (usage.liveBytes() > 0 && segments.usableBytes() < usage.liveBytes() + HEADROOM_BYTES) {
+        defer(usage.segment(), SETTLE_TIME);
+      } else if (isDue(usage) && segments.tryFreeze(usage.segment())) {
+        reclaim(usage.segment());
+        copied += usage.liveBytes();
+      }
     }
-    return oldestFirst.isEmpty() ? 0 : (double) fitting / oldestFirst.size();
+    return !candidates.isEmpty();
   }
 
-  /// Compacts the column family of small chunks.
-  ///
-  /// @param cutoff fraction of blob files whose live blocks are relocated
-  private void compact(double cutoff, BottommostLevelCompaction bottom) {
-    long startNanos = System.nanoTime();
-    var _ =
-        database.useUnmonitored(
-            handles -> {
-              handles.db().setOptions(handles.blocks(), DatabaseSettings.blobGcCutoff(cutoff));
-              try (CompactRangeOptions options =
-                  new CompactRangeOptions()
-                      // creates the flag, which must exist before the start
-                      .setCanceled(false)
-                      .setExclusiveManualCompaction(false)
-                      .setBottommostLevelCompaction(bottom)) {
-                compact(handles, options);
-              } finally {
-                handles
-                    .db()
-                    .setOptions(
-                        handles.blocks(),
-                        DatabaseSettings.blobGcCutoff(DatabaseSettings.DEFAULT_BLOB_GC_CUTOFF));
-              }
-              return true;
-            });
-    log.atInfo()
-        .addKeyValue("blobGcCutoff", cutoff)
-        .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
-        .log("space reclamation finished");
-  }
-
-  private void compact(ChunkDatabase.Handles handles, CompactRangeOptions options)
-      throws RocksDBException {
-    synchronized (this) {
-      if (stopping) {
+  private void reclaim(long segment) {
+    try {
+      if (rewriter.evacuate(segment)) {
+        segments.drop(segment);
+        store.commits().submit(update -> update.forget(segment)).join();
         return;
       }
-      runningCompaction = Optional.of(options);
+    } catch (ChunkRefusedException e) {
+      e.rethrowUnlessCorruption();
+      log.atWarn().addKeyValue("error", e.getMessage()).log("cannot rewrite segment");
     }
-    try {
-      handles.db().compactRange(handles.blocks(), null, null, options);
-    } finally {
-      synchronized (this) {
-        runningCompaction = Optional.empty();
-      }
-    }
+    deferred.putIfAbsent(segment, System.nanoTime() + CORRUPTION_DELAY.toNanos());
   }
 
-  /// Cancels a running compaction. Must be called before the database is closed.
+  private boolean isDue(Ledger.Usage usage) {
+    return usage.liveBytes() == 0 || !deferred.containsKey(usage.segment());
+  }
+
+  /// Reads only the rows of segments that are retired or contain garbage.
+  private List<Ledger.Usage> candidates() {
+    ChunkDatabase database = store.database();
+    TreeSet<Ledger.Usage> best =
+        new TreeSet<>(
+            Comparator.comparingDouble(Ledger.Usage::garbageFraction)
+                .reversed()
+                .thenComparingLong(Ledger.Usage::segment));
+    double threshold = full ? MIN_GARBAGE_WHEN_FULL : MIN_GARBAGE;
+    List<Ledger.Usage> page = List.of();
+    do {
+      long from = page.isEmpty() ? 0 : page.getLast().segment() + 1;
+      page = database.readIndex(it -> Ledger.withGarbage(it, from, MAX_SEGMENTS_PER_PASS));
+      page.stream().filter(it -> it.garbageFraction() >= threshold && isDue(it)).forEach(best::add);
+      while (best.size() > MAX_SEGMENTS_PER_PASS) {
+        best.removeLast();
+      }
+    } while (page.size() == MAX_SEGMENTS_PER_PASS);
+    segments.retired().stream()
+        .map(segment -> database.readIndex(it -> Ledger.usage(it, segment)))
+        .filter(this::isDue)
+        .forEach(best::add);
+    return List.copyOf(best);
+  }
+
+  /// Stops after the chunk that is being copied. Must be called before the commit loop is closed.
   @Override
   public void close() {
-    synchronized (this) {
-      stopping = true;
-      runningCompaction.ifPresent(options -> options.setCanceled(true));
+    stop.countDown();
+    wakeups.release();
+    try {
+      thread.join();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
-    executor.shutdown();
   }
 }

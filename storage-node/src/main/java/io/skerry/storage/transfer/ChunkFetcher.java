@@ -234,6 +234,7 @@ public final class ChunkFetcher {
 
   private ChunkRecord store(ReplicationTask task, VerifiedRead read) {
     try (ChunkWrite write = store.restore(task.key(), read.blockBytes(), task.epoch())) {
+      write.expectLength(task.length());
       read.forEachBlock(write::append);
       return write.commit(task.length(), task.checksum()).join();
     } catch (CompletionException e) {

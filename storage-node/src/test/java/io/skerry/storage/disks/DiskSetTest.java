@@ -17,6 +17,7 @@ import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.TestChunk;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +57,8 @@ final class DiskSetTest {
         capacityBytes,
         1,
         Integer.MAX_VALUE,
-        false);
+        false,
+        StoreResources.SMALL);
   }
 
   private DiskSet open(String... names) throws Exception {
@@ -252,7 +254,7 @@ final class DiskSetTest {
   @Test
   void incompatibleDiskFailsStartupBeforeAnyDiskIsModified() throws Exception {
     Path disk = Files.createDirectory(dir.resolve("b"));
-    for (int version : new int[] {2, 4}) {
+    for (int version : new int[] {3, 5}) {
       String identity =
           "skerry-storage-identity-v" + version + "\ncluster: c1\nnode: s1\nincarnation: 7\n";
       Path file = Files.writeString(disk.resolve("identity"), identity);

@@ -10,6 +10,7 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.store.StoreResources;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -36,7 +37,8 @@ class HungDiskMonitorTest {
 
   @BeforeEach
   void open() throws StartRefusedException {
-    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(), 0, 1, TIMEOUT, false);
+    DiskSet.Spec spec =
+        new DiskSet.Spec("c1", "s1", List.of(), 0, 1, TIMEOUT, false, StoreResources.SMALL);
     for (String name : List.of("a", "b")) {
       disks.add(
           Disk.of(DataDirectory.open(dir.resolve(name), "c1", "s1", Clock.systemUTC()), spec));

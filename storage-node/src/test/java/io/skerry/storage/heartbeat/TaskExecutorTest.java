@@ -11,6 +11,7 @@ import io.skerry.storage.chunk.DiskSpace;
 import io.skerry.storage.chunk.ReplicationTask;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.scrub.CorruptReplicas;
+import io.skerry.storage.store.StoreResources;
 import io.skerry.storage.testing.TestCa;
 import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.traffic.StalledStreamMonitor;
@@ -34,7 +35,8 @@ final class TaskExecutorTest {
   @TempDir private Path dir;
 
   private void onFullDisk(Consumer<TaskExecutor> test) throws Exception {
-    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, false);
+    DiskSet.Spec spec =
+        new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, false, StoreResources.SMALL);
     TrafficCounters counters = new TrafficCounters();
     CorruptReplicas corrupt = new CorruptReplicas(System::nanoTime);
     StalledStreamMonitor stalls = new StalledStreamMonitor(Duration.ofMinutes(1), System::nanoTime);

@@ -24,8 +24,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests that the scrubber finds corruption without client reads, including across restarts.
 final class ScrubberTest {
@@ -175,20 +173,6 @@ final class ScrubberTest {
     try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
       assertTrue(node.scrubber.lastCompletedMillis() > 0);
     }
-  }
-
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void onlyCorruptionOnSameDiskBlocksSpaceReclamation(boolean onThisDisk) {
-    try (RunningNode node = new RunningNode(Duration.ofDays(28), FAST)) {
-      node.awaitPass();
-      if (onThisDisk) {
-        storeCorrupt(key(1, 1));
-      }
-      node.corrupt.add(key(1, 1));
-      node.corrupt.markReported(List.of(key(1, 1)));
-    }
-    assertEquals(!onThisDisk, ScrubProgress.read(dir.resolve("scrub")).clean());
   }
 
   @Test

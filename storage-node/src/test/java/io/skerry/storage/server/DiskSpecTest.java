@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.storage.disks.DiskSet;
+import io.skerry.storage.store.StoreResources;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -16,10 +17,12 @@ final class DiskSpecTest {
   @Test
   void diskSpecReflectsConfiguration() {
     List<Path> data = List.of(Path.of("/s/data"));
-    assertEquals(new DiskSet.Spec("c", "s", data, 0, 0, 60, false), spec(""));
+    assertEquals(new DiskSet.Spec("c", "s", data, 0, 0, 60, false, spec("").resources()), spec(""));
     assertEquals(
-        new DiskSet.Spec("c", "s", data, 1 << 30, 1024, 5, true),
-        spec("capacity: 1GiB\nminFreeSpace: 1KiB\ndiskTimeout: 5s\nbufferedWrites: true"));
+        new DiskSet.Spec("c", "s", data, 1 << 30, 1024, 5, true, new StoreResources(5 << 20, 7)),
+        spec(
+            "capacity: 1GiB\nminFreeSpace: 1KiB\ndiskTimeout: 5s\nbufferedWrites: true\n"
+                + "store.cacheSize: 5MiB\nstore.backgroundThreads: 7"));
   }
 
   private static DiskSet.Spec spec(String yaml) {

@@ -14,7 +14,6 @@ import io.skerry.proto.types.Role;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkStore;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.codec.ChunkMessages;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.TestCa;
@@ -22,10 +21,12 @@ import io.skerry.storage.testing.TestChunk;
 import io.skerry.storage.testing.TestChunkClient;
 import io.skerry.storage.testing.TestNodeDirectory;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -73,9 +74,8 @@ final class P7CorruptStoreTest {
     int chunks = 400; // enough rows for several SST blocks
     withStore(
         store -> IntStream.range(1, chunks).parallel().forEach(i -> SMALL.storeIn(store, key(i))));
-    // Reopening flushes the WAL to SST files.
     withStore(store -> SMALL.storeIn(store, key(chunks)));
-    flipInFirstBlockOfLargestTable();
+    flipInFirstBlockOfIndex();
     try (StorageServer server = startNode()) {
       await()
           .atMost(TIMEOUT)
@@ -89,28 +89,10 @@ final class P7CorruptStoreTest {
   }
 
   @Test
-  void corruptChunkThatBlocksWriteIsReportedImmediately() throws Exception {
-    withStore(
-        store -> {
-          SMALL.storeIn(store, key(2));
-          LARGE.storeIn(store, key(3));
-        });
-    try (StorageServer server = startNode()) {
-      // Wait for the first scrub pass, so that the next one is weeks away.
-      await().atMost(TIMEOUT).until(() -> !health(server).body().contains("never"));
-    }
-    flipInFirstBlockOfLargestTable();
-    try (var _ = startNode()) {
-      assertThrows(StatusRuntimeException.class, () -> write(1));
-      await().atMost(TIMEOUT).until(() -> reportedCorrupt().equals(List.of(key(3).chunk())));
-    }
-  }
-
-  @Test
   void healthReturns503AfterStoreFailure() throws Exception {
     try (StorageServer server = startNode()) {
       assertEquals(200, health(server).statusCode());
-      Files.delete(directory.resolve("data/ingest"));
+      Files.delete(directory.resolve("data/open"));
       assertThrows(StatusRuntimeException.class, () -> write(1));
       HttpResponse<String> health = health(server);
       assertEquals(503, health.statusCode());
@@ -130,16 +112,25 @@ final class P7CorruptStoreTest {
     }
   }
 
-  private void flipInFirstBlockOfLargestTable() throws IOException {
+  private void flipInFirstBlockOfIndex() throws IOException {
     try (Stream<Path> files = Files.list(directory.resolve("data/chunks"))) {
       Path table =
           files
-              .filter(file -> file.toString().endsWith(".sst"))
+              .filter(file -> file.toString().endsWith(".sst") && isIndex(file))
               .max(Comparator.comparingLong(file -> file.toFile().length()))
               .orElseThrow();
       byte[] bytes = Files.readAllBytes(table);
       bytes[100] ^= 1;
       Files.write(table, bytes);
+    }
+  }
+
+  /// A table's properties name its column family.
+  private static boolean isIndex(Path table) {
+    try {
+      return Files.readString(table, StandardCharsets.ISO_8859_1).contains("chunks");
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -168,14 +159,6 @@ final class P7CorruptStoreTest {
             "user/alice",
             metadata.nodeId("s1"),
             expiresAt));
-  }
-
-  private List<ChunkId> reportedCorrupt() {
-    return metadata.reports().stream()
-        .flatMap(report -> report.getCorruptList().stream())
-        .map(replica -> ChunkMessages.chunk(replica.getChunk()))
-        .distinct()
-        .toList();
   }
 
   private static HttpResponse<String> health(StorageServer server) throws Exception {

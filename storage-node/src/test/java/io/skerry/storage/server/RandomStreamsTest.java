@@ -74,7 +74,8 @@ final class RandomStreamsTest {
     assertTrue(
         succeeded > CALLS / 10 && rejections.size() > 2,
         () -> succeeded + " succeeded, rejected: " + rejections);
-    await().atMost(Duration.ofSeconds(20)).until(() -> temporaryFiles(directory) == 0);
+    // A failed call that kept its segment would make the next one open another.
+    await().atMost(Duration.ofSeconds(20)).until(() -> openSegments(directory) < 8);
     assertStillServing(alice, node);
   }
 
@@ -122,8 +123,8 @@ final class RandomStreamsTest {
         new Capability(chunk, 4, 2, operation, "user/alice", node, expiresAt));
   }
 
-  private static long temporaryFiles(Path directory) throws IOException {
-    try (var files = Files.list(directory.resolve("data/ingest"))) {
+  private static long openSegments(Path directory) throws IOException {
+    try (var files = Files.list(directory.resolve("data/open"))) {
       return files.count();
     }
   }

@@ -11,12 +11,7 @@ import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
-import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.PresentedCapability;
-import io.skerry.storage.store.DataDirectory;
-import io.skerry.storage.store.FillerFiles;
 import io.skerry.storage.testing.FakeMembershipService;
 import io.skerry.storage.testing.NodeProcess;
 import io.skerry.storage.testing.SyncTrace;
@@ -28,7 +23,6 @@ import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -107,40 +101,17 @@ final class SigkillDurabilityTest {
               assertEquals(
                   content(id, length).blocks(),
                   alice.read(capability(id, ChunkOperation.READ), 0, 0)));
-      assertEquals(0, temporaryFiles());
       assertEquals(0, node.stop());
     }
   }
 
-  @Test
-  void p1_chunkInNewColumnFamilySurvivesSigkill() throws Exception {
-    try (DataDirectory data = openData()) {
-      new FillerFiles().fill(data.store(), FillerFiles.FILES_PER_FAMILY);
-    }
-    ChunkId id;
-    try (NodeProcess node = NodeProcess.startAndAwaitReady(dir)) {
-      id = write(500_000);
-      node.kill();
-    }
-    try (DataDirectory data = openData()) {
-      ChunkRecord chunk = data.store().find(new ChunkKey(4, id)).orElseThrow();
-      assertEquals(1, chunk.family().orElseThrow());
-      ChunkVerification.verify(data.store(), chunk);
-    }
-  }
-
-  private DataDirectory openData() throws Exception {
-    return DataDirectory.open(directory.resolve("data"), "skerry-test", "s1", Clock.systemUTC());
-  }
-
-  /// P1: a large chunk syncs its SST file, the directory, the manifest and the WAL, in that order.
-  /// A small chunk syncs the WAL.
+  /// P1: a chunk syncs its segment, the directory if the segment is new, and then the WAL.
   @Test
   void p1_chunkIsSyncedBeforeReceipt() throws Exception {
     try (NodeProcess node = NodeProcess.startAndAwaitReady(dir);
         SyncTrace trace = SyncTrace.attach(node.pid(), directory)) {
-      assertSynced(trace, 3_000_000, ".*\\.sst .*chunks .*MANIFEST-.*\\.log.*");
-      assertSynced(trace, 100, ".*\\.log.*");
+      assertSynced(trace, 3_000_000, ".*\\.sst open .*\\.log.*");
+      assertSynced(trace, 100, ".*\\.sst .*\\.log.*");
     }
   }
 
@@ -252,11 +223,5 @@ final class SigkillDurabilityTest {
             "user/alice",
             metadata.nodeId("s1"),
             System.currentTimeMillis() + 120_000));
-  }
-
-  private long temporaryFiles() throws IOException {
-    try (var files = Files.list(directory.resolve("data/ingest"))) {
-      return files.count();
-    }
   }
 }

@@ -2,6 +2,7 @@ package io.skerry.storage.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.ChunkId;
@@ -23,12 +24,13 @@ final class BufferedWritesTest {
   @TempDir private Path dir;
 
   private DiskSet open(boolean buffered) throws StartRefusedException {
-    DiskSet.Spec spec = new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, buffered);
+    DiskSet.Spec spec =
+        new DiskSet.Spec("c1", "s1", List.of(dir), 0, 1, 60, buffered, StoreResources.SMALL);
     return DiskSet.open(spec, Clock.systemUTC());
   }
 
   private static boolean usesDirectWrites(DataDirectory data) {
-    return data.store().database().use(handles -> handles.environment().useDirectWrites());
+    return data.store().database().use(handles -> handles.dedicatedIo().useDirectWrites());
   }
 
   @Test
@@ -37,6 +39,10 @@ final class BufferedWritesTest {
     TestChunk chunk = TestChunk.random(1, BLOCKS * BLOCK, BLOCK);
     try (DiskSet disks = open(/* buffered= */ true)) {
       chunk.storeIn(disks.store(), key);
+      Segments segments = disks.directories().getFirst().store().segments();
+      SegmentWriter writer = segments.acquireForLargeChunk();
+      segments.release(writer, /* recorded= */ true);
+      assertTrue(writer.isShared());
       assertFalse(usesDirectWrites(disks.directories().getFirst()));
     }
     try (DiskSet disks = open(/* buffered= */ false)) {

@@ -21,8 +21,8 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// Tests that the store's running totals match its rows during writes and deletes, while the totals
-/// are loading, and after reopening.
+/// Tests that the store's running totals match its rows during writes and deletes and after
+/// reopening.
 @Timeout(120)
 final class ChunkTotalsTest {
   private static final int BLOCK = 4 * 1024;
@@ -53,8 +53,6 @@ final class ChunkTotalsTest {
           mutate(data.store(), random, keys, round * CHUNKS + i);
           assertTotalsMatch(data.store());
         }
-        awaitTotals(data.store());
-        assertTotalsMatch(data.store());
         assertEquals(contentBytes(data.store()), data.store().logicalBytes());
       }
     }
@@ -78,21 +76,13 @@ final class ChunkTotalsTest {
     keys.add(key);
   }
 
-  private static void awaitTotals(RocksChunkStore store) {
-    while (!store.withInventory(ChunkInventory::hasTotals)) {
-      Thread.onSpinWait();
-    }
-  }
-
   private static void assertTotalsMatch(RocksChunkStore store) {
     boolean _ =
         store.withInventory(
             inventory -> {
-              if (inventory.hasTotals()) {
-                for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
-                  for (int group = 1; group <= GROUPS; group++) {
-                    assertEquals(sum(inventory, pg, group), inventory.total(pg, group));
-                  }
+              for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
+                for (int group = 1; group <= GROUPS; group++) {
+                  assertEquals(sum(inventory, pg, group), inventory.total(pg, group));
                 }
               }
               return true;

@@ -26,7 +26,8 @@ final class DescriptorExhaustionTest {
   void p6DescriptorExhaustionIsNotCorruptionOrDiskFailure(@TempDir Path directory)
       throws Exception {
     RocksDB.loadLibrary();
-    try (ChunkDatabase database = ChunkDatabase.open(directory, /* mayCreate= */ true)) {
+    try (ChunkDatabase database =
+        ChunkDatabase.open(directory, /* mayCreate= */ true, StoreResources.SMALL)) {
       for (Executable operation :
           List.<Executable>of(
               () -> database.use(DescriptorExhaustionTest::failWithEmfile),

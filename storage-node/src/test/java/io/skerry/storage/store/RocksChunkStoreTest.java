@@ -74,21 +74,12 @@ final class RocksChunkStoreTest {
   }
 
   @Test
-  void smallChunksAreReadBackThroughTheLog() {
-    ChunkRecord record = SMALL_CHUNK.storeIn(store(), SMALL);
-    assertFalse(record.isBulk());
+  void smallAndCompressedChunksAreReadBack() {
+    SMALL_CHUNK.storeIn(store(), SMALL);
     assertStored(store(), SMALL, SMALL_CHUNK);
     TestChunk compressed = TestChunk.compressed(7, 40 * BLOCK + 5, BLOCK);
     assertEquals(compressed.run(6, 3), store().read(compressed.storeIn(store(), key(6)), 6, 3));
     assertStored(store(), key(6), compressed);
-  }
-
-  @Test
-  void largeChunksAreIngestedAsFiles() throws IOException {
-    ChunkRecord record = BULK_CHUNK.storeIn(store(), BULK);
-    assertTrue(record.isBulk());
-    assertStored(store(), BULK, BULK_CHUNK);
-    assertEquals(0, temporaryFiles());
   }
 
   @Test
@@ -152,7 +143,7 @@ final class RocksChunkStoreTest {
           ErrorCode.CHUNK_CONFLICT,
           assertThrows(ChunkRefusedException.class, () -> store().write(key, BLOCK, 1)).code());
     }
-    await().atMost(Duration.ofSeconds(5)).until(() -> largestFile() < BULK_CHUNK.length());
+    await().until(() -> store().bytes() == 0);
     data.close();
     data = open(dir.resolve("data"));
     assertTrue(store().find(SMALL).isEmpty());
@@ -187,23 +178,6 @@ final class RocksChunkStoreTest {
     assertTrue(sequenceNumber() > before);
   }
 
-  /// Simulates a crash between ingesting the file and writing the chunk row.
-  @Test
-  void blocksWithoutARowAreDeleted() throws Exception {
-    try (BulkFile file = BulkFile.create(store().database(), store().temporaryFile(BULK))) {
-      for (int block = 0; block < BULK_CHUNK.blocks().size(); block++) {
-        ByteBuffer bytes = BULK_CHUNK.blocks().get(block);
-        file.put(BULK, new EncryptedBlock(block, TestChunk.checksum(bytes), bytes.duplicate()));
-      }
-      file.ingest();
-    }
-    assertTrue(store().find(BULK).isEmpty());
-    assertTrue(hasBlocks(BULK));
-    store().delete(BULK).join();
-    assertFalse(hasBlocks(BULK));
-    await().atMost(Duration.ofSeconds(5)).until(() -> largestFile() < BULK_CHUNK.length());
-  }
-
   @Test
   void deletesAreGroupCommitted() {
     TestChunk chunk = TestChunk.random(6, 20 * BLOCK, BLOCK);
@@ -218,11 +192,10 @@ final class RocksChunkStoreTest {
         store()
             .commits()
             .submit(
-                (handles, batch) -> {
+                _ -> {
                   reached.complete(null);
                   gate.join();
-                },
-                totals -> {});
+                });
     reached.join();
     List<CompletableFuture<Void>> deletions = new ArrayList<>();
     try {
@@ -237,27 +210,15 @@ final class RocksChunkStoreTest {
     }
     blocker.join();
     deletions.forEach(CompletableFuture::join);
-    assertEquals(0, store().database().stalledNanos());
+    await().until(() -> store().database().stalledNanos() == 0);
     for (ChunkKey key : keys) {
       assertTrue(store().find(key).isEmpty());
-      assertFalse(hasBlocks(key));
     }
   }
 
   /// Returns RocksDB's latest sequence number.
   private long sequenceNumber() {
     return store().database().use(handles -> handles.db().getLatestSequenceNumber());
-  }
-
-  private boolean hasBlocks(ChunkKey key) {
-    return store()
-        .database()
-        .use(
-            handles ->
-                handles.db().get(handles.bulk().forNewFile().handle(), ChunkKeys.block(key, 3))
-                        != null
-                    || handles.db().get(handles.blocks(), ChunkKeys.block(key, 0)) != null
-                    || handles.db().get(handles.blocks(), ChunkKeys.block(key, 3)) != null);
   }
 
   @Test
@@ -282,14 +243,14 @@ final class RocksChunkStoreTest {
       }
       assertEquals(1, temporaryFiles());
     }
-    assertEquals(0, temporaryFiles());
+    await().until(() -> temporaryFiles() == 0);
     assertTrue(store().find(BULK).isEmpty());
   }
 
   @Test
   void temporaryFilesAreRemovedAtStartup() throws Exception {
     data.close();
-    Files.writeString(dir.resolve("data/ingest/x.sst"), "half a file");
+    Files.writeString(dir.resolve("data/open/1.tmp"), "half a file");
     data = open(dir.resolve("data"));
     assertEquals(0, temporaryFiles());
   }
@@ -357,16 +318,6 @@ final class RocksChunkStoreTest {
     }
   }
 
-  private long largestFile() throws IOException {
-    try (Stream<Path> files = Files.list(dir.resolve("data/chunks"))) {
-      return files
-          .filter(file -> file.toString().endsWith(".sst"))
-          .mapToLong(file -> file.toFile().length())
-          .max()
-          .orElse(0);
-    }
-  }
-
   private static void flip(Path file, double fraction) throws IOException {
     try (RandomAccessFile bytes = new RandomAccessFile(file.toFile(), "rw")) {
       long position = (long) (bytes.length() * fraction);
@@ -378,7 +329,7 @@ final class RocksChunkStoreTest {
   }
 
   private long temporaryFiles() throws IOException {
-    try (Stream<Path> files = Files.list(dir.resolve("data/ingest"))) {
+    try (Stream<Path> files = Files.list(dir.resolve("data/open"))) {
       return files.count();
     }
   }

@@ -1,93 +1,109 @@
 package io.skerry.storage.store;
 
+import static io.skerry.storage.store.TestStore.BLOCK;
+import static io.skerry.storage.store.TestStore.key;
+import static java.util.stream.IntStream.range;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.types.ChunkId;
-import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.testing.TestChunk;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.FlushOptions;
 
-/// Tests that a full node reclaims the space of deleted small chunks without further writes.
+/// Tests that space returns without further writes. A segment holds ten chunks.
 final class SpaceReclaimerTest {
-  private static final int BLOCK = 64 * 1024;
-  private static final int FILES = 8;
-  private static final int CHUNKS_PER_FILE = 10;
-  private static final TestChunk SMALL = TestChunk.random(1, 2 * BLOCK, BLOCK);
+  private TestStore disk;
 
-  @TempDir private Path dir;
+  @BeforeEach
+  void open(@TempDir Path directory) throws Exception {
+    disk = new TestStore(directory);
+  }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void reclaimsSpaceOfDeletedSmallChunks(boolean deletesContinue) throws Exception {
-    try (DataDirectory data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC())) {
-      RocksChunkStore store = data.store();
-      for (int file = 0; file < FILES; file++) {
-        chunksOf(file).forEach(key -> SMALL.storeIn(store, key));
-        flush(store);
-      }
-      SpaceReclaimer reclaimer = new SpaceReclaimer(store.database(), dir.resolve("chunks"));
-      long full = blobBytes();
-      chunksOf(0).forEach(key -> store.delete(key).join());
-      chunksOf(1).forEach(key -> store.delete(key).join());
-      IntStream.range(2, FILES)
-          .forEach(file -> chunksOf(file).skip(4).forEach(key -> store.delete(key).join()));
-      assertEquals(full, blobBytes());
+  @AfterEach
+  void close() {
+    disk.close();
+  }
 
-      reclaimer.runPass();
-      assertEquals(
-          0.75, (double) blobBytes() / full, 0.01, "blob files without live data are deleted");
-      store.setBlobGcEnabled(true);
-      reclaimer.setRelocationAllowed(true);
-      if (deletesContinue) {
-        reclaimer.recordDelete();
-      }
-      reclaimer.runPass();
-      assertEquals(
-          0.3, (double) blobBytes() / full, 0.01, "partially live blob files are rewritten");
-      for (ChunkKey key :
-          IntStream.range(2, FILES).boxed().flatMap(f -> chunksOf(f).limit(4)).toList()) {
-        ChunkRecord live = store.find(key).orElseThrow();
-        assertEquals(SMALL.run(0, 2), store.read(live, 0, 2));
-      }
-      assertTrue(store.failure().isEmpty());
+  @Test
+  void emptySegmentsAreDeletedWhetherOpenOrSealed() {
+    disk.write(range(0, 25));
+    await().until(() -> disk.store().segments().isSealed(disk.location(0).segment()));
+    List<Path> files = List.of(disk.file(0), disk.file(24));
+    disk.delete(range(0, 25));
+    disk.awaitSizeInChunks(0);
+    await().until(() -> files.stream().noneMatch(Files::exists));
+    await().until(() -> disk.store().database().readIndex(Ledger::lastSegment) == 0);
+  }
+
+  @Test
+  void partialDeletionIsReclaimedAfterRestart() throws Exception {
+    disk.write(range(0, 36));
+    disk.store().reclaimer().close();
+    disk.delete(range(0, 18).map(i -> 2 * i));
+    disk.restart();
+    disk.awaitSizeInChunks(18);
+    assertEquals(18, disk.store().chunks());
+    disk.assertStored(range(0, 18).map(i -> 2 * i + 1));
+  }
+
+  @Test
+  void littleGarbageIsRewrittenOnlyOnFullDisk() throws Exception {
+    disk.write(range(0, 30));
+    disk.restart();
+    Location untouched = disk.location(0);
+    Location mostlyLive = disk.location(11);
+    disk.delete(IntStream.of(10, 20, 21, 22));
+    disk.store().reclaimer().reclaimNow();
+    disk.awaitSizeInChunks(27);
+    assertEquals(mostlyLive, disk.location(11));
+
+    disk.store().setFull(true);
+    disk.awaitSizeInChunks(26);
+    assertEquals(untouched, disk.location(0));
+    disk.assertStored(range(11, 20));
+  }
+
+  @Test
+  void relocationDoesNotResurrectChunkDeletedInSameBatch() {
+    disk.write(range(0, 1));
+    StoredChunk stored = disk.store().reader().locate(key(0)).orElseThrow();
+    Location copy = new Location(stored.location().segment(), stored.location().end(), 100);
+    CommitLoop.Change both =
+        update -> {
+          update.remove(key(0));
+          update.move(stored, copy);
+        };
+    disk.store().commits().submit(both).join();
+    assertEquals(Optional.empty(), disk.store().find(key(0)));
+  }
+
+  @Test
+  void readsWritesAndDeletesSucceedDuringRelocation() {
+    disk.store().setMaxBufferedBytes(BLOCK);
+    disk.write(range(0, 5));
+    CompletableFuture<Void> relocations =
+        CompletableFuture.runAsync(
+            () -> {
+              for (int round = 0; round < 20; round++) {
+                disk.store().segments().retire(disk.location(0).segment());
+                disk.store().reclaimer().reclaimNow();
+              }
+            },
+            Thread.ofPlatform()::start);
+    for (int next = 5; !relocations.isDone(); next++) {
+      disk.write(IntStream.of(next));
+      disk.assertStored(IntStream.of(0, 1, 2, 3, 4, next));
+      disk.delete(IntStream.of(next));
     }
-  }
-
-  private static Stream<ChunkKey> chunksOf(int file) {
-    return IntStream.range(0, CHUNKS_PER_FILE)
-        .mapToObj(i -> new ChunkKey(9, ChunkId.of(77, 1, 1_000L * i + file)));
-  }
-
-  private static void flush(RocksChunkStore store) {
-    var _ =
-        store
-            .database()
-            .use(
-                handles -> {
-                  try (FlushOptions options = new FlushOptions()) {
-                    handles.db().flush(options, handles.blocks());
-                  }
-                  return true;
-                });
-  }
-
-  private long blobBytes() throws IOException {
-    try (Stream<Path> files = Files.list(dir.resolve("chunks"))) {
-      return files
-          .filter(file -> file.toString().endsWith(".blob"))
-          .mapToLong(file -> file.toFile().length())
-          .sum();
-    }
+    relocations.join();
+    disk.delete(range(0, 5));
+    disk.awaitSizeInChunks(0);
   }
 }

@@ -1,67 +1,73 @@
 package io.skerry.storage.store;
 
-import static org.junit.jupiter.api.Assertions.assertEquals;
+import static io.skerry.storage.store.TestStore.key;
+import static java.util.stream.IntStream.range;
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.proto.types.ChunkId;
-import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.testing.TestChunk;
-import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
-import java.util.Comparator;
-import java.util.stream.Stream;
+import java.nio.file.StandardOpenOption;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+/// Tests recovery from writes that a power failure left incomplete.
 final class TornLogTest {
-  private static final int BLOCK = 64 * 1024;
-  private static final TestChunk CONTENT = TestChunk.random(1, 3 * BLOCK, BLOCK);
-  private static final ChunkKey INTACT = new ChunkKey(9, ChunkId.of(77, 1, 1));
-  private static final ChunkKey TORN = new ChunkKey(9, ChunkId.of(77, 1, 2));
+  private TestStore disk;
 
-  @TempDir private Path dir;
-
-  private DataDirectory open() throws Exception {
-    return DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
+  @BeforeEach
+  void open(@TempDir Path directory) throws Exception {
+    disk = new TestStore(directory);
   }
 
-  /// Simulates power loss: the WAL has its new length, but a page of the last record is missing.
+  @AfterEach
+  void close() {
+    disk.close();
+  }
+
   @Test
   void tornLastRecordDoesNotAffectEarlierOnes() throws Exception {
-    try (DataDirectory data = open()) {
-      CONTENT.storeIn(data.store(), INTACT);
-      CONTENT.storeIn(data.store(), TORN);
-    }
-    try (RandomAccessFile log = new RandomAccessFile(log().toFile(), "rw")) {
-      log.seek(log.length() * 3 / 4);
-      log.write(new byte[4096]);
-    }
-    try (DataDirectory data = open()) {
-      assertStored(data.store(), INTACT);
-      assertTrue(data.store().find(TORN).isEmpty());
-      CONTENT.storeIn(data.store(), TORN);
-    }
-    try (DataDirectory data = open()) {
-      assertStored(data.store(), INTACT);
-      assertStored(data.store(), TORN);
-    }
+    disk.write(range(0, 2));
+    TestStore.flip(disk.log(), Files.size(disk.log()) - 10);
+    disk.crash();
+    assertTrue(disk.store().find(key(1)).isEmpty());
+    disk.write(range(1, 2));
+    disk.restart();
+    disk.assertStored(range(0, 2));
+    disk.awaitSizeInChunks(2);
   }
 
-  private static void assertStored(RocksChunkStore store, ChunkKey key) {
-    ChunkRecord chunk = store.find(key).orElseThrow();
-    assertEquals(CONTENT.run(0, 3), store.read(chunk, 0, 3));
+  @Test
+  void p1OpenSegmentWithTornTailIsRecovered() throws Exception {
+    disk.write(range(0, 4));
+    Files.write(disk.file(0), new byte[3 * TestStore.LENGTH], StandardOpenOption.APPEND);
+    disk.crash();
+    disk.assertStored(range(0, 4));
+    disk.awaitSizeInChunks(4);
+    disk.assertStored(range(0, 4));
   }
 
-  private Path log() throws IOException {
-    try (Stream<Path> files = Files.list(dir.resolve("chunks"))) {
-      return files
-          .filter(file -> file.toString().endsWith(".log"))
-          .max(Comparator.comparingLong(file -> file.toFile().length()))
-          .orElseThrow();
-    }
+  @Test
+  void interruptedIngestionLeavesOneCopy() throws Exception {
+    disk.write(range(0, 4));
+    disk.restart();
+    Files.copy(disk.file(0), disk.store().segments().unsealedFile(disk.location(0).segment()));
+    disk.restart();
+    disk.awaitSizeInChunks(4);
+    disk.assertStored(range(0, 4));
+  }
+
+  @Test
+  void segmentWhoseRowsWereLostIsDeleted() throws Exception {
+    disk.write(range(0, 3));
+    disk.restart();
+    disk.write(range(3, 13));
+    await().until(() -> disk.store().segments().isSealed(disk.location(3).segment()));
+    TestStore.flip(disk.log(), 40);
+    disk.crash();
+    disk.awaitSizeInChunks(3);
+    disk.assertStored(range(0, 3));
   }
 }

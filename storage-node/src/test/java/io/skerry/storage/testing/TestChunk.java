@@ -94,7 +94,13 @@ public record TestChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
 
   /// Stores the chunk and waits until it is durable.
   public ChunkRecord storeIn(ChunkStore store, ChunkKey key) {
+    return storeIn(store, key, length);
+  }
+
+  /// Stores the chunk with a size estimate that may be wrong.
+  public ChunkRecord storeIn(ChunkStore store, ChunkKey key, int expectedBytes) {
     try (ChunkWrite write = store.write(key, blockBytes, 1)) {
+      write.expectLength(expectedBytes);
       for (int block = 0; block < blocks.size(); block++) {
         ByteBuffer bytes = blocks.get(block);
         write.append(new EncryptedBlock(block, checksum(bytes), bytes.duplicate()));

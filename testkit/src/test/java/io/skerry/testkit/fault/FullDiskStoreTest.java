@@ -41,7 +41,6 @@ class FullDiskStoreTest {
   private static final long RESERVE_BYTES = 64L << 20;
   private static final int BLOCK_BYTES = 64 * 1024;
 
-  /// Enough writes to exceed the write-ahead log space that RocksDB preallocates.
   private static final int ATTEMPTS = 400;
 
   private static final int SMALL_BLOCKS = 2;
@@ -72,13 +71,10 @@ class FullDiskStoreTest {
       write(key(i), i % 2 == 0 ? SMALL_BLOCKS : LARGE_BLOCKS);
     }
     disk.fillUpTo(0);
-    // Large chunks fail while their own file is written. Small chunks fail in the write-ahead log,
-    // which stops RocksDB.
     long refused = writeUntilRejected(1_000, LARGE_BLOCKS, acknowledged);
     assertStored(acknowledged);
     assertTrue(store().find(key(refused)).isEmpty(), "a rejected chunk must not be stored");
     refused = writeUntilRejected(2_000, SMALL_BLOCKS, acknowledged);
-    assertTrue(store().isOutOfSpace());
     assertStored(acknowledged);
     assertTrue(store().find(key(refused)).isEmpty(), "a rejected chunk must not be stored");
     assertTrue(store().failure().isEmpty(), "a full disk must not be marked as failed");
@@ -94,6 +90,18 @@ class FullDiskStoreTest {
     assertStored(acknowledged);
   }
 
+  /// RocksDB deletes an SST file that it fails to finish.
+  @Test
+  void p1SegmentThatCannotBeSealedKeepsItsChunks() throws Exception {
+    write(key(1), 5 * LARGE_BLOCKS);
+    write(key(2), 5 * LARGE_BLOCKS);
+    disk.fillUpTo(0);
+    data.orElseThrow().close();
+    disk.free();
+    reopen();
+    assertStored(List.of(key(1)));
+  }
+
   @Test
   void storesLargeChunksWithoutDirectIo() throws Exception {
     close();
@@ -102,7 +110,7 @@ class FullDiskStoreTest {
     reopen();
 
     assertFalse(data.orElseThrow().tryDirectWrites());
-    write(key(1), LARGE_BLOCKS);
+    write(key(1), BlockLayout.LARGE_CHUNK_BYTES / BLOCK_BYTES);
 
     assertStored(List.of(key(1)));
   }
@@ -124,10 +132,12 @@ class FullDiskStoreTest {
               return !store().isOutOfSpace();
             });
     long before = disk.usableBytes();
-    store().delete(key(1)).join();
-    assertTrue(store().find(key(1)).isEmpty());
-    assertTrue(
-        disk.usableBytes() > before, disk.usableBytes() + " bytes free, previously " + before);
+    store().setFull(true);
+    for (int i = 1; i < 7; i += 2) {
+      store().delete(key(i)).join();
+    }
+    // The remaining chunks share files with the deleted ones and must be relocated.
+    await().atMost(TIMEOUT).until(() -> disk.usableBytes() > before + (5 << 20));
 
     disk.fillUpTo(0);
     reopenFull();
@@ -199,6 +209,7 @@ class FullDiskStoreTest {
 
   private void write(ChunkKey key, int blocks) {
     try (ChunkWrite write = store().write(key, BLOCK_BYTES, 1)) {
+      write.expectLength(blocks * BLOCK_BYTES);
       for (EncryptedBlock block : blocks(key, blocks)) {
         write.append(block);
       }

@@ -189,8 +189,8 @@ class P9ConvergenceTest {
   /// Flips bytes on a stopped node.
   ///
   /// @return the number of corrupt chunks
-  private static int corrupt(String node, int files) throws Exception {
-    StoppedNode.flipBytes(cluster, node, files);
+  private static int corrupt(String node, int chunks) throws Exception {
+    StoppedNode.flipBytes(cluster, node, chunks);
     try (StoppedNode stopped = StoppedNode.open(cluster, node)) {
       return stopped.corruptChunks().size();
     }

@@ -1,7 +1,5 @@
 package io.skerry.testkit.support;
 
-import static org.awaitility.Awaitility.await;
-
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.Checksums;
@@ -13,15 +11,13 @@ import io.skerry.storage.chunk.ChunkVerification;
 import io.skerry.storage.chunk.ChunkWrite;
 import io.skerry.storage.chunk.EncryptedBlock;
 import io.skerry.storage.chunk.IncomingChunkValidator;
+import io.skerry.storage.store.BitRot;
 import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import io.skerry.testkit.cluster.LocalCluster;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HexFormat;
@@ -31,7 +27,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /// Opens the chunk store of a stopped storage node for inspection and fault injection.
 public final class StoppedNode implements AutoCloseable {
@@ -39,7 +34,6 @@ public final class StoppedNode implements AutoCloseable {
   private static final int MAX_ROWS = 10_000;
   private static final int GROUPS = 8;
   private static final int LARGE_BYTES = 50_000;
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /// The generator polynomial of CRC-32C. XORing it into data at any offset preserves the CRC.
   private static final byte[] CRC_POLYNOMIAL = HexFormat.of().parseHex("f176ec0501");
@@ -53,9 +47,7 @@ public final class StoppedNode implements AutoCloseable {
   public static StoppedNode open(LocalCluster cluster, String name) throws Exception {
     Path dir = cluster.server(name).directory().resolve("data");
     String id = cluster.config("admin", "a").cluster();
-    StoppedNode node = new StoppedNode(DataDirectory.open(dir, id, name, Clock.systemUTC()));
-    await().atMost(TIMEOUT).until(() -> node.store().withInventory(ChunkInventory::hasTotals));
-    return node;
+    return new StoppedNode(DataDirectory.open(dir, id, name, Clock.systemUTC()));
   }
 
   private RocksChunkStore store() {
@@ -131,28 +123,18 @@ public final class StoppedNode implements AutoCloseable {
     }
   }
 
-  /// Flips one bit in the middle of up to `maxFiles` large files of a stopped node, largest first.
-  public static void flipBytes(LocalCluster cluster, String name, int maxFiles) throws Exception {
-    open(cluster, name).close(); // flushes the write-ahead log to SST and blob files
-    Path chunks = cluster.server(name).directory().resolve("data/chunks");
-    List<Path> tables;
-    try (Stream<Path> files = Files.list(chunks)) {
-      tables =
-          files
-              .filter(file -> file.toString().matches(".*(sst|blob)"))
-              .filter(file -> file.toFile().length() > LARGE_BYTES)
-              .sorted(Comparator.comparingLong((Path file) -> file.toFile().length()).reversed())
-              .limit(maxFiles)
+  /// Flips one bit in up to `maxChunks` large chunks of a stopped node, largest first.
+  public static void flipBytes(LocalCluster cluster, String name, int maxChunks) throws Exception {
+    try (StoppedNode node = open(cluster, name)) {
+      List<ChunkKey> largest =
+          node.keys().stream()
+              .flatMap(key -> node.find(key).stream())
+              .filter(chunk -> chunk.length() > LARGE_BYTES)
+              .sorted(Comparator.comparingInt(ChunkRecord::length).reversed())
+              .limit(maxChunks)
+              .map(ChunkRecord::key)
               .toList();
-    }
-    for (Path table : tables) {
-      try (RandomAccessFile bytes = new RandomAccessFile(table.toFile(), "rw")) {
-        long middle = bytes.length() / 2;
-        bytes.seek(middle);
-        int value = bytes.read();
-        bytes.seek(middle);
-        bytes.write(value ^ 0x10);
-      }
+      BitRot.flip(node.store(), largest);
     }
   }
 

@@ -11,6 +11,10 @@ public final class BlockLayout {
   public static final int TAG_BYTES = 16;
   public static final int DEFAULT_BLOCK_BYTES = 64 * 1024;
   public static final int MAX_CHUNK_BYTES = 64 * 1024 * 1024;
+
+  /// The smallest chunk for which a storage node may keep a separate file.
+  public static final int LARGE_CHUNK_BYTES = 12 * 1024 * 1024;
+
   public static final int MIN_BLOCK_BYTES = 4 * 1024;
   public static final int MAX_BLOCK_BYTES = 1024 * 1024;
 

@@ -39,7 +39,11 @@ public record StorageConfig(
             min = "1s",
             max = "1d")
         Duration diskTimeout,
-    @Key(doc = "Whether large chunks are written through the page cache.", defaultValue = "false")
+    @Key(
+            doc =
+                "Whether large chunks share files and are written through the page cache,"
+                    + " like smaller ones.",
+            defaultValue = "false")
         boolean bufferedWrites,
     @Key(
             doc =
@@ -51,8 +55,38 @@ public record StorageConfig(
         ByteSize writeWindow,
     UserLimits limits,
     StorageResources resources,
+    Store store,
     Scrub scrub,
     Repair repair) {
+
+  /// The memory and threads of the chunk databases.
+  public record Store(
+      @Key(
+              doc =
+                  "Cache for the chunk index, divided among the disks. Open data files use at most"
+                      + " as much again. If unset, an eighth of the heap, and at least 8MiB per"
+                      + " disk.",
+              min = "1MiB")
+          Optional<ByteSize> cacheSize,
+      @Key(
+              doc =
+                  "Threads that flush and compact the chunk index of a disk. If unset, the"
+                      + " number of cores per disk, between 2 and 4.",
+              min = "2",
+              max = "64")
+          Optional<Integer> backgroundThreads) {
+    /// Returns the cache size of each disk in bytes.
+    public long cacheBytesPerDisk(Machine machine, int disks) {
+      return cacheSize
+          .map(size -> size.bytes() / disks)
+          .orElse(Math.max(8L << 20, machine.nativeBytes() / 8 / disks));
+    }
+
+    /// Returns the number of background threads that each disk may use.
+    public int threadsPerDisk(Machine machine, int disks) {
+      return backgroundThreads.orElse(Math.clamp(machine.cores() / disks, 2, 4));
+    }
+  }
 
   /// Background verification of stored chunks.
   public record Scrub(

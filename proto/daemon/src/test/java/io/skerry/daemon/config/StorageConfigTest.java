@@ -52,6 +52,7 @@ final class StorageConfigTest {
             new UserLimits(Optional.empty(), Optional.empty()),
             new StorageResources(
                 Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()),
+            new StorageConfig.Store(Optional.empty(), Optional.empty()),
             new StorageConfig.Scrub(Duration.ofDays(28), new ByteSize(64 << 20)),
             new StorageConfig.Repair(new ByteSize(0))),
         config);

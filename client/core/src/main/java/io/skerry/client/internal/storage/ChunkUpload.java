@@ -140,6 +140,7 @@ public final class ChunkUpload {
     return WriteHeader.newBuilder()
         .setCapability(member.proof())
         .setBlockBytes(requirements.blockBytes())
+        .setExpectedBytes(requirements.expectedBytes())
         .build();
   }
 

@@ -32,6 +32,9 @@ public final class ChunkPreallocator {
   private final int minReplicas;
   private int nextBatch = 1;
 
+  /// The stored size of the writer's previous chunk, which predicts that of the next.
+  private int lastChunkBytes;
+
   /// The session of the stored but uncommitted chunks; 0 if there are none.
   private long uncommittedSession;
 
@@ -41,6 +44,14 @@ public final class ChunkPreallocator {
     this.minReplicas = handle.minReplicas();
     this.uploads = new UncommittedUploads(context.calls().writers(), path.namespace());
     ready.addAll(handle.chunks());
+  }
+
+  int lastChunkBytes() {
+    return lastChunkBytes;
+  }
+
+  void setLastChunkBytes(int bytes) {
+    lastChunkBytes = bytes;
   }
 
   UncommittedUploads uploads() {

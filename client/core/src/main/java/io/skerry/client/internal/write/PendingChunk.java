@@ -227,7 +227,7 @@ public final class PendingChunk {
           ChunkUpload.start(
               target,
               context.nodes(),
-              handle.requirements(target),
+              handle.requirements(target).expecting(allocator.lastChunkBytes()),
               context.nodes().routes(target.members())));
       sendFrame(chunk.frames().get(0));
     }
@@ -272,6 +272,7 @@ public final class PendingChunk {
       flushBuffer();
     }
     EncryptedChunk chunk = encrypted.orElseThrow();
+    allocator.setLastChunkBytes((int) chunk.summary().encryptedBytes());
     if (upload.isEmpty()) {
       trackUpload(
           ChunkUpload.put(

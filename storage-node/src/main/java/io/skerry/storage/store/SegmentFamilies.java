@@ -3,8 +3,6 @@ package io.skerry.storage.store;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,42 +18,42 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// The column families for bulk chunks. Whenever an SST file is added or removed, RocksDB copies
-/// its family's file list and blocks other writes meanwhile. Families are therefore kept small, and
-/// more are created as the disk fills (ADR 0021).
-final class BulkFamilies implements AutoCloseable {
+/// The column families for sealed segments. Whenever an SST file is added or removed, RocksDB
+/// copies its family's file list and blocks other writes meanwhile. Families are therefore kept
+/// small, and more are created as the disk fills (ADR 0021).
+final class SegmentFamilies implements AutoCloseable {
   /// Copying a file list of this size takes about as long as syncing a file on a fast disk.
-  static final int MAX_FILES = 2_048;
+  private static final int MAX_FILES = 2_048;
 
   /// Creating a family rewrites the options of all families. Beyond this limit, the existing ones
   /// grow evenly.
-  private static final int MAX_FAMILIES = 512;
+  static final int MAX_FAMILIES = 512;
 
-  private static final String PREFIX = "bulk-";
+  private static final String PREFIX = "segments-";
   private static final String FIRST = PREFIX + 0;
 
   private final RocksDB db;
   private final ColumnFamilyOptions options;
-  private final NavigableMap<Integer, BulkFamily> families = new ConcurrentSkipListMap<>();
+  private final NavigableMap<Integer, SegmentFamily> families = new ConcurrentSkipListMap<>();
   private volatile int maxFiles = MAX_FILES;
-  private BulkFamily active;
+  private SegmentFamily active;
   private int lastNumber;
 
   /// @param opened handles of the families returned by {@link #names}
-  BulkFamilies(RocksDB db, ColumnFamilyOptions options, List<ColumnFamilyHandle> opened)
+  SegmentFamilies(RocksDB db, ColumnFamilyOptions options, List<ColumnFamilyHandle> opened)
       throws RocksDBException {
     this.db = db;
     this.options = options;
     for (ColumnFamilyHandle handle : opened) {
       String name = new String(handle.getName(), UTF_8);
       int number = Integer.parseInt(name.substring(PREFIX.length()));
-      families.put(number, new BulkFamily(db, number, handle));
+      families.put(number, new SegmentFamily(db, number, handle));
     }
     this.active = families.lastEntry().getValue();
     this.lastNumber = active.number();
   }
 
-  /// Returns the names of a database's bulk families, or the initial name for a new database.
+  /// Returns the names of a database's segment families, or the initial name for a new database.
   static List<String> names(Path directory) throws RocksDBException {
     if (!Files.exists(directory.resolve("CURRENT"))) {
       return List.of(FIRST);
@@ -74,13 +72,12 @@ final class BulkFamilies implements AutoCloseable {
     maxFiles = files;
   }
 
-  /// Returns the family for new files. Chunks written together share a family, because they tend to
-  /// be deleted together.
-  synchronized BulkFamily forNewFile() throws RocksDBException {
+  /// Returns the family for new files.
+  synchronized SegmentFamily forNewFile() throws RocksDBException {
     if (active.size().files() < maxFiles) {
       return active;
     }
-    for (BulkFamily family : all()) {
+    for (SegmentFamily family : all()) {
       if (family.size().files() < active.size().files()) {
         active = family;
       }
@@ -89,38 +86,32 @@ final class BulkFamilies implements AutoCloseable {
       // Never reuse a number: a failed call may still have created the family on disk.
       int number = ++lastNumber;
       var descriptor = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);
-      active = new BulkFamily(db, number, db.createColumnFamily(descriptor));
+      active = new SegmentFamily(db, number, db.createColumnFamily(descriptor));
       families.put(number, active);
     }
     return active;
   }
 
-  /// Returns the family recorded in a bulk chunk's row.
+  /// Returns the family that is encoded in a segment's ID.
   ///
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it does not exist
-  BulkFamily of(ChunkRecord chunk) {
-    BulkFamily family = families.get(chunk.family().orElseThrow());
+  SegmentFamily of(long segment) {
+    SegmentFamily family = families.get((int) (segment % MAX_FAMILIES));
     if (family == null) {
       throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, "the column family of " + chunk.key() + " is missing");
+          ErrorCode.CHECKSUM_MISMATCH, "the column family of segment " + segment + " is missing");
     }
     return family;
   }
 
-  /// Returns the families that may contain any of these chunks. Rows are not sufficient: a crash
-  /// can orphan a file, and the chunk may have been rewritten to another family since.
-  List<BulkFamily> mayContainAny(List<ChunkKey> keys) {
-    return all().stream().filter(family -> keys.stream().anyMatch(family::mayContain)).toList();
-  }
-
-  Collection<BulkFamily> all() {
+  Collection<SegmentFamily> all() {
     return families.values();
   }
 
   /// Returns the total size of all SST files.
   long bytes() throws RocksDBException {
     long bytes = 0;
-    for (BulkFamily family : all()) {
+    for (SegmentFamily family : all()) {
       bytes += family.size().bytes();
     }
     return bytes;
