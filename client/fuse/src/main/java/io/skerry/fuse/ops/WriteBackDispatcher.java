@@ -19,7 +19,10 @@ import io.skerry.fuse.writeback.QueuedHandle;
 import io.skerry.fuse.writeback.WriteBackCache;
 import io.skerry.fuse.writeback.WriteBackCache.User;
 import io.skerry.proto.types.FileType;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,6 +74,7 @@ public final class WriteBackDispatcher implements RequestHandler {
         case Operation.GetExtendedAttribute get
             when get.name().equals(MountPoint.FLUSH_ATTRIBUTE) ->
             flushForUnmount(header.uid(), get, reply);
+        case Operation.StatFileSystem _ -> statfs(header, operation, reply);
         case Operation.OnNode onNode -> onNode(header, onNode, reply);
         case Operation.OnHandle onHandle -> onHandle(header, onHandle, reply);
         case Operation.OnMount _ -> synchronous.handle(header, operation, reply);
@@ -91,6 +95,26 @@ public final class WriteBackDispatcher implements RequestHandler {
       synchronous.handle(header, operation, reply);
     } finally {
       cache.errors().check(header.uid(), nodes.node(header.node()));
+    }
+  }
+
+  /// For an absolute path, umount(8) calls `statfs`, and runs the helper that reports failures only
+  /// if that call fails.
+  private void statfs(RequestHeader header, Operation operation, Reply reply)
+      throws SkerryException, FuseException {
+    cache.flush();
+    if (!cache.errors().summary(_ -> true).isEmpty() && isUmount(header.pid())) {
+      throw new FuseException(Errno.EIO);
+    }
+    synchronous.handle(header, operation, reply);
+  }
+
+  private static boolean isUmount(int thread) {
+    try {
+      return Files.readString(Path.of("/proc", Integer.toString(thread), "comm"))
+          .equals("umount\n");
+    } catch (IOException e) {
+      return false;
     }
   }
 
