@@ -3,6 +3,7 @@ package io.skerry.fuse.ops;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.fuse.linux.MountPoint;
+import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.OpenFlags;
 import io.skerry.fuse.protocol.Operation;
