@@ -4,7 +4,6 @@ import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
-import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
 import java.util.List;
@@ -16,7 +15,7 @@ import java.util.Set;
 /// A request from another connection that reads or changes such an entry, or its name, recalls the
 /// delegation and waits until it is closed. Requests from the same connection never do.
 public interface WriteDelegation extends AutoCloseable {
-  /// Grants delegations to one user; obtained from [FileSystem#extension].
+  /// Grants delegations to one user; obtained from `FileSystem.extension`.
   interface Source {
     /// Returns a delegation that covers no entries yet. The caller must close it.
     ///
@@ -53,7 +52,7 @@ public interface WriteDelegation extends AutoCloseable {
   /// may be used in any order, or not at all.
   long reserveInode() throws SkerryException;
 
-  /// Like [FileSystem#createDirectory(String, int, int)], and covers the new directory.
+  /// Like `FileSystem.createDirectory`, and covers the new directory.
   ///
   /// @throws SkerryException LOCK_LOST, having created nothing, if the delegation was revoked
   FileStatus createDirectory(String path, int mode, int umask) throws SkerryException;
