@@ -1,10 +1,12 @@
 """Simulates a distant site: a new network namespace whose loopback ports are reachable from the caller's namespace.
 
-Usage: wan-link.py ROUND_TRIP_MILLIS PORT...
+Usage: wan-link.py [--reverse] ROUND_TRIP_MILLIS PORT...
 
 Prints "ready"; `nsenter --net --target PID` then runs a program at the distant site. That site cannot open connections
 to the caller, as if the caller were behind NAT. SIGUSR1 cuts the link silently. SIGUSR2 restores it and resets the old
 connections. Bandwidth limits and TCP slow start are not simulated.
+
+With --reverse, the ports are the caller's, and only the distant site opens connections.
 """
 import contextlib
 import ctypes
@@ -17,7 +19,9 @@ import threading
 import time
 
 CLONE_NEWNET = 0x40000000
-one_way = int(sys.argv[1]) / 2000
+reverse = sys.argv[1] == "--reverse"
+millis, *ports = sys.argv[2 if reverse else 1:]
+one_way = int(millis) / 2000
 connected = threading.Event()
 connections = set()
 
@@ -67,14 +71,25 @@ def relay(client):
 
 
 def accept(listener):
+    # Affects only this thread and those that it starts.
+    if reverse and ctypes.CDLL(None).setns(original_namespace.fileno(), CLONE_NEWNET) != 0:
+        raise OSError("cannot return to the caller's network namespace")
     while True:
         background(relay, listener.accept()[0])
 
 
-listeners = [socket.create_server(("127.0.0.1", int(port)), backlog=1024) for port in sys.argv[2:]]
+def listen():
+    return [socket.create_server(("127.0.0.1", int(port)), backlog=1024) for port in ports]
+
+
+original_namespace = open("/proc/self/ns/net")
+if not reverse:
+    listeners = listen()
 if ctypes.CDLL(None).unshare(CLONE_NEWNET) != 0:
     sys.exit("cannot create a network namespace; run as root")
 subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
+if reverse:
+    listeners = listen()
 signals = signal.SIGUSR1, signal.SIGUSR2
 signal.pthread_sigmask(signal.SIG_BLOCK, signals)
 connected.set()

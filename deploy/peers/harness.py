@@ -1,4 +1,4 @@
-"""Process control, options and reporting for sync.py and mirror.py."""
+"""Process control, options and reporting for compare.py, sync.py and mirror.py."""
 import argparse
 import contextlib
 import fcntl
@@ -36,9 +36,11 @@ def log_of(name):
 
 
 @contextlib.contextmanager
-def spawn(name, *command):
+def spawn(name, *command, **options):
     with open(log_of(name), "w") as log:
-        process = subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+        # In its own session, so that Ctrl-C does not stop a server before its clients.
+        defaults = dict(stdin=subprocess.DEVNULL, stdout=log, stderr=log, start_new_session=True)
+        process = subprocess.Popen(command, **defaults | options)
     running.append((name, process))
     try:
         yield process
@@ -62,9 +64,13 @@ def wait_for(description, condition, interval=0.1):
         time.sleep(interval)
 
 
+def progress(message):
+    print(time.strftime("%T"), message, file=sys.stderr)
+
+
 def record(metric, system, value):
     results[metric, system.name].append(value)
-    print(f"{time.strftime('%T')} {metric}: {system.name} {value:.3f}", file=sys.stderr)
+    progress(f"{metric}: {system.name} {value:.3f}")
 
 
 @contextlib.contextmanager
@@ -113,6 +119,8 @@ def parse_options(description, sections, systems, numbers):
 
 
 def report():
+    if not results:
+        return
     print("| measurement | system | median | range | samples |\n|---|---|---|---|---|")
     for (metric, system), values in sorted(results.items()):
         print(f"| {metric} | {system} | {statistics.median(values):.2f} | {min(values):.2f} to {max(values):.2f} "
@@ -120,7 +128,7 @@ def report():
 
 
 @contextlib.contextmanager
-def isolated(options, programs):
+def isolated(programs, warm):
     """Restarts the script in a new network namespace, and yields an exit stack and a scratch directory."""
     for program in "unshare", "ip", *programs:
         if not shutil.which(program):
@@ -129,7 +137,9 @@ def isolated(options, programs):
         os.environ["PEERS_ISOLATED"] = str(os.getpid())
         os.execvp("unshare", ["unshare", "--net", sys.executable, *sys.argv])
     run("ip", "link", "set", "lo", "up")
-    signal.signal(signal.SIGTERM, lambda *_: sys.exit("terminated"))
+    for number in signal.SIGTERM, signal.SIGHUP:
+        if signal.getsignal(number) != signal.SIG_IGN:
+            signal.signal(number, lambda *_: sys.exit("terminated"))
     (WORK / "logs").mkdir(parents=True, exist_ok=True)
     with contextlib.ExitStack() as stack:
         fcntl.flock(stack.enter_context(open(LOCK, "a")), fcntl.LOCK_EX)
@@ -137,7 +147,12 @@ def isolated(options, programs):
         for variable in "SKERRY_CLUSTER", "SKERRY_AS", "SKERRY_CONFIG", "SKERRY_MIRROR_DIR":
             os.environ.pop(variable, None)
         os.environ["SKERRY_DIR"] = str(scratch / "server")
-        if "skerry" in options.systems and not options.no_warm:
+        if warm:
             run(SKERRY, "warm")
         stack.callback(report)
-        yield stack, scratch
+        try:
+            yield stack, scratch
+        finally:
+            for number in signal.SIGINT, signal.SIGTERM, signal.SIGHUP:
+                signal.signal(number, signal.SIG_IGN)
+            progress("cleaning up")

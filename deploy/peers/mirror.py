@@ -123,7 +123,8 @@ class SeaweedFs(Mirror):
             stack.enter_context(spawn(
                 home.name, *enter[site], WEED, "-logtostderr", "server", f"-dir={home}", "-ip=127.0.0.1", "-filer",
                 "-master.telemetry=false", "-master.peers=none", "-volume.max=32", f"-filer.port={port}",
-                f"-master.port={port + 1}", f"-volume.port={port + 2}", f"-filer.localSocket={home}.sock"))
+                f"-master.port={port + 1}", f"-volume.port={port + 2}", f"-filer.localSocket={home}.sock",
+                "-volume.minFreeSpace=0"))  # see seaweedfs.sh
         for site in "ab":
             wait_for("the filer", lambda: cls().request(site, "PUT", "first", bytes(4096))[0].status == 201, 0.5)
 
@@ -257,7 +258,8 @@ options = parse_options(__doc__, list(SECTIONS), ["skerry", "seaweedfs"], [
     ("peer-concurrency", 32, "files that filer.sync copies at once; 32 is its default"),
 ])
 systems = [dict(skerry=Skerry, seaweedfs=SeaweedFs)[name] for name in dict.fromkeys(options.systems)]
-with isolated(options, ["nsenter", *(SKERRY if it is Skerry else WEED for it in systems)]) as (servers, scratch):
+programs = ["nsenter", *(SKERRY if it is Skerry else WEED for it in systems)]
+with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (servers, scratch):
     ports = [str(port) for it in systems for port in it.distant_ports]
     link = spawn("link", sys.executable, DEPLOY / "checks/wan-link.py", str(options.millis), *ports)
     enter = dict(a=(), b=("nsenter", "--net", f"--target={servers.enter_context(link).pid}"))

@@ -274,7 +274,8 @@ options = parse_options(__doc__, list(SECTIONS), ["skerry", "syncthing", "unison
     ("insertions", 1, "rounds of the delta section"),
     ("idle-seconds", 30, "length of the idle measurement and of the pause before it"),
 ])
-with isolated(options, ["ss", *(SKERRY if name == "skerry" else name for name in options.systems)]) as (stack, scratch):
+programs = ["ss", *(SKERRY if name == "skerry" else name for name in options.systems)]
+with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (stack, scratch):
     os.environ["UNISON"] = str(scratch / "unison")
     if "skerry" in options.systems:
         stack.enter_context(spawn("server", SKERRY, "server", "standalone", "--demo"))

@@ -12,7 +12,11 @@ server() { # NAME ROLE OPTION...
 start() {
   clean
   server master master -port="${MASTER#*:}" -mdir="$D/master" -peers=none -defaultReplication=002 -telemetry=false
-  for i in 1 2 3; do server "volume$i" volume -port=$((9340 + i)) -dir="$D/volume$i" -mserver=$MASTER -max=32; done
+  for i in 1 2 3; do
+    # The conda-forge build can see 0% free space on a mostly empty disk, and would stop writing after a minute.
+    server "volume$i" volume -port=$((9340 + i)) -dir="$D/volume$i" -mserver=$MASTER -max=32 -minFreeSpace=0 \
+      -preStopSeconds=0
+  done
   server filer filer -port="${FILER#*:}" -master=$MASTER -defaultStoreDir="$D/filer" -localSocket="$D/filer.sock" \
     -defaultReplicaPlacement=002 -encryptVolumeData
   while [ $SECONDS -lt 120 ]; do
