@@ -151,7 +151,7 @@ public final class FakeSessions extends SessionServiceImplBase {
   public void openSession(OpenSessionRequest request, StreamObserver<OpenSessionReply> response) {
     response.onNext(
         OpenSessionReply.newBuilder()
-            .setSaltedKeys(!preRelease)
+            .setSha256Digests(!preRelease)
             .setSession(opened.incrementAndGet())
             .setGroup(1)
             .setLeaseMillis(leaseMillis)

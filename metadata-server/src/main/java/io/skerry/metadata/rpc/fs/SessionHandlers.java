@@ -105,7 +105,7 @@ public final class SessionHandlers implements BindableService {
     var _ = mutations.leases(replica).renew(applied.id());
 
     return OpenSessionReply.newBuilder()
-        .setSaltedKeys(true)
+        .setSha256Digests(true)
         .setSession(applied.id())
         .setGroup(replica.group())
         .setLeaseMillis(mutations.leases(replica).leaseMillis())

@@ -2,7 +2,6 @@ package io.skerry.proto.types;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.HexFormat;
 
 /// A collision-resistant digest of the encrypted blocks of a chunk or shard, including their order
@@ -14,7 +13,7 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
   /// The value for inline chunks. It matches no data, and its encoding is empty.
   public static final CiphertextDigest NONE = new CiphertextDigest(0, 0, 0, 0);
 
-  private static final String ALGORITHM = "SHA-512";
+  private static final String ALGORITHM = "SHA-256";
 
   /// Decodes the result of [#toBytes].
   ///
@@ -42,11 +41,11 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
             .array();
   }
 
-  /// Returns the hash of one encrypted block: the first [#BYTES] bytes of its SHA-512.
+  /// Returns the SHA-256 of one encrypted block.
   public static byte[] hashBlock(byte[] bytes, int offset, int length) {
     MessageDigest block = NativeCrypto.SHARED.digest(ALGORITHM, length);
     block.update(bytes, offset, length);
-    return Arrays.copyOf(block.digest(), BYTES);
+    return block.digest();
   }
 
   /// @param blockBytes plaintext size of a full block; part of the digest, because it determines
@@ -80,7 +79,7 @@ public record CiphertextDigest(long word0, long word1, long word2, long word3) {
 
     /// Returns the digest of the added blocks. The hasher must not be used afterwards.
     public CiphertextDigest finish() {
-      return fromBytes(Arrays.copyOf(digest.digest(), BYTES));
+      return fromBytes(digest.digest());
     }
   }
 }

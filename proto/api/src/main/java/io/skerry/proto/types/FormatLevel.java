@@ -32,7 +32,7 @@ public final class FormatLevel {
   /// For tests only: a server supports [#SYNTHETIC] if this environment variable is `true`.
   public static final String SYNTHETIC_VARIABLE = "SKERRY_TEST_SYNTHETIC_FORMAT_LEVEL";
 
-  /// The error message if only one of a client and a cluster salts chunk keys.
+  /// The error message if a client and a cluster derive chunk keys or digests differently.
   public static final String INCOMPATIBLE_CLIENT =
       "the client and the cluster run incompatible versions of Skerry; install the same version on"
           + " both";

@@ -316,7 +316,7 @@ public final class Sessions implements AutoCloseable {
       OpenSessionReply reply =
           router.query(
               scope, SessionServiceGrpc.getOpenSessionMethod(), openRequest(scope), deadline);
-      if (!reply.getSaltedKeys()) {
+      if (!reply.getSha256Digests()) {
         throw new CallFailedException(
             ErrorCode.NOT_SUPPORTED, FormatLevel.INCOMPATIBLE_CLIENT, /* mayHaveRun= */ false);
       }

@@ -65,7 +65,7 @@ final class ChunkEncryptionTest {
     ParallelHasher hasher = new ParallelHasher();
     hasher.add(new byte[] {1, 2, 3, 4}, new int[] {3, 1});
     assertEquals(
-        "ac4932a16a8868ec4b96b287c2ac8251cb9369424f9d805ec5b919c3b30f08ee",
+        "3ad027ddd5c48fa2d2229d50054776021269e08c4c595927e5914a5f8f756209",
         hasher.digest(4096).toString());
   }
 
