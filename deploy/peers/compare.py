@@ -26,7 +26,7 @@ SETTINGS = (
     ("mib", 512, "size of the sequential file"),
     ("seconds", 4, "duration of each small-file workload; the idle period is five times as long"),
     ("tree", ".", "directory of this repository to untar"),
-    ("wan_tree", "storage-node/src/main", "directory of this repository to untar over the high-latency link"),
+    ("wan_tree", "client/core", "directory of this repository to untar over the high-latency link"),
 )
 
 
