@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Recalls the write delegations that a request conflicts with, revokes those that are not returned
-/// in time, and repeats the request.
+/// Recalls the write delegations that a request conflicts with, revokes those of unreachable
+/// holders, and repeats the request.
 record WriteConflictResolver(GroupCalls calls, GroupReplica replica, SessionLeases leases) {
   private static final Logger LOG = LoggerFactory.getLogger(WriteConflictResolver.class);
 
@@ -43,7 +43,7 @@ record WriteConflictResolver(GroupCalls calls, GroupReplica replica, SessionLeas
         for (WriteDelegationId id : conflict.delegations()) {
           do {
             if (deadline.isExpired()) {
-              throw new RpcException(ErrorCode.BUSY, String.valueOf(conflict.getMessage()));
+              throw new RpcException(ErrorCode.BUSY, conflict.getMessage() + holderOf(id));
             }
           } while (!awaitEnd(id));
         }
@@ -57,6 +57,10 @@ record WriteConflictResolver(GroupCalls calls, GroupReplica replica, SessionLeas
       Thread.currentThread().interrupt();
       throw RpcException.stopping();
     }
+  }
+
+  private String holderOf(WriteDelegationId id) {
+    return calls.readApplied(replica, id::find).map(it -> " (" + it.principal() + ")").orElse("");
   }
 
   private WriteRecalls recalls() {

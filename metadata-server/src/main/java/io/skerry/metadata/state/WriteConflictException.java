@@ -10,7 +10,7 @@ public final class WriteConflictException extends RuntimeException {
   private final transient Set<WriteDelegationId> delegations;
 
   WriteConflictException(Set<WriteDelegationId> delegations) {
-    super("a client with a write delegation has not committed its changes yet", null, false, false);
+    super("a write-back mount has not committed its changes yet", null, false, false);
     this.delegations = Collections.unmodifiableSet(delegations);
   }
 

@@ -15,9 +15,6 @@ import java.util.function.LongSupplier;
 /// revoked. A new leader starts empty: holders get a full lease, and waiting requests are retried
 /// and recall again. Thread-safe.
 public final class WriteRecalls {
-  /// How long a holder that keeps renewing may take to answer a recall.
-  static final Duration RECALL_TIMEOUT = Duration.ofSeconds(60);
-
   private final Duration lease;
   private final LongSupplier nanoClock;
   private final Map<WriteDelegationId, Entry> entries = new HashMap<>();
@@ -30,7 +27,6 @@ public final class WriteRecalls {
     private final CountDownLatch recalled = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private long renewedNanos = nanoClock.getAsLong();
-    private long recalledNanos;
   }
 
   /// @param lease how long after its last renewal a delegation is safe from revocation
@@ -41,7 +37,7 @@ public final class WriteRecalls {
 
   /// Returns for how long a holder may rely on a grant, or on a renewal that reports no recall.
   public int validMillis() {
-    return (int) Math.min(lease.toMillis(), RECALL_TIMEOUT.toMillis()) / 2;
+    return Math.toIntExact(lease.toMillis() / 2);
   }
 
   /// Renews a delegation's lease.
@@ -59,13 +55,12 @@ public final class WriteRecalls {
     return entry(id).ended.await(millis, TimeUnit.MILLISECONDS);
   }
 
-  /// Returns whether the delegation was recalled, and its holder is unreachable or too slow.
+  /// Returns whether the delegation was recalled, and its holder is unreachable. A holder that
+  /// keeps renewing may be waiting for storage nodes, and would lose its changes.
   public synchronized boolean isRevocable(WriteDelegationId id) {
     Entry entry = entry(id);
     long now = nanoClock.getAsLong();
-    return entry.recalled.getCount() == 0
-        && (now - entry.renewedNanos > lease.toNanos()
-            || now - entry.recalledNanos > RECALL_TIMEOUT.toNanos());
+    return entry.recalled.getCount() == 0 && now - entry.renewedNanos > lease.toNanos();
   }
 
   /// Wakes the calls that wait for a delegation.
@@ -130,7 +125,6 @@ public final class WriteRecalls {
         sessions.add(id.session());
         Entry entry = entry(id);
         if (entry.recalled.getCount() > 0) {
-          entry.recalledNanos = nanoClock.getAsLong();
           entry.recalled.countDown();
           recalls++;
         }

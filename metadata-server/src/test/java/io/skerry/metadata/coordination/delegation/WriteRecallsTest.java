@@ -35,13 +35,12 @@ final class WriteRecallsTest {
   }
 
   @Test
-  void renewalsDoNotExtendTheRecallTimeout() {
+  void holderThatKeepsRenewingIsNeverRevoked() {
     assertFalse(isRevocableOnRecall());
-    nanos.addAndGet(WriteRecalls.RECALL_TIMEOUT.toNanos());
+    nanos.addAndGet(Duration.ofDays(1).toNanos());
     recalls.renew(ID);
     assertFalse(isRevocableOnRecall());
-
-    nanos.incrementAndGet();
+    nanos.addAndGet(LEASE.toNanos() + 1);
     assertTrue(isRevocableOnRecall());
     assertEquals(1, recalls.recalls());
   }
