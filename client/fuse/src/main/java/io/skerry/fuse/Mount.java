@@ -176,7 +176,7 @@ public final class Mount implements AutoCloseable {
 
   /// Blocks until the file system is unmounted and its queued changes have completed.
   ///
-  /// @return false if a queued change failed and no `fsync` has reported it
+  /// @return false if a queued change has failed
   public boolean awaitUnmount() throws InterruptedException {
     CredentialExpiryWarner warner = new CredentialExpiryWarner();
     while (!server.awaitTermination(POLL_INTERVAL)

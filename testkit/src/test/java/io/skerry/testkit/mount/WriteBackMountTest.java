@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +83,7 @@ class WriteBackMountTest extends MountFixture {
   }
 
   @Test
-  void syncReportsDeferredQuotaFailureOnce() throws Exception {
+  void syncAndUnmountReportDeferredQuotaFailure() throws Exception {
     MountProcess mount = exceedQuota();
     assertEquals(
         "EDQUOT ok",
@@ -90,19 +91,23 @@ class WriteBackMountTest extends MountFixture {
             mount.dir(), "new = os.open('new', 0); print(call('fsync', new), call('fsync', new))"));
     assertTrue(mount.log().contains(remote + "/new/lost: not saved"), mount.log());
     assertFalse(Files.exists(mount.dir().resolve("new/lost"), LinkOption.NOFOLLOW_LINKS));
-    mount.unmount();
-  }
-
-  @Test
-  void unmountReportsDeferredQuotaFailure() throws Exception {
-    MountProcess mount = exceedQuota();
     var failure = assertThrows(IllegalStateException.class, mount::unmount);
     assertTrue(failure.toString().contains(remote + "/new/lost: not saved"), failure.toString());
     assertFalse(Files.exists(mount.dir().resolve("new")));
     assertArrayEquals(bytes(10), readCommitted("new/saved"));
   }
 
+  /// Keeps other tests from recalling a delegation, or from waiting for that of a killed mount.
+  private void useNamespace(String name) throws IOException {
+    try (Skerry admin = cluster.orElseThrow().connect("admin")) {
+      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+    }
+    remote = "/" + name + "/test";
+    files().createDirectory(remote, 0755);
+  }
+
   private MountProcess exceedQuota() throws IOException {
+    useNamespace("write-back-quota");
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote, 1_000, 3);
     }
@@ -115,6 +120,7 @@ class WriteBackMountTest extends MountFixture {
 
   @Test
   void p3CrashKeepsSyncedFilesAndLeavesNoGapOrTornFile() throws Exception {
+    useNamespace("write-back-crash");
     MountProcess mount = mountWriteBack();
     assertEquals(
         "",

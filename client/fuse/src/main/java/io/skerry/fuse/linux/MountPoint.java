@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 /// @param dir absolute path of the mount point
 public record MountPoint(Path dir) {
   /// Reading this extended attribute commits the queued changes of a write-back mount, and returns
-  /// the unreported failures. Unlike `fsync`, it needs no permission on the mounted directory.
+  /// its failures. Unlike `fsync`, it needs no permission on the mounted directory.
   public static final String FLUSH_ATTRIBUTE = "system.skerry.flush";
 
   private static final long MAX_ATTRIBUTE_BYTES = 65_536;

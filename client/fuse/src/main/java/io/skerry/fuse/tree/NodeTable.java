@@ -9,16 +9,12 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node.Link;
 import io.skerry.proto.types.FileType;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
-import java.util.Set;
 
 /// Maps FUSE node IDs to inodes and their current names. Directories are addressed by inode, so
 /// renames do not affect them; other nodes by parent directory and name. The table grows and
@@ -85,15 +81,22 @@ public final class NodeTable {
 
   /// Returns a node's cluster path for messages, from the most recently seen names.
   public synchronized String displayPath(Node node) {
-    Deque<String> names = new ArrayDeque<>();
-    Set<Node> visited = new HashSet<>(); // stale names can form a cycle
-    Node current = node;
-    while (parent(current).isPresent() && visited.add(current)) {
-      names.addFirst(current.links.getLast().name());
-      current = parent(current).orElseThrow();
+    List<Node> ancestry = ancestry(node);
+    Node top = ancestry.getFirst();
+    StringBuilder path =
+        new StringBuilder(top.id() == ROOT ? rootPath : rootPath + "/#" + top.inode());
+    ancestry.stream().skip(1).forEach(it -> path.append('/').append(it.links.getLast().name()));
+    return path.toString();
+  }
+
+  /// Returns the known directories above a node, topmost first, followed by the node.
+  public synchronized List<Node> ancestry(Node node) {
+    SequencedSet<Node> visited = new LinkedHashSet<>(); // stale names can form a cycle
+    Optional<Node> current = Optional.of(node);
+    while (current.isPresent() && visited.add(current.get())) {
+      current = parent(current.get());
     }
-    names.addFirst(current.id() == ROOT ? rootPath : rootPath + "/#" + current.inode());
-    return String.join("/", names);
+    return List.copyOf(visited.reversed());
   }
 
   private String inodePath(Node directory) {

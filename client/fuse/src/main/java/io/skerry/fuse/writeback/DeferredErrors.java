@@ -6,24 +6,24 @@ import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.tree.Node;
 import io.skerry.fuse.tree.NodeTable;
 import io.skerry.proto.types.ErrorCode;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
-/// Logs the failures of acknowledged changes and keeps them until they are reported. Thread-safe.
+/// Logs the failures of acknowledged changes and reports them to `fsync` and unmount. Thread-safe.
 ///
 /// A failure is returned by its user's next `fsync`. That call may come from an unrelated program,
-/// so the failure is also kept until the entry or one of its ancestors is synced, or until unmount.
+/// so the entry and each directory above it also report it once, and the unmount always does.
 public final class DeferredErrors {
-  /// Further failures are only logged, and attributed to the mount root.
-  private static final int MAX_FAILURES = 10_000;
+  /// Beyond this number of a user's inodes with unreported failures, only the mount root is added.
+  private static final int MAX_INODES = 100_000;
 
   private static final int MAX_SUMMARY_PATHS = 10;
   private static final int MAX_SUMMARY_LINE = 1_000;
@@ -31,13 +31,17 @@ public final class DeferredErrors {
   /// How long changes stay synchronous after a failure, so that programs see the error themselves.
   private static final long SUSPENSION_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  private record Failure(int uid, String path, ErrorCode code, String message) {}
+  private static final class UserFailures {
+    private final List<String> firstMessages = new ArrayList<>();
+    private final Map<Long, ErrorCode> byInode = new HashMap<>();
+    private @Nullable ErrorCode forNextSync;
+    private long count;
+    private long lastNanos;
+  }
 
   private final NodeTable nodes;
   private final Consumer<String> log;
-  private final Set<Failure> failures = new LinkedHashSet<>();
-  private final Map<Integer, Failure> forNextSync = new HashMap<>();
-  private final Map<Integer, Long> lastFailureNanos = new HashMap<>();
+  private final Map<Integer, UserFailures> byUser = new HashMap<>();
 
   DeferredErrors(NodeTable nodes, Consumer<String> log) {
     this.nodes = nodes;
@@ -58,34 +62,39 @@ public final class DeferredErrors {
         (path + (change.creates ? ": not saved: " : ": attributes not saved: ") + reason)
             .replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
     log.accept("write-back failed: " + message);
-    Failure failure =
-        failures.size() < MAX_FAILURES
-            ? new Failure(uid, path, code, message)
-            : new Failure(uid, nodes.rootPath(), code, "further changes were not saved");
-    failures.add(failure);
-    forNextSync.putIfAbsent(uid, failure);
-    lastFailureNanos.put(uid, System.nanoTime());
+    UserFailures failures = byUser.computeIfAbsent(uid, _ -> new UserFailures());
+    if (failures.count++ < MAX_SUMMARY_PATHS) {
+      failures.firstMessages.add(
+          message.substring(Math.max(0, message.length() - MAX_SUMMARY_LINE)));
+    }
+    failures.forNextSync = Objects.requireNonNullElse(failures.forNextSync, code);
+    failures.lastNanos = System.nanoTime();
+    for (Node node : nodes.ancestry(change.node)) {
+      if (failures.byInode.size() < MAX_INODES || node.id() == NodeTable.ROOT) {
+        failures.byInode.putIfAbsent(node.inode(), code);
+      }
+    }
   }
 
   synchronized boolean hasRecentFailure(int uid) {
-    Long last = lastFailureNanos.get(uid);
-    return last != null && System.nanoTime() - last < SUSPENSION_NANOS;
+    UserFailures failures = byUser.get(uid);
+    return failures != null && System.nanoTime() - failures.lastNanos < SUSPENSION_NANOS;
   }
 
   /// Reports failures to an `fsync` of a node.
   ///
   /// @throws FuseException EDQUOT, ENOSPC or EIO, the errors that callers of `fsync` expect
   public synchronized void check(int uid, Node node) throws FuseException {
-    if (failures.isEmpty()) {
+    UserFailures failures = byUser.get(uid);
+    if (failures == null) {
       return;
     }
-    String prefix = nodes.displayPath(node) + '/';
-    List<Failure> covered = take(it -> it.uid() == uid && (it.path() + '/').startsWith(prefix));
-    Failure next = forNextSync.remove(uid);
-    Failure reported = covered.isEmpty() ? next : covered.getFirst();
+    ErrorCode own = failures.byInode.remove(node.inode());
+    ErrorCode reported = own == null ? failures.forNextSync : own;
+    failures.forNextSync = null;
     if (reported != null) {
       throw new FuseException(
-          switch (reported.code()) {
+          switch (reported) {
             case QUOTA_EXCEEDED -> Errno.EDQUOT;
             case NO_SPACE -> Errno.ENOSPC;
             default -> Errno.EIO;
@@ -93,22 +102,16 @@ public final class DeferredErrors {
     }
   }
 
-  private List<Failure> take(Predicate<Failure> filter) {
-    List<Failure> taken = failures.stream().filter(filter).toList();
-    taken.forEach(failures::remove);
-    return taken;
-  }
-
-  /// Returns the first unreported failures of the selected users, one per line, or an empty string.
+  /// Returns the first failures of the selected users, one per line, or an empty string.
   public synchronized String summary(IntPredicate users) {
-    List<Failure> selected = failures.stream().filter(it -> users.test(it.uid())).toList();
+    List<UserFailures> selected =
+        byUser.keySet().stream().filter(users::test).map(byUser::get).toList();
     String lines =
         selected.stream()
+            .flatMap(it -> it.firstMessages.stream())
             .limit(MAX_SUMMARY_PATHS)
-            .map(Failure::message)
-            .map(line -> line.substring(Math.max(0, line.length() - MAX_SUMMARY_LINE)))
             .collect(Collectors.joining("\n"));
-    int omitted = selected.size() - MAX_SUMMARY_PATHS;
+    long omitted = selected.stream().mapToLong(it -> it.count).sum() - MAX_SUMMARY_PATHS;
     return omitted > 0 ? lines + "\nand " + omitted + " more; the mount log lists them all" : lines;
   }
 }

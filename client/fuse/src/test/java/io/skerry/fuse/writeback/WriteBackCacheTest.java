@@ -163,7 +163,7 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
   }
 
   @Test
-  void failureReachesNextSyncAndSyncOfAncestor() throws Exception {
+  void failureReachesNextSyncEveryAncestorAndUnmount() throws Exception {
     cluster.failures.put("lost", ErrorCode.LOCK_LOST);
     Node lost = write("lost", "1");
     nodes.forget(lost.id(), 1);
@@ -177,10 +177,12 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
         Errno.EIO,
         assertThrows(FuseException.class, () -> errors.check(user.uid(), saved)).errno());
     errors.check(user.uid(), saved);
+    nodes.recordRename(root, "top", root, "renamed");
+    for (Node ancestor : List.of(root, dir)) {
+      assertThrows(FuseException.class, () -> errors.check(user.uid(), ancestor));
+      errors.check(user.uid(), ancestor);
+    }
     assertEquals(message, errors.summary(_ -> true));
-    assertThrows(FuseException.class, () -> errors.check(user.uid(), dir));
-    errors.check(user.uid(), root);
-    assertEquals("", errors.summary(_ -> true));
   }
 
   @Test
