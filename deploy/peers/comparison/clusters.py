@@ -201,6 +201,7 @@ class SeaweedFs(Cluster):
         script = "env", f"WEED={tools.weed()}", f"PEERS_WORK={self.home}", DEPLOY / "peers/seaweedfs/seaweedfs.sh"
         self.version = re.search(r"\d+\.\d+", run(tools.weed(), "version"))[0]
         self.callback(run, *script, "clean")
+        self.callback(lambda: [shutil.copy(log, log_of(f"seaweedfs-{log.stem}")) for log in self.home.glob("*/*.out")])
         run(*script, "start")
         self.stat_root = run(*script, "uri").strip()  # the mount would answer from its metadata cache
         for pid, name in map(str.split, Path(run(*script, "pids").strip()).read_text().splitlines()):
