@@ -122,6 +122,19 @@ final class ChunkDatabase implements AutoCloseable {
             });
   }
 
+  /// Deletes the files of segments that were dropped during a read. RocksDB keeps them until its
+  /// next flush, which never happens on an idle node.
+  ///
+  /// @return false if a read still prevents this; the caller should try again later
+  boolean tryDeleteObsoleteFiles() {
+    boolean pinned = use(open -> open.families().hasPinnedFiles());
+    if (use(open -> open.db().getLongProperty("rocksdb.obsolete-sst-files-size")) > 0) {
+      var _ = write(ChunkDatabase::tryWrite); // RocksDB skips the flush of empty memtables
+      flush();
+    }
+    return !pinned;
+  }
+
   /// Starts a synced write to test whether the disk is responsive.
   CompletableFuture<Boolean> probe() {
     return calls.submit(() -> run(ChunkDatabase::tryWrite, Access.GENERAL));

@@ -108,6 +108,15 @@ final class SegmentFamilies implements AutoCloseable {
     return families.values();
   }
 
+  boolean hasPinnedFiles() throws RocksDBException {
+    for (SegmentFamily family : all()) {
+      if (family.hasPinnedFiles()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /// Returns the total size of all SST files.
   long bytes() throws RocksDBException {
     long bytes = 0;

@@ -65,6 +65,11 @@ final class SegmentFamily {
         handle, List.of(SegmentFormat.key(from, 0, 0), SegmentFormat.key(to, 0, 0)), false);
   }
 
+  /// Returns whether a read in progress still refers to a previous list of files.
+  boolean hasPinnedFiles() throws RocksDBException {
+    return db.getLongProperty(handle, "rocksdb.num-live-versions") > 1;
+  }
+
   Optional<Path> file(long segment) {
     byte[] first = SegmentFormat.key(segment, 0, 0);
     return db.getColumnFamilyMetaData(handle).levels().stream()

@@ -115,12 +115,17 @@ final class SpaceReclaimer implements AutoCloseable {
   /// Reclaims what it can without waiting for deletions to settle, for tests.
   synchronized void reclaimNow() {
     deferred.clear();
-    var _ = runPass();
+    if (runPass()) {
+      wakeups.release();
+    }
   }
 
   /// @return whether another pass may find more work
   private synchronized boolean runPass() {
     List<Ledger.Usage> candidates = candidates();
+    if (candidates.isEmpty()) {
+      return !store.database().tryDeleteObsoleteFiles();
+    }
     long copied = 0;
     for (Ledger.Usage usage : candidates) {
       if (isStopping() || copied >= MAX_COPIED_BYTES_PER_PASS) {
@@ -133,7 +138,7 @@ final class SpaceReclaimer implements AutoCloseable {
         copied += usage.liveBytes();
       }
     }
-    return !candidates.isEmpty();
+    return true;
   }
 
   private void reclaim(long segment) {

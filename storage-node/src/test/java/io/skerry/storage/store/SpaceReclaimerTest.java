@@ -1,5 +1,7 @@
 package io.skerry.storage.store;
 
+import java.util.concurrent.Executors;
+import java.util.concurrent.ExecutorService;
 import static io.skerry.storage.store.TestStore.BLOCK;
 import static io.skerry.storage.store.TestStore.key;
 import static java.util.stream.IntStream.range;
@@ -40,6 +42,28 @@ final class SpaceReclaimerTest {
     disk.awaitSizeInChunks(0);
     await().until(() -> files.stream().noneMatch(Files::exists));
     await().until(() -> disk.store().database().readIndex(Ledger::lastSegment) == 0);
+  }
+
+  @Test
+  void segmentDroppedDuringReadsLeavesNoFile() throws Exception {
+    disk.store().database().setMaxFilesPerFamily(100);
+    disk.write(range(0, 90));
+    disk.restart();
+    for (int first = 10; first < 90; first += 10) {
+      Path file = disk.file(first);
+      long segment = disk.location(first).segment();
+      Runnable readUntilDropped =
+          () -> {
+            while (disk.store().segments().file(segment).isPresent()) {
+              range(0, 100).forEach(_ -> disk.read(0));
+            }
+          };
+      try (ExecutorService readers = Executors.newCachedThreadPool()) {
+        range(0, 4).forEach(_ -> readers.execute(readUntilDropped));
+        disk.delete(range(first, first + 10));
+      }
+      await().until(() -> Files.notExists(file));
+    }
   }
 
   @Test

@@ -1,11 +1,11 @@
 package io.skerry.storage.store;
 
+import io.skerry.storage.chunk.EncryptedRun;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
-import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -77,9 +77,12 @@ final class TestStore implements AutoCloseable {
 
   void assertStored(IntStream numbers) {
     for (int number : numbers.toArray()) {
-      ChunkRecord chunk = store().find(key(number)).orElseThrow();
-      assertEquals(content(number).run(0, BLOCKS), store().read(chunk, 0, BLOCKS));
+      assertEquals(content(number).run(0, BLOCKS), read(number));
     }
+  }
+
+  EncryptedRun read(int number) {
+    return store().read(store().find(key(number)).orElseThrow(), 0, BLOCKS);
   }
 
   Location location(int number) {
