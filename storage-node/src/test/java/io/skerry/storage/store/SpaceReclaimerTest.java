@@ -1,7 +1,5 @@
 package io.skerry.storage.store;
 
-import java.util.concurrent.Executors;
-import java.util.concurrent.ExecutorService;
 import static io.skerry.storage.store.TestStore.BLOCK;
 import static io.skerry.storage.store.TestStore.key;
 import static java.util.stream.IntStream.range;
@@ -13,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

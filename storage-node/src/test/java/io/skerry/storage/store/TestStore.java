@@ -1,11 +1,11 @@
 package io.skerry.storage.store;
 
-import io.skerry.storage.chunk.EncryptedRun;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.EncryptedRun;
 import io.skerry.storage.testing.TestChunk;
 import java.io.IOException;
 import java.io.RandomAccessFile;
