@@ -136,16 +136,17 @@ public final class ChunkAllocation {
           ErrorCode.RETRY,
           "the namespace's metadata group has not received the latest cluster map yet");
     }
-    if (awaitsNewMembers(policy)) {
-      return new RejectedException(
-          ErrorCode.RETRY, "placement groups are still adding replicas; see skerry health");
-    }
     if (SiteRules.awaitsGroups(state, policy)) {
       return new RejectedException(
           ErrorCode.RETRY,
           "placement groups at "
               + policy.sites()
               + " have not been created yet; see skerry health");
+    }
+    if (awaitsNewMembers(policy)) {
+      return new RejectedException(
+          ErrorCode.RETRY,
+          "placement groups are still being created or enlarged; see skerry health");
     }
     return new RejectedException(
         Placement.hasCapacity(state.clusterMap(), policy)
@@ -160,7 +161,7 @@ public final class ChunkAllocation {
             + "; see skerry health");
   }
 
-  /// Whether the replica count was just raised and repair has not yet enlarged any group.
+  /// Whether enough nodes are up, but no group has been created or enlarged for this replica count.
   private boolean awaitsNewMembers(Namespace.Policy policy) {
     List<PlacementGroup> groups =
         state.clusterMap().groups().stream()
@@ -168,7 +169,6 @@ public final class ChunkAllocation {
             .toList();
     long up = state.clusterMap().nodes().stream().filter(it -> it.acceptsData() && it.up()).count();
     return up >= policy.replicas()
-        && !groups.isEmpty()
         && groups.stream()
             .allMatch(group -> synchronousMembers(group, policy) < policy.minReplicas());
   }

@@ -20,8 +20,10 @@ import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.OutcomeRecord;
+import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
@@ -120,6 +122,26 @@ class P8ExactlyOnceTest {
     fixture.runOk(MetadataFixture.clusterMapImport(3));
     assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, allocate(1, 3));
     assertInstanceOf(Outcome.Done.class, allocate(2, 3));
+  }
+
+  @Test
+  void missingPlacementGroupsAreAwaitedOnlyIfEnoughNodesAreUp() {
+    fixture.runOk(withReplicas(5, List.of()));
+    assertRejected(ErrorCode.NO_SPACE, allocate(1, 2));
+
+    fixture.runOk(withReplicas(4, List.of()));
+    assertRejected(ErrorCode.RETRY, allocate(2, 2));
+    fixture.runOk(withReplicas(4, List.of(new PlacementGroup(3, 1, List.of(1, 2, 3, 4)))));
+    assertInstanceOf(Outcome.Done.class, allocate(2, 2));
+  }
+
+  /// Returns an import that sets the namespace's replica count in a cluster of four nodes.
+  private static ImportClusterMap withReplicas(int replicas, List<PlacementGroup> added) {
+    ImportClusterMap map = MetadataFixture.clusterMapImport(2);
+    var policy = new Namespace.Policy(replicas, 2, 65_536, 16 << 20);
+    var namespace = new Namespace(NAMESPACE, "demo", 1000, 1000, 0777, 1, policy, new byte[40], 1);
+    return new ImportClusterMap(
+        map.nowNanos(), map.group(), map.cluster(), 2, map.nodes(), added, List.of(namespace));
   }
 
   @Test
