@@ -4,6 +4,7 @@ import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.UsageError;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -65,13 +66,8 @@ public final class CommandLineRunner {
     }
     CommandLine command = failure.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    String message = Optional.ofNullable(failure.getMessage()).orElse("invalid arguments");
-    if (failure instanceof CommandLine.UnmatchedArgumentException && command.getParent() == null) {
-      message = "unknown command: " + String.join(" ", command.getUnmatchedArguments());
-    }
-    String oneLine = message.replaceAll("\\s*\\n\\s*", " ");
     String prefix = name.equals("skerry") ? "" : name.substring("skerry ".length()) + ": ";
-    context.terminal().error(prefix + oneLine + " (see: " + name + " --help)");
+    context.terminal().error(prefix + UsageError.describe(failure) + " (see: " + name + " --help)");
     return ExitCode.USAGE;
   }
 

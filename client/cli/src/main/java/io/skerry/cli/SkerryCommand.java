@@ -15,6 +15,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry quickstart              start a local server and run a demo",
+      "  skerry join TOKEN              accept an invitation to a cluster",
       "  skerry put -r photos /demo     upload a directory",
       "  skerry ls -l /demo/photos",
       "  skerry COMMAND --help          show help for a command"

@@ -162,11 +162,42 @@ class CommandLineRunnerTest {
     assertOneLine(expected);
   }
 
-  @Test
-  void missingClusterErrorSuggestsDevStart() {
-    run("ls", "/demo");
+  @ParameterizedTest
+  @CsvSource({"ls /demo", "sync add team /data/team", "-C office ls /"})
+  void machineThatHasNotJoinedIsToldAboutJoin(String line) {
+    assertEquals(ExitCode.FAILED, run(line.split(" ", -1)));
+    assertOneLine("skerry join TOKEN");
+  }
 
-    assertEquals("skerry: no cluster is running here; start one with: skerry dev start\n", error());
+  @ParameterizedTest
+  @CsvSource({
+    "snyc a /demo/a, sync",
+    "--as bob jion x, join",
+    "usr invite bob --groups team, user",
+    "user invte bob --groups team, invite",
+    "user invite bob --group team, --groups",
+    "user invite --gruops=team bob, --groups",
+    "namespace lst, list",
+    "sync stauts, status",
+    "sync ad team /demo/team, add",
+    "sync ad --start team /demo/team, add",
+    "sync puase team, pause",
+    "sync --wach a /demo/a, --watch",
+    "sync a /demo/a --direction donw, down",
+    "rm --recursiv, --recursive",
+    "ls --jsno /demo, --json",
+    "namespace set demo verions=3, versions",
+    "mount -o writebak /demo ., writeback"
+  })
+  void typoGetsSuggestion(String line, String meant) {
+    assertEquals(ExitCode.USAGE, run(line.split(" ", -1)), error());
+    assertOneLine("(did you mean \"" + meant + "\"?)");
+  }
+
+  @Test
+  void unrelatedWordGetsNoSuggestion() {
+    assertEquals(ExitCode.USAGE, run("frobnicate"));
+    assertEquals("skerry: unknown command: frobnicate (see: skerry --help)\n", error());
   }
 
   @Test

@@ -161,7 +161,6 @@ final class PlainClientIT {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.add("-Xmx512m");
-    command.add("-Duser.home=" + dir);
     command.add("-cp");
     command.add(String.join(File.pathSeparator, classPath(writeConfig(dir, properties))));
     command.add(program.getName());
@@ -174,6 +173,7 @@ final class PlainClientIT {
             .redirectOutput(output.toFile())
             .redirectError(errors.toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("SKERRY_"));
+    builder.environment().put("HOME", dir.toString());
     builder.environment().putAll(environment);
     Process process = builder.start();
     boolean exited = process.waitFor(DEADLINE_SECONDS, TimeUnit.SECONDS);

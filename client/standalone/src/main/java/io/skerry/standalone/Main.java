@@ -5,6 +5,7 @@ import io.skerry.cli.dev.DirectoryOption;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.UsageError;
 import io.skerry.daemon.runtime.Daemon;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalNode;
@@ -86,7 +87,7 @@ public final class Main {
       main.start();
       Thread.currentThread().join();
     } catch (CommandLine.ParameterException e) {
-      main.exit(ExitCode.USAGE, e.getMessage() + " (see: skerry server standalone --help)");
+      main.exit(ExitCode.USAGE, UsageError.describe(e) + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
       main.exit(FailureReason.exitCode(e), FailureReason.describe(e));
     }

@@ -89,6 +89,10 @@ class DistributionTest {
         grep plan.conflict-desktop again # prints "Meet on Friday"
         ./skerry cat /demo/quickstart/notes/plan.txt # prints "Meet on Monday"
         ./skerry dev status # prints "(standalone)"
+        ./skerry sync add --start job /demo/quickstart/notes # prints "not come back after a reboot"
+        timeout 120 sh -c 'until test -e job/plan.txt; do sleep 0.2; done'
+        ./skerry sync stop # prints "stopped the sync daemon"
+        ./skerry sync status # prints "sync start"
         ./skerry dev stop && wait $! # prints "stopped 1 server"
         ./skerry dev wipe && test ! -e .skerry/nodes
         """

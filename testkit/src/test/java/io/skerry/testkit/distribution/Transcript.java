@@ -25,7 +25,8 @@ final class Transcript {
   /// end.
   static void run(Path directory, List<String> commands) throws Exception {
     Files.createSymbolicLink(directory.resolve("skerry"), REPOSITORY.resolve("skerry"));
-    StringBuilder script = new StringBuilder("trap 'kill $(jobs -p); ./skerry dev wipe' EXIT\n");
+    StringBuilder script =
+        new StringBuilder("trap 'kill $(jobs -p); ./skerry sync stop; ./skerry dev wipe' EXIT\n");
     for (int i = 0; i < commands.size(); i++) {
       String command = commands.get(i);
       String negation = command.contains("fails with \"") ? "! " : "";
@@ -41,6 +42,7 @@ final class Transcript {
     builder.environment().put("SKERRY_NO_BUILD", "1");
     builder.environment().put("SKERRY_DIR", directory.resolve(".skerry").toString());
     builder.environment().put("SKERRY_CONFIG", directory.resolve("config.yaml").toString());
+    builder.environment().put("XDG_STATE_HOME", directory.resolve("state").toString());
     builder.environment().put("TMPDIR", directory.toString());
     Process shell = builder.start();
     if (!shell.waitFor(TIMEOUT_MINUTES, TimeUnit.MINUTES)) {

@@ -3,11 +3,9 @@ package io.skerry.testkit.fault;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.Main;
 import io.skerry.client.Skerry;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.support.CliRun;
 import java.io.BufferedReader;
 import java.io.File;
@@ -35,7 +33,7 @@ class WatchCommandTest {
   }
 
   private Process start(String... arguments) throws Exception {
-    List<String> command = TestJvm.client(Main.class, "-Duser.home=" + home, "-Xmx64m");
+    List<String> command = new CliRun(home).processCommand("-Xmx64m");
     command.add("watch");
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());

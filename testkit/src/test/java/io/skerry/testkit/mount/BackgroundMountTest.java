@@ -23,7 +23,7 @@ class BackgroundMountTest extends MountFixture {
   @BeforeEach
   void installLauncher() throws Exception {
     List<String> java = MountProcess.javaCommand(cli().home());
-    java.add(1, "-Dskerry.home=" + directory);
+    java.add(3, "-Dskerry.home=" + directory);
     Files.writeString(
         directory.resolve("launcher"),
         "#!/bin/sh\necho $$ >pid\nexec '" + String.join("' '", java) + "' \"$@\"\n");
@@ -41,8 +41,7 @@ class BackgroundMountTest extends MountFixture {
 
   @Test
   void daemonCoversItsLogAndHoldsNothingOfTheCaller() throws Exception {
-    String variables =
-        "SKERRY_CONFIG=home/.config/skerry/config.yaml XDG_STATE_HOME=mnt XDG_CACHE_HOME=cache";
+    String variables = "XDG_STATE_HOME=$PWD/mnt XDG_CACHE_HOME=$PWD/cache";
     assertEquals(
         "",
         shell(

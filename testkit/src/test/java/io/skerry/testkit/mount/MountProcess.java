@@ -1,8 +1,6 @@
 package io.skerry.testkit.mount;
 
-import io.skerry.cli.Main;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -67,11 +65,10 @@ public final class MountProcess implements AutoCloseable {
   }
 
   static List<String> javaCommand(Path home) {
-    return TestJvm.client(
-        Main.class,
-        "-Xmx384m",
-        "-Duser.home=" + home,
-        "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile", ""));
+    return new CliRun(home)
+        .processCommand(
+            "-Xmx384m",
+            "-Dlogback.configurationFile=" + System.getProperty("logback.configurationFile", ""));
   }
 
   private void awaitMounted() {

@@ -53,6 +53,13 @@ final class VersionCommandsTest {
   }
 
   @Test
+  void listSaysWhenVersionsAreOff(LocalCluster cluster) throws Exception {
+    createNamespace(cluster, "unversioned");
+    succeed("--as admin namespace set unversioned versions=disabled --force");
+    assertFails("version list /unversioned/f", "versions are off in /unversioned");
+  }
+
+  @Test
   void listsComparesAndRestores(LocalCluster cluster) throws Exception {
     createNamespace(cluster, "drafts");
     put("bob", "/drafts/f", "a\nb\n");
@@ -74,6 +81,7 @@ final class VersionCommandsTest {
             "+c",
             "\\ No newline at end of file"),
         succeed("version diff /drafts/f " + first).lines().toList());
+    assertEquals("", new CliRun(home).run(List.of("version", "list", "/drafts/f")).err());
     assertFails("version cat /drafts/f 1-1", "No such version");
     assertFails("version list /drafts/missing", "No such file");
     assertFails("version list /drafts/missing", "run skerry version list /drafts");

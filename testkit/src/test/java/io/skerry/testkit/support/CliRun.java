@@ -4,15 +4,18 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.cli.CommandLineRunner;
+import io.skerry.cli.Main;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestJvm;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +64,13 @@ public record CliRun(Path home) {
     CliRun operator = new CliRun(home);
     operator.succeed("join", admin.succeed("token", "create", "operator", name));
     return operator;
+  }
+
+  /// Returns the start of a command line that runs the CLI in a new JVM with this home directory.
+  public List<String> processCommand(String... jvmOptions) {
+    List<String> command = new ArrayList<>(List.of("env", "HOME=" + home));
+    command.addAll(TestJvm.client(Main.class, jvmOptions));
+    return command;
   }
 
   public Result run(List<String> arguments) {

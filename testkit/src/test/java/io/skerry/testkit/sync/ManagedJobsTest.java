@@ -106,7 +106,7 @@ class ManagedJobsTest {
 
   @Test
   void commandsWorkWithoutTheDaemon() throws IOException {
-    assertError(0, "sync add a /NS/a --every 15m --direction up", "skerry sync daemon");
+    assertError(0, "sync add a /NS/a --every 15m --direction up", "skerry sync start");
     Files.createSymbolicLink(home.resolve("link"), Path.of("a"));
     assertError(1, "sync add link /NS/b", "already synchronized by job a");
     assertError(1, "sync add link/inner /NS/a", "the folder of job a");

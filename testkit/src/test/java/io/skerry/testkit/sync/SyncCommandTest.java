@@ -5,12 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.Main;
 import io.skerry.localcluster.proxy.Partitions;
 import io.skerry.testkit.cluster.FreePorts;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
-import io.skerry.testkit.cluster.TestJvm;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.transport.net.HostPort;
 import java.io.ByteArrayOutputStream;
@@ -291,7 +289,7 @@ class SyncCommandTest {
   }
 
   private Process start(String line) throws IOException {
-    List<String> command = TestJvm.client(Main.class, "-Duser.home=" + home, "-Xmx128m");
+    List<String> command = new CliRun(home).processCommand("-Xmx128m");
     command.addAll(List.of(words(line)));
     ProcessBuilder builder = new ProcessBuilder(command).directory(home.toFile());
     builder.environment().put("HOME", home.toString());

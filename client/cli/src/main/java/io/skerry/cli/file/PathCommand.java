@@ -109,6 +109,7 @@ public abstract class PathCommand extends Subcommand {
         Stream.concat(operands.stream(), others.stream().map(RemotePath::parse)).toList();
     if (!all.isEmpty()) {
       try (Skerry skerry = new Connections(context()).open(all)) {
+        connected(skerry, operands);
         body.run(skerry.files(), operands);
       } catch (IOException e) {
         boolean _ = report(e);
@@ -116,6 +117,9 @@ public abstract class PathCommand extends Subcommand {
     }
     return exitCode;
   }
+
+  /// Called before the body, for a command that needs more than the file API.
+  void connected(Skerry skerry, List<RemotePath> operands) throws IOException {}
 
   /// Runs the action on each path as it is, and reports failures.
   void runAll(FileSystem files, List<RemotePath> paths, Action action) {

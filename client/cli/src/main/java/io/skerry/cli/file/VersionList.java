@@ -7,6 +7,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileVersions;
+import io.skerry.client.Skerry;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
@@ -33,6 +34,18 @@ import picocli.CommandLine.Option;
 public final class VersionList extends VersionSubcommand {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
+
+  @Override
+  void connected(Skerry skerry, List<RemotePath> operands) throws IOException {
+    String namespace = operands.getFirst().names().stream().findFirst().orElse("");
+    if (skerry.cluster().namespaces().stream()
+        .anyMatch(it -> it.name().equals(namespace) && !it.versions().isEnabled())) {
+      terminal()
+          .note(
+              "versions are off in /%s; enable them with: %s namespace set %1$s versions=10"
+                  .formatted(namespace, context().command()));
+    }
+  }
 
   @Override
   void execute(FileSystem files, RemotePath path) throws IOException {

@@ -5,6 +5,7 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.fuse.MountOptions;
 import io.skerry.fuse.linux.MountFlag;
 import io.skerry.fuse.linux.MountPoint;
+import io.skerry.proto.types.Spelling;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Parses the arguments and `-o` options of the mount commands.
 final class MountArguments {
@@ -34,6 +36,8 @@ final class MountArguments {
           "soft",
           "writeback",
           "nolookahead");
+  private static final List<String> VALUED =
+      List.of("metrics", "staleness", "commit", "threads", "metadata_cache", "content_cache");
 
   private MountArguments() {}
 
@@ -64,10 +68,17 @@ final class MountArguments {
                 options.withMetadataCacheBytes(parseMebibytes(argument, value));
             case "content_cache" ->
                 options.withContentCacheBytes(parseContentCacheSize(argument, value));
-            default -> throw CommandException.usage("unknown mount option \"" + argument + '"');
+            default ->
+                throw CommandException.usage(
+                    "unknown mount option \"" + argument + '"' + suggestion(name));
           };
     }
     return options;
+  }
+
+  private static String suggestion(String name) {
+    return Spelling.suggestion(
+        name, Stream.concat(FLAGS.stream(), VALUED.stream()).sorted().toList());
   }
 
   /// Returns the address in the last `metrics` option. The default host is the loopback address.
@@ -161,11 +172,6 @@ final class MountArguments {
     if (!argument.isEmpty()) {
       return context.localPath(argument);
     }
-    Path state =
-        context
-            .variable("XDG_STATE_HOME")
-            .map(context::localPath)
-            .orElseGet(() -> context.home().resolve(".local/state"));
-    return state.resolve("skerry").resolve("mount.log");
+    return context.stateDirectory().resolve("mount.log");
   }
 }

@@ -3,7 +3,6 @@ package io.skerry.cli.mount;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.client.config.Profiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +32,7 @@ final class RequiredFiles {
         .identityFiles()
         .ifPresent(files -> paths.addAll(List.of(files.certificate(), files.key(), files.ca())));
     config.contentCache().ifPresent(cache -> paths.add(cache.directory()));
-    paths.add(new Profiles(context.processEnvironment()).cacheDir());
+    paths.add(context.processEnvironment().cacheDirectory());
     context
         .distribution()
         .ifPresent(

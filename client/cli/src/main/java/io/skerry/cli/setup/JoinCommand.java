@@ -1,11 +1,14 @@
 package io.skerry.cli.setup;
 
+import io.skerry.cli.config.Connections;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.Profile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.NodeFiles;
 import io.skerry.proto.types.ErrorCode;
@@ -51,7 +54,8 @@ public final class JoinCommand extends Subcommand {
 
   @Parameters(
       paramLabel = "TOKEN",
-      description = "Token from skerry token create, or - to read it from standard input.")
+      description =
+          "Token from skerry user invite or token create, or - to read it from standard input.")
   private String token = "";
 
   @Option(
@@ -220,5 +224,26 @@ public final class JoinCommand extends Subcommand {
     Path config = IdentityRegistration.install(context(), identity, identity.metadataServers());
     printLine("joined " + identity.cluster() + " as " + identity.name());
     printLine("configuration file: " + config);
+    String command = context().command();
+    if (!isDefault(identity)) {
+      command += " -C " + identity.cluster() + " --as " + identity.name();
+      printLine("commands here use another cluster or identity unless you select this one");
+    }
+    printLine("next, keep a local folder in sync with a directory that is shared with you:");
+    printLine("  " + command + " sync add ~/FOLDER /NAMESPACE/PATH");
+  }
+
+  private boolean isDefault(JoinedIdentity identity) {
+    try {
+      Profile selected = new Connections(context()).select(Optional.empty());
+      return selected.name().equals(identity.cluster())
+          && context()
+              .variable("SKERRY_AS")
+              .or(selected::identity)
+              .orElse("")
+              .equals(identity.name());
+    } catch (CommandException | ConfigurationException e) {
+      return false;
+    }
   }
 }

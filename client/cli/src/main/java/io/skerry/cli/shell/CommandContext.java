@@ -19,12 +19,13 @@ public record CommandContext(
 
   /// Returns the context of the current process.
   public static CommandContext ofProcess() {
+    ProcessEnvironment process = ProcessEnvironment.ofProcess();
     return new CommandContext(
         new GlobalOptions(),
         Terminal.ofProcess(),
-        System.getenv(),
-        Path.of("").toAbsolutePath(),
-        Path.of(System.getProperty("user.home", "/")),
+        process.environment(),
+        process.directory(),
+        process.home(),
         Optional.ofNullable(System.getProperty("skerry.home")).map(Path::of));
   }
 
@@ -54,11 +55,7 @@ public record CommandContext(
 
   /// Returns the directory for the user's persistent state, by default `~/.local/state/skerry`.
   public Path stateDirectory() {
-    Path user = variable("HOME").map(this::normalizedPath).orElse(home);
-    return variable("XDG_STATE_HOME")
-        .map(this::normalizedPath)
-        .orElseGet(() -> user.resolve(".local/state"))
-        .resolve("skerry");
+    return processEnvironment().stateDirectory();
   }
 
   /// Returns the installation directory, which is required to start servers.

@@ -9,7 +9,9 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /// Command output: data goes to standard output and diagnostics to standard error. Always uses
@@ -19,22 +21,40 @@ public final class Terminal {
 
   private final PrintStream out;
   private final PrintStream err;
-  private final boolean interactive;
+  private final Set<Stream> ttys;
   private volatile Optional<IOException> outputFailure = Optional.empty();
 
-  public Terminal(OutputStream out, OutputStream err, boolean interactive) {
-    this.out = new PrintStream(new FailureRecorder(out), false, StandardCharsets.UTF_8);
-    this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
-    this.interactive = interactive;
+  /// A standard stream, in the order of the file descriptors.
+  public enum Stream {
+    IN,
+    OUT,
+    ERR
   }
 
-  /// Returns the terminal of this process. The launcher script detects a TTY, which is cheaper
-  /// there.
+  /// @param interactive whether both output streams are TTYs
+  public Terminal(OutputStream out, OutputStream err, boolean interactive) {
+    this(out, err, interactive ? Set.of(Stream.OUT, Stream.ERR) : Set.of());
+  }
+
+  /// @param ttys the streams that are connected to a TTY
+  public Terminal(OutputStream out, OutputStream err, Set<Stream> ttys) {
+    this.out = new PrintStream(new FailureRecorder(out), false, StandardCharsets.UTF_8);
+    this.err = new PrintStream(err, true, StandardCharsets.UTF_8);
+    this.ttys = Set.copyOf(ttys);
+  }
+
+  /// Returns the terminal of this process. The launcher script lists the descriptors that are TTYs,
+  /// which is cheaper there.
   public static Terminal ofProcess() {
+    String descriptors = System.getProperty("skerry.ttys", "");
+    Set<Stream> ttys = EnumSet.noneOf(Stream.class);
+    for (int i = 0; i < descriptors.length(); i++) {
+      ttys.add(Stream.values()[descriptors.charAt(i) - '0']);
+    }
     return new Terminal(
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
         new FileOutputStream(FileDescriptor.err),
-        Boolean.getBoolean("skerry.terminal"));
+        ttys);
   }
 
   /// Prints a line to standard output.
@@ -51,7 +71,7 @@ public final class Terminal {
   /// Replaces control characters if the output is a TTY, so that untrusted file names cannot inject
   /// escape sequences. Piped output is unchanged.
   public String sanitize(String text) {
-    return interactive ? replaceControlCharacters(text) : text;
+    return ttys.contains(Stream.OUT) ? replaceControlCharacters(text) : text;
   }
 
   private static String replaceControlCharacters(String text) {
@@ -97,6 +117,17 @@ public final class Terminal {
     confirm(sentence + " Continue? [y/N]", answer -> answer.matches("(?i)y|yes"));
   }
 
+  /// Asks a question whose default answer is yes. Returns false without asking unless all standard
+  /// streams are TTYs.
+  public boolean offer(String question) throws IOException {
+    if (!isInteractive() || !ttys.contains(Stream.IN)) {
+      return false;
+    }
+    note(question + " [Y/n]");
+    String answer = input().readLine();
+    return answer != null && answer.strip().matches("(?i)|y|yes");
+  }
+
   void confirm(String prompt, Predicate<String> agrees) throws IOException {
     note(prompt);
     String answer = input().readLine();
@@ -133,9 +164,9 @@ public final class Terminal {
     return outputFailure;
   }
 
-  /// Returns whether the output is a TTY.
+  /// Returns whether both output streams are TTYs.
   public boolean isInteractive() {
-    return interactive;
+    return ttys.contains(Stream.OUT) && ttys.contains(Stream.ERR);
   }
 
   /// Records the exceptions that [PrintStream] discards.

@@ -3,6 +3,7 @@ package io.skerry.cli.sync;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
+import io.skerry.proto.types.Spelling;
 import io.skerry.sync.FolderSettings;
 import io.skerry.sync.FolderSync;
 import io.skerry.sync.plan.Direction;
@@ -95,7 +96,11 @@ public final class FolderOptions {
   public static <E extends Enum<E>> E choice(String option, String text, E[] values) {
     List<String> names = Stream.of(values).map(FolderOptions::label).toList();
     if (!names.contains(text)) {
-      throw CommandException.usage(option + " must be one of: " + String.join(", ", names));
+      throw CommandException.usage(
+          option
+              + " must be one of: "
+              + String.join(", ", names)
+              + Spelling.suggestion(text, names));
     }
     return values[names.indexOf(text)];
   }

@@ -10,6 +10,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.proto.types.Spelling;
 import io.skerry.sync.FolderSettings;
 import io.skerry.sync.FolderSync;
 import io.skerry.sync.endpoint.OfflineException;
@@ -25,8 +26,10 @@ import java.util.Set;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// Synchronizes a folder in the foreground, once or continuously.
 @Command(
@@ -54,6 +57,8 @@ import picocli.CommandLine.Parameters;
     })
 public final class SyncCommand extends Subcommand {
   private static final Duration REOPEN_DELAY = Duration.ofSeconds(10);
+
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private final FolderOptions options = new FolderOptions();
 
@@ -103,6 +108,12 @@ public final class SyncCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
+    String suggestion = Spelling.suggestion(local, spec.subcommands().keySet());
+    if (!suggestion.isEmpty()
+        && path.filter(it -> it.startsWith("/") || it.contains("://")).isEmpty()
+        && Files.notExists(context().localPath(local))) {
+      throw CommandException.usage("sync: unknown command: " + local + suggestion);
+    }
     if (path.isEmpty()) {
       throw CommandException.usage(
           "sync: expected LOCAL_DIR /NAMESPACE/PATH or a command (see: skerry sync --help)");

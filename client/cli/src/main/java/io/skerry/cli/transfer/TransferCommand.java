@@ -10,7 +10,6 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.transfer.Side.Operand;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.client.config.Profiles;
 import io.skerry.transfer.Transfer;
 import io.skerry.transfer.TransferSettings;
 import io.skerry.transfer.cluster.ClusterStore;
@@ -128,7 +127,7 @@ abstract class TransferCommand extends Subcommand {
       List<String> sources,
       String targetArgument)
       throws IOException {
-    Path cache = new Profiles(context().processEnvironment()).cacheDir().resolve("transfers");
+    Path cache = context().processEnvironment().cacheDirectory().resolve("transfers");
     LocalStore local = new LocalStore(cache, options.resume);
     Side cluster = new Side.Cluster(new ClusterStore(client), client);
     Side from = direction == Direction.UP ? new Side.Local(local, context(), 0) : cluster;

@@ -23,13 +23,14 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
   /// Default content cache directory, next to the leader hint files.
   static final String CONTENT_DIR = "content";
 
-  /// Loads `$SKERRY_CONFIG` or, if unset, `~/.config/skerry/config.yaml`. The file need not exist.
+  /// Loads `$SKERRY_CONFIG` or, if unset, `config.yaml` in [ProcessEnvironment#configDirectory].
+  /// The file need not exist.
   public static ClientConfigFile of(ProcessEnvironment environment) {
     Path path =
         environment
             .variable("SKERRY_CONFIG")
             .map(environment::resolve)
-            .orElseGet(() -> environment.home().resolve(".config/skerry/config.yaml"));
+            .orElseGet(() -> environment.configDirectory().resolve("config.yaml"));
     if (!Files.exists(path)) {
       return new ClientConfigFile(path, Optional.empty());
     }

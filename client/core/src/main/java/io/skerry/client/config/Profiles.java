@@ -1,5 +1,6 @@
 package io.skerry.client.config;
 
+import io.skerry.proto.types.Spelling;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +10,8 @@ import java.util.regex.Pattern;
 /// address list. Thread-safe.
 public final class Profiles {
   private static final String NO_CLUSTER_MESSAGE =
-      "no cluster is running here; start one with: skerry dev start";
+      "no cluster is configured; run the line skerry join TOKEN that an administrator gets from"
+          + " skerry user invite NAME, or start a local cluster with: skerry dev start";
   private static final Pattern ADDRESSES =
       Pattern.compile("[^:,]+:[0-9]{1,5}(,[^:,]+:[0-9]{1,5})*");
 
@@ -39,9 +41,11 @@ public final class Profiles {
     throw new ConfigurationException(
         "unknown cluster \""
             + cluster
-            + "\": not in "
+            + '"'
+            + Spelling.suggestion(cluster, file.names())
+            + ": not in "
             + file.path()
-            + " and not of the form host:port");
+            + " and not of the form host:port; to add a cluster, run: skerry join TOKEN");
   }
 
   /// Returns the configuration file's default profile.
@@ -76,20 +80,13 @@ public final class Profiles {
   }
 
   private Path hints(String profile) {
-    return cacheDir().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
+    return environment
+        .cacheDirectory()
+        .resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
   }
 
   /// Returns the default content cache directory.
   public Path contentCache() {
-    return cacheDir().resolve(ClientConfigFile.CONTENT_DIR);
-  }
-
-  /// Returns the directory for the user's cached data.
-  public Path cacheDir() {
-    return environment
-        .variable("XDG_CACHE_HOME")
-        .map(environment::resolve)
-        .orElseGet(() -> environment.home().resolve(".cache"))
-        .resolve("skerry");
+    return environment.cacheDirectory().resolve(ClientConfigFile.CONTENT_DIR);
   }
 }

@@ -1,5 +1,6 @@
 package io.skerry.client.config;
 
+import io.skerry.proto.types.Spelling;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,7 +75,12 @@ public record Yaml(String location, Map<String, Object> values) {
     for (String key : values.keySet()) {
       if (!allowed.contains(key)) {
         throw new ConfigurationException(
-            location + ": unknown key \"" + key + "\"; valid keys: " + String.join(", ", known));
+            "%s: unknown key \"%s\"%s; valid keys: %s"
+                .formatted(
+                    location,
+                    key,
+                    Spelling.suggestion(key, List.of(known)),
+                    String.join(", ", known)));
       }
     }
     return this;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import com.fasterxml.jackson.dataformat.yaml.YAMLParser;
+import io.skerry.proto.types.Spelling;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Constructor;
@@ -120,7 +121,9 @@ public final class ConfigBinder {
       ConfigKey key = mapping.keys().get(name);
       if (key == null && valid.stream().noneMatch(other -> other.startsWith(name + '.'))) {
         throw error(
-            parser, "unknown key \"" + path + "\"; valid keys: " + String.join(", ", valid));
+            parser,
+            "unknown key \"%s\"%s; valid keys: %s"
+                .formatted(path, Spelling.suggestion(name, valid), String.join(", ", valid)));
       }
       if (!mapping.seen().add(name)) {
         throw error(parser, "duplicate key \"" + path + '"');

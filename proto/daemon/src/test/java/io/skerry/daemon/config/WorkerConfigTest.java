@@ -43,7 +43,8 @@ final class WorkerConfigTest {
     assertEquals(
         "f:"
             + line
-            + ": unknown key \"nodes\"; valid keys: cluster, node, site, statusListen,"
+            + ": unknown key \"nodes\" (did you mean \"node\"?);"
+            + " valid keys: cluster, node, site, statusListen,"
             + " metadataServers, tls.certificate, tls.key, tls.ca, resources.tasks",
         parseError(VALID + "nodes: 1\n"));
   }

@@ -8,6 +8,7 @@ import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.Spelling;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -229,7 +230,8 @@ public enum NamespaceSetting {
     List<String> keys = Stream.of(values()).map(NamespaceSetting::key).toList();
     if (!keys.contains(key)) {
       throw CommandException.usage(
-          "unknown key \"" + key + "\"; valid keys: " + String.join(", ", keys));
+          "unknown key \"%s\"%s; valid keys: %s"
+              .formatted(key, Spelling.suggestion(key, keys), String.join(", ", keys)));
     }
     return Stream.of(values()).filter(it -> it.key.equals(key)).findFirst().orElseThrow();
   }

@@ -9,6 +9,7 @@ import picocli.CommandLine.Command;
     subcommands = {
       UserList.class,
       UserShow.class,
+      UserInvite.class,
       UserCreate.class,
       UserGroups.class,
       UserRevoke.class,
@@ -16,5 +17,5 @@ import picocli.CommandLine.Command;
       UserImpersonate.class
     },
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry user list", "  skerry --as admin user create carol"})
+    footer = {"  skerry user list", "  skerry --as admin user invite carol --groups team"})
 public final class UserCommand {}

@@ -2,6 +2,7 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.localcluster.PidFile;
 import io.skerry.sync.engine.SyncStatus;
 import java.io.Closeable;
 import java.io.IOException;
@@ -52,11 +53,15 @@ record JobStore(Path root) {
     return root.resolve("run").resolve(name + suffix);
   }
 
-  private Closeable lock(Path file, Duration timeout, String busyMessage) throws IOException {
+  void createDirectories() throws IOException {
     var ownerOnly =
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
     Files.createDirectories(definitions(), ownerOnly);
     Files.createDirectories(root.resolve("run"), ownerOnly);
+  }
+
+  private Closeable lock(Path file, Duration timeout, String busyMessage) throws IOException {
+    createDirectories();
     return new LockFile(file).acquire(timeout, busyMessage);
   }
 
@@ -66,6 +71,11 @@ record JobStore(Path root) {
         root.resolve("daemon.lock"),
         Duration.ofMillis(500),
         "a sync daemon is already running for " + root);
+  }
+
+  /// Written by the daemon once it holds its lock and handles signals.
+  PidFile daemonPid() {
+    return new PidFile(root.resolve("daemon.pid"));
   }
 
   boolean isDaemonRunning() throws IOException {

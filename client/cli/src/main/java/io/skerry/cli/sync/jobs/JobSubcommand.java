@@ -31,6 +31,8 @@ public abstract class JobSubcommand extends Subcommand {
         SyncResume.class,
         SyncRemove.class,
         SyncLog.class,
+        SyncStart.class,
+        SyncStop.class,
         SyncDaemon.class);
   }
 
@@ -110,7 +112,7 @@ public abstract class JobSubcommand extends Subcommand {
           .note(
               "the sync daemon is not running; start it with: "
                   + context().command()
-                  + " sync daemon");
+                  + " sync start");
     }
     return running;
   }

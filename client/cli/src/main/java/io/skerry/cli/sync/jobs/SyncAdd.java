@@ -29,6 +29,7 @@ import picocli.CommandLine.Parameters;
             + " that this command uses. A missing side is created now.",
     footer = {
       "  skerry sync add ~/notes /demo/notes",
+      "  skerry sync add --start ~/team /data/team",
       "  skerry sync add /srv/scans /demo/scans --name scans --direction up --every 15m"
     })
 final class SyncAdd extends JobSubcommand {
@@ -43,6 +44,12 @@ final class SyncAdd extends JobSubcommand {
       paramLabel = "NAME",
       description = "Name of the job (default: derived from the folder's name).")
   private Optional<String> name = Optional.empty();
+
+  @Option(
+      names = "--start",
+      negatable = true,
+      description = "Start the daemon if it is not running (default: ask on a terminal, else no).")
+  private Optional<Boolean> start = Optional.empty();
 
   @Mixin private FolderOptions options = new FolderOptions();
 
@@ -78,7 +85,17 @@ final class SyncAdd extends JobSubcommand {
         job.json(),
         "added job %s: %s with %s".formatted(job.name(), settings.folder(), settings.path()));
     report(job);
-    checkDaemon();
+    if (!store().isDaemonRunning() && wantsDaemon()) {
+      new DaemonControl(context(), store()).start();
+    } else {
+      checkDaemon();
+    }
+  }
+
+  private boolean wantsDaemon() throws IOException {
+    return start.isPresent()
+        ? start.get()
+        : !json() && terminal().offer("Start the sync daemon now, to keep the folder in sync?");
   }
 
   private void bind(Job job) throws IOException {

@@ -27,8 +27,8 @@ import picocli.CommandLine.Option;
     name = "daemon",
     header = "Run your sync jobs in the foreground.",
     description =
-        "Changes to the jobs take effect without a restart. The distribution has a systemd user"
-            + " unit for this command, systemd/user/skerry-sync.service.",
+        "Changes to the jobs take effect without a restart. To run the daemon in the background,"
+            + " use skerry sync start.",
     footer = {"  skerry sync daemon", "  skerry sync daemon --metrics-port 9432"})
 final class SyncDaemon extends Subcommand {
   /// For file systems that deliver no events.
@@ -59,6 +59,7 @@ final class SyncDaemon extends Subcommand {
         var _ = serveMetrics();
         var signal = new CancelOnSignal()) {
       signal.onSignal(Thread.currentThread()::interrupt);
+      store.daemonPid().write(ProcessHandle.current().pid());
       terminal().note("running the sync jobs in " + store.root());
       try {
         watch(store);

@@ -1,0 +1,82 @@
+package io.skerry.cli.sync.jobs;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
+import io.skerry.cli.shell.Terminal;
+import io.skerry.localcluster.PidFile;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Chooses between systemd and a detached process, with scripts in place of systemctl and skerry.
+class DaemonControlTest {
+  @TempDir Path home = Path.of("");
+
+  private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
+
+  private DaemonControl control(Path homeOfSystemd) throws IOException {
+    script("skerry", "echo detached >$HOME/calls; exit 1");
+    script(
+        "systemctl",
+        """
+        pid=$HOME/.local/state/skerry/sync/daemon.pid
+        case $2 in
+          show-environment) echo HOME=%s ;;
+          enable) echo $* >>$HOME/calls; cp $HOME/running.pid $pid ;;
+          disable) echo $* >>$HOME/calls; rm $pid ;;
+        esac
+        """
+            .formatted(homeOfSystemd));
+    new PidFile(home.resolve("running.pid")).write(ProcessHandle.current().pid());
+    CommandContext context =
+        new CommandContext(
+            new GlobalOptions(),
+            new Terminal(messages, messages, false),
+            Map.of("HOME", home.toString(), "PATH", home + "/bin:/usr/bin:/bin"),
+            home,
+            home,
+            Optional.of(home));
+    return new DaemonControl(context, JobStore.of(context));
+  }
+
+  private void script(String name, String text) throws IOException {
+    Path file = Files.createDirectories(home.resolve("bin")).resolve(name);
+    Files.writeString(file, "#!/bin/sh\n" + text);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+  }
+
+  @Test
+  void enablesAndDisablesTheUserUnit() throws IOException {
+    DaemonControl control = control(home);
+    control.start();
+    assertTrue(messages.toString(StandardCharsets.UTF_8).contains("starts again when you log in"));
+    control.stop();
+    assertEquals(
+        List.of(
+            "--user enable --now skerry-sync.service", "--user disable --now skerry-sync.service"),
+        Files.readAllLines(home.resolve("calls")));
+  }
+
+  @Test
+  void avoidsAUnitThatWouldRunOtherJobsAndReportsAFailedStart() throws IOException {
+    DaemonControl control = control(Path.of("/home/other"));
+    String failure = assertThrows(CommandException.class, control::start).line();
+    assertTrue(failure.contains("daemon.log"), failure);
+    assertEquals(List.of("detached"), Files.readAllLines(home.resolve("calls")));
+    assertFalse(messages.toString(StandardCharsets.UTF_8).contains("started"));
+  }
+}
