@@ -274,7 +274,7 @@ public final class ClusterStart {
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
     // Create the namespace before waiting: its replica count determines the placement groups.
     if (layout.readOrFail().demo()) {
-      members.createDemo(storage.size(), /* versioned= */ true);
+      members.createDemo(storage.size(), /* history= */ true);
     }
     new Deadline(PLACEMENT_TIMEOUT, "storage nodes to join placement groups")
         .await(

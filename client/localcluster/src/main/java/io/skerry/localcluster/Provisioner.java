@@ -8,7 +8,7 @@ import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashSet;
@@ -76,34 +76,30 @@ public final class Provisioner {
     return servers.stream().allMatch(server -> placed.contains(server.node().name()));
   }
 
-  /// Creates the users alice and bob and the namespace /demo, unless they exist.
+  /// Creates the users alice and bob and the namespace /demo, unless they exist. Everybody is a
+  /// writer in it.
   ///
-  /// @param versioned whether a new namespace keeps file versions
-  public void createDemo(int storageNodes, boolean versioned) throws IOException {
+  /// @param history whether a new namespace has the trash and file versions
+  public void createDemo(int storageNodes, boolean history) throws IOException {
     for (String name : List.of(OWNER, "bob")) {
       ensureUser(name);
     }
-    if (ensureNamespace(NamespaceSpec.of(NAMESPACE).withOwner(OWNER), storageNodes) && versioned) {
-      admin
-          .cluster()
-          .updateNamespace(
-              NAMESPACE,
-              NamespaceUpdate.builder().versions(100).versionsMaxAge(Duration.ofDays(30)).build());
-    }
+    ensureNamespace(
+        NamespaceSpec.of(NAMESPACE)
+            .withOwner(OWNER)
+            .withDefaultRole(NamespaceRole.WRITER)
+            .withHistory(history),
+        storageNodes);
   }
 
   /// Creates a namespace unless it exists, with at most one replica per storage node.
-  ///
-  /// @return whether it was created
-  boolean ensureNamespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
+  void ensureNamespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
     if (admin.cluster().namespaces().stream().noneMatch(it -> it.name().equals(spec.name()))) {
       boolean tooFewNodes = storageNodes < REPLICAS;
       admin
           .cluster()
           .createNamespace(tooFewNodes ? spec.withReplicas(storageNodes, storageNodes) : spec);
-      return true;
     }
-    return false;
   }
 
   /// Returns whether every metadata group has a leader.

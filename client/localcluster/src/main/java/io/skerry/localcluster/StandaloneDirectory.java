@@ -226,7 +226,7 @@ public final class StandaloneDirectory implements AutoCloseable {
         starter.start(node);
       }
       if (description.demo()) {
-        members.createDemo(1, /* versioned= */ true);
+        members.createDemo(1, /* history= */ true);
       } else {
         members.ensureNamespace(NamespaceSpec.of(NAMESPACE), 1);
       }

@@ -51,6 +51,7 @@ import io.skerry.proto.rpc.VersionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.transport.security.MutualTls;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -181,6 +182,8 @@ final class RandomCallsTest {
               ClusterServiceGrpc.newBlockingStub(channel)
                   .createNamespace(
                       CreateNamespaceRequest.newBuilder()
+                          .setDefaultRole(NamespaceRole.WRITER.number())
+                          .setWithoutHistory(true)
                           .setId(id(rootSession))
                           .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
                           .build()));

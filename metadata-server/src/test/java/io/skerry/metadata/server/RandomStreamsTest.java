@@ -34,6 +34,7 @@ import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.proto.types.NamespaceRole;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -170,6 +171,8 @@ final class RandomStreamsTest {
     long root = open(servers, OpenSessionRequest.getDefaultInstance());
     CreateNamespaceRequest create =
         CreateNamespaceRequest.newBuilder()
+            .setDefaultRole(NamespaceRole.WRITER.number())
+            .setWithoutHistory(true)
             .setId(id(root))
             .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
             .build();

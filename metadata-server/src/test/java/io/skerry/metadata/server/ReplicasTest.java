@@ -9,6 +9,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -25,7 +26,9 @@ final class ReplicasTest {
             0,
             new Namespace.Policy(0, 0, 0, 0),
             MetadataFixture.KEY,
-            initialVoters);
+            initialVoters,
+            NamespaceRole.WRITER,
+            /* history= */ false);
     return Replicas.isAllowedWhenFull(
         0, new Submission(MetadataFixture.ADMIN, Optional.empty(), create));
   }

@@ -40,6 +40,7 @@ import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
@@ -394,6 +395,8 @@ final class ThreeServersTest {
   private static NamespaceReply createNamespace(String name, String owner) throws IOException {
     CreateNamespaceRequest request =
         CreateNamespaceRequest.newBuilder()
+            .setDefaultRole(NamespaceRole.WRITER.number())
+            .setWithoutHistory(true)
             .setId(nextRequestId())
             .setNamespace(NamespaceInfo.newBuilder().setName(name).setOwner(owner))
             .build();

@@ -1,7 +1,6 @@
 package io.skerry.testkit.cluster;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +27,7 @@ public final class ClusterProcess {
     try (LocalCluster cluster = LocalCluster.start(ClusterSpec.standard(), dir)) {
       try (Skerry admin = cluster.connect("admin")) {
         for (String namespace : namespaces) {
-          admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice"));
+          admin.cluster().createNamespace(TestNamespaces.plain(namespace).withOwner("alice"));
         }
       }
       Path temporary = dir.resolve(CONFIG + ".new");

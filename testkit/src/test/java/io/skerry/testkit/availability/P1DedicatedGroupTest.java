@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.MetadataJoins;
@@ -49,7 +49,8 @@ class P1DedicatedGroupTest {
       cluster.stop("s3");
       cli.succeed("namespace", "create", "lake", "--dedicated-group");
       Contents.write(admin.files(), "/lake/first", CONTENT);
-      assertEquals(1, admin.cluster().createNamespace(NamespaceSpec.of("next")).metadataGroup());
+      assertEquals(
+          1, admin.cluster().createNamespace(TestNamespaces.plain("next")).metadataGroup());
       cluster.restart("m3");
       cluster.restart("s3");
       MetadataJoins.addLearner(cluster, cli, "m4", "far");

@@ -16,7 +16,6 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
 import io.skerry.client.StagedFile;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.error.SkerryException;
@@ -24,6 +23,7 @@ import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -80,8 +80,11 @@ final class P1OutageTest {
     admin = cluster.connect("admin");
     admin
         .cluster()
-        .createNamespace(NamespaceSpec.of("out").withMode(0777).withSizes(64 << 10, CHUNK_BYTES));
-    admin.cluster().createNamespace(NamespaceSpec.of("inline").withMode(0777).withReplicas(1, 1));
+        .createNamespace(
+            TestNamespaces.plain("out").withMode(0777).withSizes(64 << 10, CHUNK_BYTES));
+    admin
+        .cluster()
+        .createNamespace(TestNamespaces.plain("inline").withMode(0777).withReplicas(1, 1));
     Contents.write(admin.files(), "/out/existing", DATA);
     Contents.write(admin.files(), "/inline/existing", LINE);
   }

@@ -10,11 +10,11 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.admin.HealthReport;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
@@ -124,7 +124,7 @@ class P1BackupTest {
     for (int i = 0; i < FILES; i++) {
       Contents.write(alice.files(), path(i), content(i));
     }
-    admin.cluster().createNamespace(NamespaceSpec.of("lake").withDedicatedGroup(true));
+    admin.cluster().createNamespace(TestNamespaces.plain("lake").withDedicatedGroup(true));
     Contents.write(admin.files(), "/lake/f", content(1));
   }
 

@@ -13,7 +13,6 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorReport;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
@@ -21,6 +20,7 @@ import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -102,7 +102,7 @@ class AdministrationBrowserTest {
 
   @Test
   void asksBeforeReducingRetention() throws IOException {
-    admin.createNamespace(NamespaceSpec.of("contracts"));
+    admin.createNamespace(TestNamespaces.plain("contracts"));
     admin.updateNamespace("contracts", NamespaceUpdate.builder().versions(10).build());
     browser.signIn(console);
     browser.open("namespaces?name=contracts");
@@ -123,7 +123,7 @@ class AdministrationBrowserTest {
       String refusal =
           assertThrows(
                   SkerryException.class,
-                  () -> alice.skerry().cluster().createNamespace(NamespaceSpec.of("forbidden")))
+                  () -> alice.skerry().cluster().createNamespace(TestNamespaces.plain("forbidden")))
               .getMessage();
       browser.signIn(alice);
       browser.find("nav a[href='#/namespaces']").sendKeys(Keys.ENTER);
@@ -169,7 +169,7 @@ class AdministrationBrowserTest {
 
   @Test
   void showsSyncProblemsAndPausesMirror() throws IOException {
-    admin.createNamespace(NamespaceSpec.of("footage"));
+    admin.createNamespace(TestNamespaces.plain("footage"));
     Mirrors mirrors = admin.mirrors();
     MirrorLink.Peer peer = new MirrorLink.Peer("other", "footage", "paris.example.com:7400");
     mirrors.create(

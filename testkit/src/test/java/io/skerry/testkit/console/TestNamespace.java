@@ -11,9 +11,9 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -43,7 +43,7 @@ record TestNamespace(String name, FileSystem files) {
   static TestNamespace create(LocalCluster cluster, String name, TestConsole alice)
       throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice"));
       admin
           .cluster()
           .updateNamespace(

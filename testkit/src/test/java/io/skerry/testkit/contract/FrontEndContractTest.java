@@ -1,9 +1,9 @@
 package io.skerry.testkit.contract;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;
@@ -42,7 +42,7 @@ class FrontEndContractTest {
     aliceFileSystem = openFileSystem(shared, "alice");
     bobFileSystem = openFileSystem(shared, "bob");
     admin = shared.connect("admin");
-    admin.cluster().createNamespace(NamespaceSpec.of("contract").withOwner("alice"));
+    admin.cluster().createNamespace(TestNamespaces.plain("contract").withOwner("alice"));
     alice.files().createDirectories("/demo/contract/library", 0755);
     alice.files().createDirectory("/demo/contract/nio", 0755);
   }

@@ -1,11 +1,11 @@
 package io.skerry.testkit.contract;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.mount.MountProcess;
 import io.skerry.testkit.support.CliRun;
 import java.nio.file.Files;
@@ -39,7 +39,7 @@ class MountContractTest {
       skerry.files().createDirectory("/demo/" + name(), 0755);
     }
     admin = Optional.of(cluster.connect("admin"));
-    admin.get().cluster().createNamespace(NamespaceSpec.of(name()).withOwner("alice"));
+    admin.get().cluster().createNamespace(TestNamespaces.plain(name()).withOwner("alice"));
     try (Skerry skerry = cluster.connect("bob")) {
       uids = Map.of("bob", skerry.cluster().whoAmI().uid());
     }

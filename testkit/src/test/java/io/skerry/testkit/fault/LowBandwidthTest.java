@@ -4,10 +4,10 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +38,7 @@ class LowBandwidthTest {
                       .anyMatch(node -> node.address().equals(proxy.address())));
       admin
           .cluster()
-          .createNamespace(NamespaceSpec.of("thin").withOwner("alice").withReplicas(1, 1));
+          .createNamespace(TestNamespaces.plain("thin").withOwner("alice").withReplicas(1, 1));
       try (Skerry alice = cluster.connect("alice")) {
         await()
             .atMost(Duration.ofMinutes(1))

@@ -26,7 +26,7 @@ class ShowCommandsTest {
   private final CliRun cli;
 
   ShowCommandsTest(LocalCluster cluster, @TempDir Path home) throws IOException {
-    cli = CliRun.of(cluster, home, List.of("admin", "bob"));
+    cli = CliRun.of(cluster, home, List.of("admin", "alice", "bob"));
   }
 
   private String text(String line) {
@@ -89,6 +89,24 @@ class ShowCommandsTest {
   private String settings(String namespace) throws IOException {
     String shown = text("namespace show " + namespace).split("settings:", 2)[1];
     return shown.strip().replace(": ", "=").replaceAll("\\s+", " ");
+  }
+
+  @Test
+  void newNamespaceIsPrivateAndKeepsHistory() throws IOException {
+    String created = text("namespace create personal --owner alice");
+    assertTrue(created.contains("skerry share add /personal/"), created);
+    assertTrue(created.contains("skerry namespace grant personal "), created);
+    Files.writeString(cli.home().resolve("draft"), "content");
+    text("--as alice put draft /personal/draft");
+    List<String> read = List.of("--as", "bob", "cat", "/personal/draft");
+    assertEquals(1, cli.run(read).exitCode());
+    text("--as alice namespace grant personal user:bob reader");
+    assertEquals("content", cli.run(read).out().strip());
+
+    text("--as alice rm /personal/draft");
+    assertTrue(text("--as alice version list /personal").contains("draft"));
+    text("--as alice trash restore /personal/draft");
+    assertTrue(settings("personal").matches(".*trash=30d.*versions=100 versions-max-age=30d.*"));
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.history.ContentModel.Access;
 import io.skerry.testkit.history.ContentModel.Content;
 import io.skerry.testkit.support.Contents;
@@ -101,7 +102,7 @@ final class DataWorkload implements AutoCloseable {
   }
 
   void start(SplittableRandom random) throws IOException {
-    NamespaceSpec spec = NamespaceSpec.of("data").withOwner("alice");
+    NamespaceSpec spec = TestNamespaces.plain("data").withOwner("alice");
     try (Skerry admin = connect("admin", "a")) {
       admin
           .cluster()

@@ -11,7 +11,6 @@ import io.skerry.client.admin.MirrorIdentity;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -21,6 +20,7 @@ import io.skerry.sync.mirror.MirrorPairing.Mode;
 import io.skerry.sync.mirror.MirrorPairing.Result;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -59,7 +59,7 @@ class MirrorPairingTest {
     admin = cluster.connect("admin");
     mirrors = admin.cluster().mirrors();
     for (String name : List.of(A, B, C)) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name));
+      admin.cluster().createNamespace(TestNamespaces.plain(name));
     }
   }
 

@@ -16,7 +16,6 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.spi.InodePath;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.sync.engine.SyncListener;
@@ -25,6 +24,7 @@ import io.skerry.sync.mirror.replication.MirrorSide;
 import io.skerry.sync.mirror.replication.SnapshotReplicator;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ class SnapshotReplicatorTest {
   @BeforeEach
   void createNamespaces() throws IOException {
     for (String root : List.of(source, target)) {
-      client.cluster().createNamespace(NamespaceSpec.of(root.substring(1)));
+      client.cluster().createNamespace(TestNamespaces.plain(root.substring(1)));
     }
   }
 

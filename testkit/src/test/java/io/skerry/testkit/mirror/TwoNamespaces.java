@@ -10,10 +10,10 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.sync.mirror.replication.MirrorSide;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.time.Instant;
@@ -69,7 +69,7 @@ abstract class TwoNamespaces {
 
   MirrorSide newSide() throws IOException {
     String name = "site-" + UUID.randomUUID();
-    admin.cluster().createNamespace(NamespaceSpec.of(name).withMode(0755));
+    admin.cluster().createNamespace(TestNamespaces.plain(name).withMode(0755));
     return new MirrorSide(admin, name);
   }
 

@@ -15,7 +15,6 @@ import io.skerry.client.FileAttributes;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.client.spi.CachedFiles;
@@ -24,6 +23,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -80,7 +80,7 @@ class MountHighLatencyTest {
       // A single metadata server stores data inline only if `minReplicas` is 1.
       admin
           .cluster()
-          .createNamespace(NamespaceSpec.of("far").withOwner("alice").withReplicas(1, 1));
+          .createNamespace(TestNamespaces.plain("far").withOwner("alice").withReplicas(1, 1));
     }
     proxy = FaultProxy.inFrontOf(cluster.metadataServers().getFirst());
     resources.push(proxy);

@@ -8,7 +8,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -31,7 +31,7 @@ class MountSnapshotsTest extends MountFixture {
     String name = "mounted-replica";
     remote = "/" + name;
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice"));
       Mirrors mirrors = admin.cluster().mirrors();
       MirrorLink link =
           mirrors.create(
@@ -61,7 +61,7 @@ class MountSnapshotsTest extends MountFixture {
   void snapshotsAreHiddenReadOnlyAndNeverStale() throws Exception {
     remote = "/mounted-snapshots";
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(remote.substring(1)).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(remote.substring(1)).withOwner("alice"));
     }
     Path dir = mount("one").dir();
     Path old = dir.resolve(".snapshots/s/d/f");

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -100,7 +100,7 @@ class WriteBackMountTest extends MountFixture {
   /// Keeps other tests from recalling a delegation, or from waiting for that of a killed mount.
   private void useNamespace(String name) throws IOException {
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice"));
     }
     remote = "/" + name + "/test";
     files().createDirectory(remote, 0755);

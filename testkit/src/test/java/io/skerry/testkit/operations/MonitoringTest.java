@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
@@ -70,7 +70,7 @@ class MonitoringTest {
   @Test
   void transfersAreTimedAndOneServerReportsUsage() throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("usage"));
+      admin.cluster().createNamespace(TestNamespaces.plain("usage"));
       Contents.write(admin.files(), "/usage/file", Contents.of(1, 3_000_000));
       assertEquals(3_000_000, Contents.read(admin.files(), "/usage/file").length);
     }

@@ -25,6 +25,7 @@ import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -85,7 +86,7 @@ class P10DeletionTest {
 
   @Test
   void purgeSurvivesFailoverAndFreesEverything() throws IOException {
-    NamespaceSpec spec = NamespaceSpec.of("doomed").withReplicas(2, 2).withDedicatedGroup(true);
+    NamespaceSpec spec = TestNamespaces.plain("doomed").withReplicas(2, 2).withDedicatedGroup(true);
     int group = admin.createNamespace(spec).metadataGroup();
     eventually(P10DeletionTest::hasGroupsOfTwo);
     admin.updateNamespace("doomed", NamespaceUpdate.builder().versions(3).trash(TIMEOUT).build());
@@ -117,7 +118,7 @@ class P10DeletionTest {
 
   @Test
   void clientStateDoesNotReachASuccessor() throws IOException {
-    NamespaceSpec spec = NamespaceSpec.of("reused").withOwner("alice");
+    NamespaceSpec spec = TestNamespaces.plain("reused").withOwner("alice");
     admin.createNamespace(spec);
     String token =
         admin.createAccessToken("alice", "", TIMEOUT, new TokenScope(false, "reused")).text();
@@ -157,7 +158,7 @@ class P10DeletionTest {
     CliRun operator = CliRun.ofNewOperator(cluster, directory.resolve("operator"), "watcher");
     admin.createUser("temp", 0, List.of());
     admin.createGroup("team", 0);
-    admin.createNamespace(NamespaceSpec.of("scratch").withOwner("temp"));
+    admin.createNamespace(TestNamespaces.plain("scratch").withOwner("temp"));
     Contents.write(client.files(), "/scratch/f", CONTENT);
     try (Skerry alice = cluster.connect("alice")) {
       NamespaceContents contents = admin.inspectNamespace("scratch");

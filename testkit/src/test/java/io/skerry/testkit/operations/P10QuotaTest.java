@@ -10,12 +10,12 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.DirectoryQuotaStatus;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.time.Duration;
@@ -41,7 +41,7 @@ class P10QuotaTest {
   void namespaceQuotaIsExactAcrossFailover(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("full").withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain("full").withOwner("alice"));
       admin
           .cluster()
           .updateNamespace(

@@ -10,12 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class P10TrashTest {
   }
 
   private static void create(Skerry admin, String name) throws SkerryException {
-    admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice").withMode(0755));
+    admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice").withMode(0755));
   }
 
   @Test

@@ -46,6 +46,7 @@ class SnapshotManagementTest {
   @Test
   void ownerManagesSnapshotsAndReadersListThem() throws IOException {
     text("--as admin namespace create managed --owner alice --mode 755");
+    text("namespace grant managed everybody writer");
     assertEquals("/managed/.snapshots/a", json("snapshot create managed a").get("path").asText());
     assertFails("snapshot create /managed a", "/managed: Snapshot \"a\" already exists");
     assertFails("snapshot create managed a/b", "Invalid snapshot name");
@@ -77,6 +78,7 @@ class SnapshotManagementTest {
   @Test
   void leaderTakesScheduledSnapshotsAndTheirSpaceIsReclaimed() throws IOException {
     text("--as admin namespace create weekly --owner alice");
+    text("--as admin namespace set weekly versions=disabled trash=disabled");
     Files.write(cli.home().resolve("file"), Contents.of(1, 200 << 10));
     text("put file /weekly/file");
     text("--as admin namespace set weekly snapshots-weekly=2 history-bytes=100K");

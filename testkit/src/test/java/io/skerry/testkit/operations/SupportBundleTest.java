@@ -6,11 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.Yaml;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.MirrorToken;
@@ -96,7 +96,7 @@ class SupportBundleTest {
     }
     try (Skerry admin = cluster.connect("admin")) {
       Duration ttl = Duration.ofMinutes(1);
-      admin.cluster().createNamespace(NamespaceSpec.of("bundled"));
+      admin.cluster().createNamespace(TestNamespaces.plain("bundled"));
       admin.cluster().createUser("bundled", 0, List.of());
       Contents.write(
           admin.files(), "/bundled/" + PRIVATE, PRIVATE.getBytes(StandardCharsets.UTF_8));

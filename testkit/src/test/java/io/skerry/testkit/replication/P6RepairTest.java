@@ -9,10 +9,10 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
@@ -137,7 +137,9 @@ class P6RepairTest {
   private void assertDrainedNodeIsReplaced(LocalCluster cluster, Skerry alice, Skerry admin)
       throws Exception {
     assertRefused(List.of("node", "drain", "s2"), "3 replicas need 3 other storage nodes");
-    admin.cluster().createNamespace(NamespaceSpec.of("all").withOwner("alice").withReplicas(3, 3));
+    admin
+        .cluster()
+        .createNamespace(TestNamespaces.plain("all").withOwner("alice").withReplicas(3, 3));
     FileWriter needsAll = upload(alice, "/all/slow");
     FileWriter needsTwo = upload(alice, "/demo/slow");
     cluster.addStorageNode();

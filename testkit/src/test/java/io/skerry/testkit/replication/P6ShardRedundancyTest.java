@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
@@ -46,7 +46,7 @@ class P6ShardRedundancyTest {
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry skerry = cluster.connect("admin")) {
       ClusterAdmin admin = skerry.cluster();
-      admin.createNamespace(NamespaceSpec.of("single").withReplicas(1, 1));
+      admin.createNamespace(TestNamespaces.plain("single").withReplicas(1, 1));
       setScheme(admin, new ErasureScheme(2, 1), Duration.ofSeconds(1));
       byte[] content = Contents.of(1, 2 << 20);
       Contents.write(skerry.files(), FILE, content);

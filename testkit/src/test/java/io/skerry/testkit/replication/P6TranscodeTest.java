@@ -10,13 +10,13 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
@@ -100,7 +100,7 @@ class P6TranscodeTest {
 
   private static void createErasureCodedNamespace(ClusterAdmin clusterAdmin) throws Exception {
     clusterAdmin.createNamespace(
-        NamespaceSpec.of("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
+        TestNamespaces.plain("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
     clusterAdmin.updateNamespace(
         "old",
         NamespaceUpdate.builder()

@@ -20,7 +20,6 @@ import io.skerry.client.admin.Keys;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.OldKeyReport;
 import io.skerry.client.admin.ReencryptionStatus;
 import io.skerry.client.internal.ClusterConnection;
@@ -31,6 +30,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StoppedNode;
@@ -129,7 +129,8 @@ class P4ReencryptionTest {
   private List<String> populate() throws IOException {
     admin
         .cluster()
-        .createNamespace(NamespaceSpec.of("all").withReplicas(2, 1).withSizes(1 << 16, 32 << 20));
+        .createNamespace(
+            TestNamespaces.plain("all").withReplicas(2, 1).withSizes(1 << 16, 32 << 20));
     admin
         .cluster()
         .updateNamespace("all", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
@@ -150,7 +151,7 @@ class P4ReencryptionTest {
 
   @Test
   void rewritesErasureCodedDataOfReadOnlyReplica() throws IOException {
-    admin.cluster().createNamespace(NamespaceSpec.of("coded").withReplicas(1, 1));
+    admin.cluster().createNamespace(TestNamespaces.plain("coded").withReplicas(1, 1));
     admin
         .cluster()
         .updateNamespace(
@@ -185,7 +186,7 @@ class P4ReencryptionTest {
 
   @Test
   void unreadableFileIsReportedAndBlocksNoOther() throws Exception {
-    admin.cluster().createNamespace(NamespaceSpec.of("damaged").withReplicas(1, 1));
+    admin.cluster().createNamespace(TestNamespaces.plain("damaged").withReplicas(1, 1));
     Contents.write(files, "/damaged/lost", DATA);
     Contents.write(files, "/damaged/intact", DATA);
     long lost = open("/damaged/lost").getExtents(0).getChunk().getLow();
@@ -215,7 +216,7 @@ class P4ReencryptionTest {
 
   @Test
   void openWritersAreReportedAndLoseNothing() throws IOException {
-    admin.cluster().createNamespace(NamespaceSpec.of("open"));
+    admin.cluster().createNamespace(TestNamespaces.plain("open"));
     Contents.write(files, "/open/read", DATA);
     List<String> paths = List.of("/open/log", "/open/late", "/open/staged");
     Set<ByteString> leaked;
@@ -253,7 +254,7 @@ class P4ReencryptionTest {
 
   @Test
   void reportsHistoryAndBackupsUntilTheyAreRemoved() throws IOException {
-    admin.cluster().createNamespace(NamespaceSpec.of("past"));
+    admin.cluster().createNamespace(TestNamespaces.plain("past"));
     admin.cluster().updateNamespace("past", NamespaceUpdate.builder().versions(5).build());
     Contents.write(files, "/past/f", Contents.of(3, 100_000));
     Contents.overwrite(files, "/past/f", DATA);

@@ -11,7 +11,6 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.AccessTokenStatus;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NewAccessToken;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
@@ -20,6 +19,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
@@ -192,7 +192,7 @@ class P5AccessTokenTest {
   void tokenIsLimitedToItsScope(LocalCluster cluster) throws Exception {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("scoped").withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain("scoped").withOwner("alice"));
       alice.files().createDirectory("/scoped/d", 0755);
       Contents.write(alice.files(), "/demo/for-readers", Contents.of(4, LENGTH));
       TokenScope scope = new TokenScope(/* readOnly= */ true, "demo");

@@ -16,7 +16,6 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.rpc.Call;
@@ -40,6 +39,7 @@ import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.ServerNames;
@@ -146,7 +146,7 @@ class P5MaliciousClientTest {
   @Test
   void handlesGrantNoChunksThatOnlyHistoryRetains() throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("retained").withMode(0755));
+      admin.cluster().createNamespace(TestNamespaces.plain("retained").withMode(0755));
       FileSystem files = admin.files();
       Contents.write(files, "/retained/f", Contents.of(1, 100_000));
       files.snapshots().create("retained", "s");

@@ -21,7 +21,6 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.config.ClientConfig;
@@ -40,6 +39,7 @@ import io.skerry.sync.mirror.MirrorPairing.Mode;
 import io.skerry.sync.mirror.MirrorPairing.Result;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.MirrorToken;
@@ -91,8 +91,10 @@ class P5MirrorIdentityTest {
   @BeforeAll
   static void pair(LocalCluster cluster, @TempDir Path root) throws IOException {
     admin = cluster.connect("admin");
-    admin.cluster().createNamespace(NamespaceSpec.of(NAMESPACE).withOwner("alice").withMode(0700));
-    admin.cluster().createNamespace(NamespaceSpec.of("confined-peer"));
+    admin
+        .cluster()
+        .createNamespace(TestNamespaces.plain(NAMESPACE).withOwner("alice").withMode(0700));
+    admin.cluster().createNamespace(TestNamespaces.plain("confined-peer"));
     admin.cluster().grantRole(NAMESPACE, "everybody", NamespaceRole.NONE);
     admin
         .cluster()

@@ -12,7 +12,6 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
@@ -22,6 +21,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -62,7 +62,9 @@ class P5NamespaceRolesTest {
 
   /// Creates a namespace owned by alice and returns the path of a file in it owned by bob.
   private String createNamespaceWithFile(String namespace) throws IOException {
-    admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice").withMode(0777));
+    admin
+        .cluster()
+        .createNamespace(TestNamespaces.plain(namespace).withOwner("alice").withMode(0777));
     String file = "/" + namespace + "/file";
     Contents.write(bob.files(), file, CONTENT);
     return file;

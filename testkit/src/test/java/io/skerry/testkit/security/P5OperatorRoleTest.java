@@ -11,7 +11,6 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.PosixUser;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.IdRange;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
@@ -19,6 +18,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.transport.security.ServerNames;
@@ -70,7 +70,7 @@ class P5OperatorRoleTest {
         home.resolve(".config/skerry/identities").resolve(cluster.config("admin", "a").cluster());
     config = ClientConfig.ofIdentity(identities.resolve("oncall"), cluster.metadataServers());
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("observed").withOwner("oncall"));
+      admin.cluster().createNamespace(TestNamespaces.plain("observed").withOwner("oncall"));
       admin.cluster().grantRole("observed", "everybody", NamespaceRole.NONE);
       admin.cluster().setImpersonation("oncall", List.of(new IdRange(1000, 2000)));
       Contents.write(admin.files(), "/observed/file", new byte[4321]);

@@ -5,11 +5,11 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -27,7 +27,9 @@ class P5TreeRemovalTest {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("trees").withOwner("bob").withMode(0777));
+      admin
+          .cluster()
+          .createNamespace(TestNamespaces.plain("trees").withOwner("bob").withMode(0777));
       FileSystem files = bob.files();
       files.createDirectory("/trees/t", 0777);
       for (int i = 0; i < DOUBLINGS; i++) {

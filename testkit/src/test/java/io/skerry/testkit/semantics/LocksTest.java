@@ -13,13 +13,13 @@ import io.skerry.client.FileLock;
 import io.skerry.client.LockHolder;
 import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestJvm;
+import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -105,7 +105,9 @@ final class LocksTest {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      admin.cluster().createNamespace(NamespaceSpec.of("roles").withOwner("alice").withMode(0777));
+      admin
+          .cluster()
+          .createNamespace(TestNamespaces.plain("roles").withOwner("alice").withMode(0777));
       try (FileEditor bobEditor = edit(bob, "/roles/f")) {
         FileLock lock = bobEditor.tryLock(FULL_RANGE).orElseThrow();
         bob.files().setMode("/roles/f", 0666);

@@ -16,12 +16,12 @@ import io.skerry.client.StagedFile;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -72,7 +72,7 @@ class MirrorRolesTest {
   @Test
   void freezingStopsEveryKindOfChange(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(NAME));
+      admin.cluster().createNamespace(TestNamespaces.plain(NAME));
       admin
           .cluster()
           .updateNamespace(
@@ -119,7 +119,7 @@ class MirrorRolesTest {
     String name = "roles-replica";
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice"));
       Mirrors mirrors = admin.cluster().mirrors();
       mirrors.create(spec(name, MirrorLink.Role.REPLICA));
       try {

@@ -11,12 +11,12 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LockSpec;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -53,7 +53,8 @@ class SnapshotReadsTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin
           .cluster()
-          .createNamespace(NamespaceSpec.of(root.substring(1)).withOwner("alice").withMode(0755));
+          .createNamespace(
+              TestNamespaces.plain(root.substring(1)).withOwner("alice").withMode(0755));
     }
     alice = cluster.connect("alice");
     files = alice.files();

@@ -16,11 +16,11 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.SnapshotStatus;
 import io.skerry.client.StagedFile;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.restore.RestoreListener;
@@ -63,7 +63,7 @@ class SnapshotRestoreTest {
   @BeforeEach
   void connect(LocalCluster cluster, @TempDir Path home) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice"));
+      admin.cluster().createNamespace(TestNamespaces.plain(namespace).withOwner("alice"));
     }
     alice = cluster.connect("alice");
     files = alice.files();

@@ -11,9 +11,9 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.VersionStatus;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -42,7 +42,7 @@ final class VersionCommandsTest {
   private void createNamespace(LocalCluster cluster, String name) throws IOException {
     CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().createNamespace(NamespaceSpec.of(name).withOwner("alice").withMode(0777));
+      admin.cluster().createNamespace(TestNamespaces.plain(name).withOwner("alice").withMode(0777));
     }
     succeed("--as admin namespace set " + name + " versions=10 versions-max-age=1d");
   }

@@ -8,13 +8,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
@@ -53,7 +53,7 @@ class SiteConstrainedErasureCodingTest {
         Skerry admin = cluster.connect("admin")) {
       ClusterAdmin clusterAdmin = admin.cluster();
       clusterAdmin.createNamespace(
-          NamespaceSpec.of("here").withSites(SiteReplicas.parse("a=1,b=1,c=1")));
+          TestNamespaces.plain("here").withSites(SiteReplicas.parse("a=1,b=1,c=1")));
       clusterAdmin.updateNamespace(
           "demo",
           NamespaceUpdate.builder()

@@ -14,6 +14,7 @@ import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
@@ -48,7 +49,7 @@ class SiteConstraintTest {
             .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = Skerry.connect(cluster.config("admin", "b"))) {
-      NamespaceSpec constrained = NamespaceSpec.of("here").withSites(SiteReplicas.parse("a=2"));
+      NamespaceSpec constrained = TestNamespaces.plain("here").withSites(SiteReplicas.parse("a=2"));
       assertEquals(2, admin.cluster().createNamespace(constrained).replicas());
       for (int i = 0; i < FILES; i++) {
         Contents.write(admin.files(), "/here/f" + i, content(i));
@@ -82,7 +83,7 @@ class SiteConstraintTest {
       throws IOException {
     ClusterAdmin clusterAdmin = admin.cluster();
     SiteReplicas one = SiteReplicas.parse("b=1");
-    clusterAdmin.createNamespace(NamespaceSpec.of("twin").withSites(SiteReplicas.parse("a=2")));
+    clusterAdmin.createNamespace(TestNamespaces.plain("twin").withSites(SiteReplicas.parse("a=2")));
     assertRefused(
         "here,twin",
         () ->
@@ -122,7 +123,7 @@ class SiteConstraintTest {
   }
 
   private static void assertViolationsAreRejected(ClusterAdmin admin) {
-    NamespaceSpec other = NamespaceSpec.of("other").withSites(SiteReplicas.parse("a=1,b=2"));
+    NamespaceSpec other = TestNamespaces.plain("other").withSites(SiteReplicas.parse("a=1,b=2"));
     assertRefused("Site b has 1 serving storage nodes", () -> admin.createNamespace(other));
     assertRefused("3 replicas in total", () -> admin.createNamespace(other.withReplicas(2, 1)));
     assertRefused(

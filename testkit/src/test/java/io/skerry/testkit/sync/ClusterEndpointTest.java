@@ -16,7 +16,6 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
@@ -33,6 +32,7 @@ import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.TreePath;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.time.Duration;
@@ -87,7 +87,7 @@ class ClusterEndpointTest extends EndpointContract {
     files = admin.files();
     admin
         .cluster()
-        .createNamespace(NamespaceSpec.of("sync-endpoint").withOwner("alice").withMode(0755));
+        .createNamespace(TestNamespaces.plain("sync-endpoint").withOwner("alice").withMode(0755));
     admin
         .cluster()
         .updateNamespace(

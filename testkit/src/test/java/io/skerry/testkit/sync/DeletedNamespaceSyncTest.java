@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.sync.cluster.ClusterEndpoint;
 import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.engine.SyncListener;
@@ -20,6 +19,7 @@ import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.sync.state.SyncState;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -62,7 +62,7 @@ class DeletedNamespaceSyncTest {
   }
 
   private void create() throws IOException {
-    admin.cluster().createNamespace(NamespaceSpec.of(name));
+    admin.cluster().createNamespace(TestNamespaces.plain(name));
   }
 
   /// Returns an endpoint that runs an action before it first observes an entry.

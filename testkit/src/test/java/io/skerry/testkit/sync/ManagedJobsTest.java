@@ -41,6 +41,7 @@ class ManagedJobsTest {
     this.home = home;
     cli = CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
     text("--as admin namespace create " + root.substring(1) + " --owner alice --mode 777");
+    text("namespace grant " + root.substring(1) + " everybody writer");
     Files.writeString(Files.createDirectory(home.resolve("a")).resolve("first"), "12345");
   }
 

@@ -7,7 +7,7 @@ import picocli.CommandLine.Command;
     name = "trash",
     header = "List, restore or purge deleted files.",
     description = {
-      "An administrator enables the trash with: skerry namespace set NAME trash=7d",
+      "Entries expire after 30 days, unless changed with: skerry namespace set NAME trash=7d",
       "You see only entries that you would have permission to delete."
     },
     subcommands = {TrashList.class, TrashRestore.class, TrashEmpty.class},

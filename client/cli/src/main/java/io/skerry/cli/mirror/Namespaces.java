@@ -25,7 +25,10 @@ final class Namespaces {
     if (cluster.namespaces().stream().noneMatch(namespace -> namespace.name().equals(name))) {
       NamespaceSpec spec = NamespaceSpec.of(name);
       cluster.createNamespace(cluster.describe().isSingleNode() ? spec.withReplicas(1, 1) : spec);
-      terminal.note("created /" + name + " with default settings");
+      terminal.note(
+          "created /"
+              + name
+              + " with default settings; it is private until you run: skerry namespace grant");
     }
   }
 }

@@ -94,7 +94,7 @@ public interface ClusterAdmin {
   long stopTranscode(String namespace) throws SkerryException;
 
   /// Sets a grantee's role in a namespace. Namespace owners may also call this. A user has the
-  /// highest of all matching roles; initially `everybody` is a writer. Reduced access takes effect
+  /// highest of all matching roles; by default `everybody` has none. Reduced access takes effect
   /// within a minute, even for open files, but locks remain until their session ends.
   ///
   /// @param grantee `everybody`, `user:NAME` or `group:NAME`

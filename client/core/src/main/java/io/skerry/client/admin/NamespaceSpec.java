@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,8 @@ import java.util.function.Consumer;
 /// @param sites site constraint for replicas
 /// @param asyncSites sites of the constraint that writes neither send to nor wait for
 /// @param dedicatedGroup whether the namespace gets a dedicated metadata group
+/// @param defaultRole the role of `everybody`
+/// @param history whether the trash and file versions are enabled
 public record NamespaceSpec(
     String name,
     String owner,
@@ -36,9 +39,12 @@ public record NamespaceSpec(
     Optional<Compression> compression,
     SiteReplicas sites,
     List<String> asyncSites,
-    boolean dedicatedGroup) {
+    boolean dedicatedGroup,
+    NamespaceRole defaultRole,
+    boolean history) {
 
-  /// Returns a spec with default settings.
+  /// Returns a spec with default settings: the namespace is private to its owner, and keeps deleted
+  /// files and 100 versions per file for 30 days.
   public static NamespaceSpec of(String name) {
     return new NamespaceSpec(
         name,
@@ -53,7 +59,9 @@ public record NamespaceSpec(
         Optional.empty(),
         SiteReplicas.ANYWHERE,
         List.of(),
-        false);
+        false,
+        NamespaceRole.NONE,
+        true);
   }
 
   public NamespaceSpec withOwner(String value) {
@@ -114,6 +122,16 @@ public record NamespaceSpec(
     return with(it -> it.dedicatedGroup = value);
   }
 
+  /// Returns a spec in which every user of the cluster has this role, which must not be `OWNER`.
+  public NamespaceSpec withDefaultRole(NamespaceRole value) {
+    return with(it -> it.defaultRole = value);
+  }
+
+  /// Returns a spec with or without the trash and file versions.
+  public NamespaceSpec withHistory(boolean value) {
+    return with(it -> it.history = value);
+  }
+
   private NamespaceSpec with(Consumer<Draft> change) {
     Draft it = new Draft();
     change.accept(it);
@@ -130,7 +148,9 @@ public record NamespaceSpec(
         it.compression,
         it.sites,
         it.asyncSites,
-        it.dedicatedGroup);
+        it.dedicatedGroup,
+        it.defaultRole,
+        it.history);
   }
 
   /// A mutable copy for the `with` methods.
@@ -148,5 +168,7 @@ public record NamespaceSpec(
     private SiteReplicas sites = sites();
     private List<String> asyncSites = asyncSites();
     private boolean dedicatedGroup = dedicatedGroup();
+    private NamespaceRole defaultRole = defaultRole();
+    private boolean history = history();
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Roles;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.model.WrappedKey;
@@ -18,13 +19,16 @@ import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.ReplicatedGroups;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
+import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.VersionPolicy;
 import java.util.Optional;
 
 /// Creates a namespace. A zero mode or policy field selects the default. Outcome: the namespace ID.
@@ -34,6 +38,8 @@ import java.util.Optional;
 /// @param wrappedKey a new namespace key, wrapped by the master key
 /// @param dedicatedGroup if present, creates a dedicated metadata group, given this voter liveness;
 ///   otherwise the namespace shares one
+/// @param defaultRole the role of `everybody`
+/// @param history whether to enable the trash and file versions, with the default retention
 public record CreateNamespace(
     Caller caller,
     String name,
@@ -42,8 +48,13 @@ public record CreateNamespace(
     int mode,
     Namespace.Policy policy,
     WrappedKey wrappedKey,
-    Optional<VoterLiveness> dedicatedGroup)
+    Optional<VoterLiveness> dedicatedGroup,
+    NamespaceRole defaultRole,
+    boolean history)
     implements Command {
+  private static final long RETENTION_SECONDS_DEFAULT = 30L * 86_400;
+  private static final VersionPolicy VERSIONS_DEFAULT =
+      new VersionPolicy(100, RETENTION_SECONDS_DEFAULT);
   private static final int MODE_DEFAULT = 0755;
   public static final int REPLICAS_DEFAULT = 3;
   static final int MIN_REPLICAS_DEFAULT = 2;
@@ -79,10 +90,19 @@ public record CreateNamespace(
             ? MetadataGroups.create(state, dedicatedGroup.get())
             : 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
-    state.put(new Namespace(id, name, uid, gid, bits, dataGroup, effective, wrappedKey.bytes(), 1));
+    Namespace namespace =
+        new Namespace(id, name, uid, gid, bits, dataGroup, effective, wrappedKey.bytes(), 1)
+            .withRoles(GrantRole.withDefaultRole(Roles.OPEN, defaultRole));
+    state.put(history ? withDefaultHistory(state, namespace) : namespace);
     ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) id);
+  }
+
+  private static Namespace withDefaultHistory(Overlay state, Namespace namespace) {
+    return namespace
+        .withTrashSeconds(RETENTION_SECONDS_DEFAULT)
+        .withVersions(RestorePoints.isSupported(state) ? VERSIONS_DEFAULT : VersionPolicy.DISABLED);
   }
 
   private User user(Overlay state) throws RejectedException {

@@ -45,10 +45,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
 
   private Roles updatedRoles(Overlay state, Namespace namespace) throws RejectedException {
     if (grantee.equals(EVERYBODY)) {
-      if (role == NamespaceRole.OWNER) {
-        throw invalid("The owner role can be granted only to a user or group");
-      }
-      return namespace.roles().withDefaultRole(role);
+      return withDefaultRole(namespace.roles(), role);
     }
     if (grantee.startsWith(USER)) {
       User user =
@@ -67,6 +64,13 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
       return namespace.roles().withGroup(group.gid(), role);
     }
     throw invalid("The grantee must be everybody, user:NAME or group:NAME");
+  }
+
+  static Roles withDefaultRole(Roles roles, NamespaceRole role) throws RejectedException {
+    if (role == NamespaceRole.OWNER) {
+      throw invalid("The owner role can be granted only to a user or group");
+    }
+    return roles.withDefaultRole(role);
   }
 
   private String account(String kind) throws RejectedException {

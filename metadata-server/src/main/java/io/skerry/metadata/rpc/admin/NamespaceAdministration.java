@@ -99,7 +99,9 @@ final class NamespaceAdministration {
               RequestMapper.mode(spec.getMode()),
               policy,
               newKey(),
-              request.getDedicatedGroup() ? Optional.of(liveness) : Optional.empty());
+              request.getDedicatedGroup() ? Optional.of(liveness) : Optional.empty(),
+              role(request.getDefaultRole()),
+              !request.getWithoutHistory());
         });
   }
 
@@ -224,9 +226,7 @@ final class NamespaceAdministration {
         RequestResolver.identity().role() == Role.USER
             ? resolver.caller()
             : resolver.requireAdmin();
-    NamespaceRole role =
-        NamespaceRole.ofNumber(request.getGrant().getRole())
-            .orElseThrow(() -> RpcException.invalid("unknown namespace role"));
+    NamespaceRole role = role(request.getGrant().getRole());
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(awaitImport(root, mutations.submit(root, caller, request.getId(), command).id()));
@@ -249,6 +249,11 @@ final class NamespaceAdministration {
             : new StartTranscode(caller, transcode);
     long bytes = mutations.submit(location.replica(), caller, request.getId(), command).id();
     return TranscodeReply.newBuilder().setBytes(bytes).build();
+  }
+
+  private static NamespaceRole role(int number) {
+    return NamespaceRole.ofNumber(number)
+        .orElseThrow(() -> RpcException.invalid("unknown namespace role"));
   }
 
   private static Compression compression(int number) {

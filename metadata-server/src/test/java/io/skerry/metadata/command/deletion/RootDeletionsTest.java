@@ -85,7 +85,18 @@ class RootDeletionsTest {
   private Namespace createNamespace() {
     var policy = new Namespace.Policy(1, 1, 0, 0);
     long id =
-        runOk(new CreateNamespace(ADMIN, "team", "carol", "", 0, policy, KEY, Optional.empty()))
+        runOk(
+                new CreateNamespace(
+                    ADMIN,
+                    "team",
+                    "carol",
+                    "",
+                    0,
+                    policy,
+                    KEY,
+                    Optional.empty(),
+                    NamespaceRole.WRITER,
+                    /* history= */ false))
             .getFirst();
     return root.get(Namespace.key((int) id)).orElseThrow();
   }

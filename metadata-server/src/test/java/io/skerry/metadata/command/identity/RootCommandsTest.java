@@ -40,6 +40,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
@@ -98,7 +99,16 @@ class RootCommandsTest {
 
   private static CreateNamespace namespace(String name) {
     return new CreateNamespace(
-        ADMIN, name, "", "", 0, DEFAULTS, MetadataFixture.KEY, Optional.empty());
+        ADMIN,
+        name,
+        "",
+        "",
+        0,
+        DEFAULTS,
+        MetadataFixture.KEY,
+        Optional.empty(),
+        NamespaceRole.WRITER,
+        /* history= */ false);
   }
 
   @Test
@@ -323,7 +333,16 @@ class RootCommandsTest {
     assertRejected(
         ErrorCode.NOT_FOUND,
         new CreateNamespace(
-            ADMIN, "x", "nobody", "", 0, DEFAULTS, MetadataFixture.KEY, Optional.empty()));
+            ADMIN,
+            "x",
+            "nobody",
+            "",
+            0,
+            DEFAULTS,
+            MetadataFixture.KEY,
+            Optional.empty(),
+            NamespaceRole.WRITER,
+            /* history= */ false));
     assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         new CreateNamespace(
@@ -334,7 +353,9 @@ class RootCommandsTest {
             0,
             new Namespace.Policy(2, 3, 0, 0),
             MetadataFixture.KEY,
-            Optional.empty()));
+            Optional.empty(),
+            NamespaceRole.WRITER,
+            /* history= */ false));
   }
 
   @Test

@@ -42,6 +42,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.transport.security.KeyStoreText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -80,7 +81,18 @@ class KeyRotationTest {
     Secret mac = new Secret(Secret.Kind.MAC, 1, store(FIRST).newest().wrap(filled(9)));
     runOk(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
     Namespace.Policy defaults = new Namespace.Policy(0, 0, 0, 0);
-    runOk(new CreateNamespace(ADMIN, "demo", "", "", 0, defaults, newKey(), Optional.empty()));
+    runOk(
+        new CreateNamespace(
+            ADMIN,
+            "demo",
+            "",
+            "",
+            0,
+            defaults,
+            newKey(),
+            Optional.empty(),
+            NamespaceRole.WRITER,
+            /* history= */ false));
   }
 
   private Outcome run(Command command) {

@@ -33,6 +33,7 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import java.util.List;
@@ -210,7 +211,16 @@ class PeerCommandsTest {
   private static CreateNamespace withDedicatedGroup(String name, String... up) {
     Optional<VoterLiveness> liveness = Optional.of(new VoterLiveness(List.of(up), List.of(up)));
     return new CreateNamespace(
-        ADMIN, name, "", "", 0, new Namespace.Policy(0, 0, 0, 0), MetadataFixture.KEY, liveness);
+        ADMIN,
+        name,
+        "",
+        "",
+        0,
+        new Namespace.Policy(0, 0, 0, 0),
+        MetadataFixture.KEY,
+        liveness,
+        NamespaceRole.WRITER,
+        /* history= */ false);
   }
 
   private static UpdateNamespace voters(String... names) {

@@ -19,6 +19,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "create",
     header = "Create a namespace.",
+    description = {
+      "The namespace is private to its owner until \"share add\" or \"namespace grant\" gives",
+      "others access. It keeps deleted files and earlier versions for 30 days."
+    },
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
@@ -128,8 +132,18 @@ public final class NamespaceCreate extends Subcommand {
                   + ", owner "
                   + created.owner()
                   + (single ? ", with one replica because the cluster has one storage node" : "");
-          printLine(json ? Json.text(NamespaceList.json(created)) : message);
+          printLine(json ? Json.text(NamespaceList.json(created)) : message + accessHint(created));
         });
+  }
+
+  private static String accessHint(NamespaceStatus created) {
+    return """
+
+        It is private to its owner. To give others access to a directory or to all of it:
+          skerry share add /%1$s/DIRECTORY user:NAME --write
+          skerry namespace grant %1$s user:NAME writer\
+        """
+        .formatted(created.name());
   }
 
   private NamespaceUpdate settings() {

@@ -20,10 +20,10 @@ import picocli.CommandLine.Parameters;
       "A role is an upper limit on access; file modes and ACLs still apply. Owners can grant"
           + " roles.",
       "If several grants match a user, the highest role applies. The grantee \"everybody\" starts",
-      "as a writer, so lower its role to restrict access."
+      "with the role none, so a new namespace is private to its owner."
     },
     footer = {
-      "  skerry namespace grant photos everybody none",
+      "  skerry namespace grant photos everybody reader",
       "  skerry namespace grant photos group:staff writer",
       "  skerry namespace grant photos user:bob reader"
     })

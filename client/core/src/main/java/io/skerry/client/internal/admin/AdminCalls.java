@@ -156,7 +156,9 @@ public final class AdminCalls implements ClusterAdmin {
     var request =
         CreateNamespaceRequest.newBuilder()
             .setNamespace(namespace)
-            .setDedicatedGroup(spec.dedicatedGroup());
+            .setDedicatedGroup(spec.dedicatedGroup())
+            .setDefaultRole(spec.defaultRole().number())
+            .setWithoutHistory(!spec.history());
     var reply =
         calls.mutateCluster(
             "namespace " + spec.name(),
