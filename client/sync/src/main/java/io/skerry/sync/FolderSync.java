@@ -1,5 +1,6 @@
 package io.skerry.sync;
 
+import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.sync.cluster.ClusterEndpoint;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class FolderSync implements SyncLoop.Target, Closeable {
   private static final String DATABASE = "state.db";
   private static final int SEARCH_BY_OTHERS = 011;
+  private static final int WRITE_BY_OTHERS = 022;
 
   /// Modifies [#open].
   public enum Flag {
@@ -70,6 +72,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   private final SyncListener listener;
   private final SyncPair pair;
   private volatile Optional<FolderBinding> binding = Optional.empty();
+  private boolean createdFolder;
   private boolean connected;
 
   private FolderSync(
@@ -171,6 +174,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       throw new IOException("neither " + folder + " nor " + settings.path() + " exists");
     }
     if (!flags.contains(Flag.READ_ONLY)) {
+      createdFolder = true;
       LocalRoot.create(
           folder,
           client.files().stat(settings.path(), LinkPolicy.FOLLOW),
@@ -245,6 +249,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
               .formatted(folder, bound));
     }
     boolean writable = !flags.contains(Flag.READ_ONLY);
+    boolean firstUse = binding.isEmpty() && !createdFolder;
     if (!cluster().exists()) {
       if (binding.isPresent()) {
         throw vanished();
@@ -263,20 +268,31 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       binding = Optional.of(current);
     }
     if (writable) {
-      warnIfOnlyLocallyPrivate();
+      warnIfOnlyLocallyPrivate(firstUse);
     }
     connected = true;
   }
 
   /// The roots keep their own permissions, because other users may share the cluster directory.
-  private void warnIfOnlyLocallyPrivate() throws IOException {
-    if (client != null
-        && settings.direction() != Direction.DOWN
-        && (LocalRoot.mode(folder) & SEARCH_BY_OTHERS) == 0
-        && (client.files().stat(settings.path(), LinkPolicy.FOLLOW).mode() & SEARCH_BY_OTHERS)
-            != 0) {
+  ///
+  /// @param firstUse whether a folder that the user has created is being bound
+  private void warnIfOnlyLocallyPrivate(boolean firstUse) throws IOException {
+    if (client == null
+        || settings.direction() == Direction.DOWN
+        || (LocalRoot.mode(folder) & SEARCH_BY_OTHERS) != 0) {
+      return;
+    }
+    FileStatus root = client.files().stat(settings.path(), LinkPolicy.FOLLOW);
+    if ((root.mode() & SEARCH_BY_OTHERS) == 0) {
+      return;
+    }
+    if (!root.hasAcl() && (root.mode() & WRITE_BY_OTHERS) == 0 && cluster().isOwner(root)) {
       listener.notice(
           "%s is private, but %s is not; to restrict it, run: skerry chmod 700 %2$s"
+              .formatted(folder, settings.path()));
+    } else if (firstUse) {
+      listener.notice(
+          "%s is private, but %s is shared: other users can read what you put in it"
               .formatted(folder, settings.path()));
     }
   }

@@ -16,6 +16,7 @@ import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.Modes;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
@@ -118,13 +119,17 @@ public final class ClusterEndpoint implements Endpoint {
     return this;
   }
 
-  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist.
+  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist. It
+  /// asks about the closest existing directory, because the user may have no access to those above.
   public String clusterId() throws IOException {
-    int slash = root.indexOf('/', 1);
-    try (ChangeFeed feed = files.watch(slash < 0 ? root : root.substring(0, slash))) {
-      return feed.root().cluster();
-    } catch (SkerryException e) {
-      throw ClusterErrors.ofRoot(e);
+    for (String at = root; ; at = at.substring(0, at.lastIndexOf('/'))) {
+      try (ChangeFeed feed = files.watch(at)) {
+        return feed.root().cluster();
+      } catch (SkerryException e) {
+        if (!ClusterErrors.isMissing(e) || at.lastIndexOf('/') <= 0) {
+          throw ClusterErrors.ofRoot(e);
+        }
+      }
     }
   }
 
@@ -145,13 +150,19 @@ public final class ClusterEndpoint implements Endpoint {
 
   /// Creates the root and its missing ancestors within an existing namespace.
   ///
-  /// @param mode permission bits; the owner always gets all permissions
+  /// @param mode permission bits, unless a default ACL applies; the owner always gets all
+  ///   permissions
   public void createRoot(int mode) throws IOException {
     try {
-      files.createDirectories(root, (mode & ClusterTree.PERMISSIONS) | EntryUpdate.OWNER);
+      files.createDirectories(root, ClusterTree.PERMISSIONS, ~mode & Modes.SHARED);
     } catch (SkerryException e) {
       throw ClusterErrors.ofRoot(e);
     }
+  }
+
+  /// Returns whether the client's user owns an entry.
+  public boolean isOwner(FileStatus status) throws IOException {
+    return status.uid() == tree().user().uid();
   }
 
   private ClusterTree locate() throws SkerryException {
@@ -342,6 +353,15 @@ public final class ClusterEndpoint implements Endpoint {
         throw cause;
       }
       throw e;
+    }
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path) throws IOException {
+    try {
+      return readsAsEmpty() ? Optional.empty() : Optional.of(tree().permissions(path));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
     }
   }
 

@@ -122,7 +122,9 @@ final class ClusterSink implements Sink {
       var sharing =
           new ChunkSharing(tree, path, replaced.filter(FileStatus::isRegular), attributes.mode());
       boolean addsNoReader =
-          tree.isExact() ? from.equals(path) && sameAccess : sharing.addsNoReader(from, status);
+          attributes.hasOwner()
+              ? from.equals(path) && sameAccess
+              : sharing.addsNoReader(from, status);
       Basis basis =
           new Basis(status, addsNoReader ? Optional.empty() : Optional.of(source.reader().runs()));
       bases.put(from, basis);
@@ -191,7 +193,10 @@ final class ClusterSink implements Sink {
       mtime = ClusterTree.mtime(status);
     }
     return Entry.file(
-        status.inode(), status.version(), position(), new Attributes(mode, mtime, ""));
+        status.inode(),
+        status.version(),
+        position(),
+        new Attributes(mode | (ClusterTree.mode(old) & Attributes.ACL), mtime, ""));
   }
 
   @Override

@@ -1,7 +1,9 @@
 package io.skerry.sync.cluster;
 
+import io.skerry.client.AclEntry;
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.EntryAttributes;
+import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
@@ -21,6 +23,9 @@ import io.skerry.sync.endpoint.TreePath;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -167,9 +172,30 @@ record ClusterTree(
             PosixMetadata.read(files, status, path).encode()));
   }
 
+  /// Returns the permission bits, marked if the entry has an ACL.
+  static int mode(FileStatus status) {
+    return (status.mode() & PERMISSIONS) | (status.hasAcl() ? Attributes.ACL : 0);
+  }
+
+  /// See [io.skerry.sync.endpoint.Endpoint#permissions]. The group is given as its ID, and the
+  /// owner is empty if it is the user.
+  Attributes permissions(String path) throws IOException {
+    FileAcls acls = files.attributes().acl(resolve(path));
+    FileStatus status = acls.status();
+
+    PosixMetadata metadata =
+        new PosixMetadata(
+            status.uid() == user.uid() ? "" : status.owner(),
+            Integer.toUnsignedString(status.gid()),
+            PosixMetadata.beyondMode(acls.access()),
+            acls.defaults(),
+            Map.of());
+    return new Attributes(status.mode(), 0, metadata.encode());
+  }
+
   /// Returns the entry with only its permission bits and modification time.
   static Entry entry(FileStatus status) {
-    int mode = status.mode() & PERMISSIONS;
+    int mode = mode(status);
     if (status.isDirectory()) {
       return Entry.directory(status.inode(), new Attributes(mode, 0, ""));
     }
@@ -201,9 +227,36 @@ record ClusterTree(
 
   /// Returns what to request for any type of entry, without times.
   EntryAttributes forEntry(Attributes attributes) {
-    return isExact()
-        ? attributes.metadata().toEntryAttributes(attributes.mode())
+    if (isExact()) {
+      return attributes.metadata().toEntryAttributes(attributes.mode());
+    }
+    return attributes.hasOwner()
+        ? forCopy(attributes.mode(), attributes.metadata())
         : EntryAttributes.ofMode(attributes.mode() & PERMISSIONS).inheriting();
+  }
+
+  /// Returns the [#permissions] of an entry for a copy that the user will own. If the user is not
+  /// in its group, the owning group and others get only the permissions that everyone had.
+  private EntryAttributes forCopy(int mode, PosixMetadata original) {
+    List<AclEntry> acl = new ArrayList<>(original.completeAcl(mode));
+    String owner = original.owner();
+    if (!acl.isEmpty() && !owner.isEmpty()) { // The owner of the original keeps access.
+      acl.removeIf(it -> it.tag() == AclEntry.Tag.USER && it.name().equals(owner));
+      acl.add(new AclEntry(AclEntry.Tag.USER, owner, mode >> 6 & 7));
+    }
+    int gid = Integer.parseUnsignedInt(original.group());
+    if (gid == user.gid() || user.groups().contains(gid)) {
+      return EntryAttributes.ofMode(mode)
+          .withOwners(Optional.empty(), Optional.of(original.group()))
+          .withAcls(acl, original.defaultAcl());
+    }
+    int plain = FileAcls.modeWithoutAcl(mode, acl);
+    int everyone = plain & (plain >> 3) & 7;
+    int groupOrMask = acl.isEmpty() ? everyone << 3 : mode & 070;
+    acl.replaceAll(
+        it -> it.tag() == AclEntry.Tag.OWNING_GROUP ? new AclEntry(it.tag(), "", everyone) : it);
+    return EntryAttributes.ofMode((mode & 01700) | groupOrMask | everyone)
+        .withAcls(acl, original.defaultAcl());
   }
 
   NewEntry newLink(String target, Operation.Link link) {
@@ -225,7 +278,7 @@ record ClusterTree(
         isExact()
             ? requested
             : new Attributes(
-                status.mode() & requested.mode() & PERMISSIONS, requested.mtime(), ""));
+                mode(status) & (requested.mode() | Attributes.ACL), requested.mtime(), ""));
   }
 
   /// Returns the outcome of a write. The layout is empty if it can no longer be read.

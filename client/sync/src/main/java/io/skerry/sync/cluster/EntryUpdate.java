@@ -1,9 +1,7 @@
 package io.skerry.sync.cluster;
 
-import io.skerry.client.AclEntry;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
-import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.StagedFile;
 import io.skerry.client.error.SkerryException;
@@ -20,8 +18,6 @@ import java.util.Optional;
 /// Executes an operation on an existing entry.
 record EntryUpdate(ClusterTree tree, String path, Entry expected) {
   static final int OWNER = 0700;
-  private static final int GROUP = 070;
-  private static final int OTHER = 07;
 
   /// Returns the resulting entry.
   Entry apply(Operation.Action action) throws IOException {
@@ -112,18 +108,19 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
     }
   }
 
-  /// Only the owner can change attributes. For other users, only a restriction is an error.
+  /// Only the owner can change attributes. For other users, only a restriction of access is an
+  /// error.
   private Entry setAttributes(FileStatus status, Attributes wanted) throws IOException {
     int mode = (wanted.mode() & ClusterTree.PERMISSIONS) | (status.isDirectory() ? OWNER : 0);
     Attributes stored = expected.attributes();
     FileStatus current = status;
     try {
-      if (mode != stored.mode()) {
+      if (mode != (stored.mode() & ClusterTree.PERMISSIONS)) {
         current =
             tree.files()
                 .setMode(
                     tree.ifUnchanged(status), (status.mode() & ~ClusterTree.PERMISSIONS) | mode);
-        stored = new Attributes(mode, stored.mtime(), "");
+        stored = stored.withMode(mode | (stored.mode() & Attributes.ACL));
       }
       if (status.isRegular()
           && wanted.mtime() != stored.mtime()
@@ -135,57 +132,29 @@ record EntryUpdate(ClusterTree tree, String path, Entry expected) {
     } catch (SkerryException e) {
       boolean overtaken =
           e.errorCode() == ErrorCode.VERSION_CONFLICT && !stored.equals(expected.attributes());
-      if (e.errorCode() != ErrorCode.NOT_PERMITTED && !overtaken) {
+      boolean refused =
+          e.errorCode() == ErrorCode.NOT_PERMITTED
+              || (e.errorCode() == ErrorCode.PERMISSION_DENIED
+                  && status.uid() != tree.user().uid());
+      if (!refused && !overtaken) {
         throw e;
       }
-      if ((stored.mode() & ~mode & (GROUP | OTHER)) != 0) {
+      if ((stored.mode() & ~mode & (status.isDirectory() ? 077 : 066)) != 0) {
         throw ClusterErrors.notOwner(status, e);
       }
     }
     return ClusterTree.entry(status).withAttributes(stored);
   }
 
-  private void duplicate(FileStatus status, String to) throws SkerryException {
-    String source = tree.ifUnchanged(status);
-    List<AclEntry> acl =
-        status.hasAcl() && !tree.isExact()
-            ? tree.files().attributes().acl(source).access()
-            : List.of();
-    EntryAttributes same =
-        EntryAttributes.ofMode(expected.attributes().mode())
-            .withTimes(Optional.empty(), Optional.of(status.mtime()))
-            .withAcls(acl, List.of());
+  private void duplicate(FileStatus status, String to) throws IOException {
+    Attributes same = expected.attributes();
+    if (!tree.isExact()) {
+      Attributes all = tree.permissions(path);
+      same = all.withMode(all.mode() & ClusterTree.PERMISSIONS).withMtime(same.mtime());
+    }
     try (StagedFile copy = tree.files().stage(to, "", /* resume= */ false)) {
       appendAll(copy, status);
-      if (tree.isExact()) {
-        copy.publish(tree.forFile(expected.attributes()), /* replace= */ false);
-        return;
-      }
-      try {
-        Optional<String> group = Optional.of(Integer.toUnsignedString(status.gid()));
-        copy.publish(same.withOwners(Optional.empty(), group), /* replace= */ false);
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
-          throw e;
-        }
-        copy.publish(forAnotherGroup(same), /* replace= */ false);
-      }
+      copy.publish(tree.forFile(same), /* replace= */ false);
     }
-  }
-
-  /// Limits the owning group and others to the permissions that everyone had.
-  private static EntryAttributes forAnotherGroup(EntryAttributes old) {
-    int plain = FileAcls.modeWithoutAcl(old.mode(), old.acl());
-    int everyone = plain & (plain >> 3) & OTHER;
-    int groupOrMask = old.acl().isEmpty() ? everyone << 3 : old.mode() & GROUP;
-    List<AclEntry> acl =
-        old.acl().stream()
-            .map(
-                it ->
-                    it.tag() == AclEntry.Tag.OWNING_GROUP
-                        ? new AclEntry(it.tag(), "", everyone)
-                        : it)
-            .toList();
-    return old.withMode((old.mode() & OWNER) | groupOrMask | everyone).withAcls(acl, List.of());
   }
 }

@@ -159,7 +159,7 @@ final class OperationBatch {
         status.inode(),
         tree.isExact()
             ? ((Operation.MakeDirectory) operation.action()).attributes()
-            : new Attributes(status.mode() & ClusterTree.PERMISSIONS, 0, ""));
+            : new Attributes(ClusterTree.mode(status), 0, ""));
   }
 
   /// Executes an operation unless a bulk request did, and adds the layout of a written file.

@@ -5,13 +5,22 @@ import java.util.Map;
 /// The synchronized attributes of an entry. An endpoint may store less than it is given, because
 /// changes are detected against what that endpoint last reported.
 ///
-/// @param mode permission bits; 0 for a symbolic link
+/// @param mode permission bits, and possibly [#ACL]; 0 for a symbolic link
 /// @param mtime modification time of a file in nanoseconds since 1970; 0 for other types. It is
 ///   copied, but never decides a conflict.
 /// @param extended an encoded [PosixMetadata]; empty if the endpoint does not carry owners
 public record Attributes(int mode, long mtime, String extended) {
   /// The attributes of an entry that has none.
   public static final Attributes NONE = new Attributes(0, 0, "");
+
+  /// Marks the mode of an entry with an ACL that the attributes do not include. The group bits may
+  /// then be the mask. Endpoints report this flag, and ignore it in a change.
+  public static final int ACL = 1 << 16;
+
+  /// Returns whether the mode includes [#ACL].
+  public boolean hasAcl() {
+    return (mode & ACL) != 0;
+  }
 
   /// Returns these attributes with the changes from `before` to `after` applied.
   public Attributes withChanges(Attributes before, Attributes after) {

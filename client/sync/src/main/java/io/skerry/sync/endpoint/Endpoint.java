@@ -60,6 +60,18 @@ public interface Endpoint extends Closeable {
   /// @throws StaleEntryException if the path is not a directory
   Map<String, Entry> list(String directory) throws IOException;
 
+  /// Returns the mode, group and ACLs of an entry or the root, as attributes that [have an
+  /// owner][Attributes#hasOwner]. It may be empty if there is no ACL. A cluster accepts the result
+  /// for a new entry, which then grants other users no more than this one does.
+  default Optional<Attributes> permissions(String path) throws IOException {
+    return Optional.empty();
+  }
+
+  /// Returns the permission bits that the user's new files lack by default.
+  default int umask() {
+    return 022;
+  }
+
   /// Opens a file.
   ///
   /// @throws StaleEntryException unless it has the same version as `expected`
@@ -73,7 +85,8 @@ public interface Endpoint extends Closeable {
 
   /// Starts or resumes a file of any size that will replace `expected`.
   ///
-  /// @param tag identifies the content; data of an earlier sink with this path and tag is kept
+  /// @param tag identifies the content; data of an earlier sink with this path and tag is kept. If
+  ///   it is empty, closing the sink discards its data.
   Sink create(String path, Entry expected, Attributes attributes, String tag) throws IOException;
 
   /// Applies independent operations in any order.

@@ -65,12 +65,16 @@ public record PosixMetadata(
       // The old mode with the new ACL could grant more than either state did.
       throw SkerryException.of(ErrorCode.STALE, status.path());
     }
-    boolean masked = acls.access().stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK);
-    List<AclEntry> acl =
-        acls.access().stream()
-            .filter(it -> masked && (it.tag().isNamed() || it.tag() == AclEntry.Tag.OWNING_GROUP))
-            .toList();
-    return new PosixMetadata(status.owner(), status.group(), acl, acls.defaults(), xattrs);
+    return new PosixMetadata(
+        status.owner(), status.group(), beyondMode(acls.access()), acls.defaults(), xattrs);
+  }
+
+  /// Returns the entries of a complete access ACL that the mode does not determine.
+  public static List<AclEntry> beyondMode(List<AclEntry> access) {
+    boolean masked = access.stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK);
+    return access.stream()
+        .filter(it -> masked && (it.tag().isNamed() || it.tag() == AclEntry.Tag.OWNING_GROUP))
+        .toList();
   }
 
   /// Decodes the result of [#encode].
@@ -110,19 +114,24 @@ public record PosixMetadata(
     return new PosixMetadata(owner, group, acl, defaultAcl, newXattrs);
   }
 
-  /// Returns the attributes, without times, that give an entry exactly this metadata and mode.
-  public EntryAttributes toEntryAttributes(int mode) {
+  /// Returns the complete access ACL for a mode; empty without an ACL.
+  public List<AclEntry> completeAcl(int mode) {
     List<AclEntry> complete = new ArrayList<>(acl);
     if (!acl.isEmpty()) {
       complete.add(new AclEntry(AclEntry.Tag.OWNER, "", mode >> 6 & 7));
       complete.add(new AclEntry(AclEntry.Tag.MASK, "", mode >> 3 & 7));
       complete.add(new AclEntry(AclEntry.Tag.OTHER, "", mode & 7));
     }
+    return complete;
+  }
+
+  /// Returns the attributes, without times, that give an entry exactly this metadata and mode.
+  public EntryAttributes toEntryAttributes(int mode) {
     Map<String, byte[]> values = new TreeMap<>();
     xattrs.forEach((name, value) -> values.put(name, Base64.getDecoder().decode(value)));
     return EntryAttributes.ofMode(mode)
         .withOwners(Optional.of(owner), Optional.of(group))
-        .withAcls(complete, defaultAcl)
+        .withAcls(completeAcl(mode), defaultAcl)
         .withXattrs(values)
         .asMirrored();
   }

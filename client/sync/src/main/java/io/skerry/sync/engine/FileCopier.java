@@ -31,6 +31,7 @@ final class FileCopier {
   private final PassTracker tracker;
   private final ContentReader reader;
   private final Journal journal;
+  private final AccessPolicy access;
 
   /// A step that is ready to be applied in a batch.
   record Ready(Journal.Prepared change, Operation.Action action) {}
@@ -38,7 +39,13 @@ final class FileCopier {
   /// A file of the target whose content is in the base, with its layout on the source side.
   private record Basis(String path, Entry entry, Layout layout) {}
 
-  FileCopier(PairContext pair, PassTracker tracker, ContentReader reader, Journal journal) {
+  FileCopier(
+      PairContext pair,
+      PassTracker tracker,
+      ContentReader reader,
+      Journal journal,
+      AccessPolicy access) {
+    this.access = access;
     this.pair = pair;
     this.tracker = tracker;
     this.reader = reader;
@@ -75,7 +82,7 @@ final class FileCopier {
       return Optional.of(
           new Ready(
               new Journal.Prepared(step, digest, content),
-              new Operation.Write(ByteBuffer.wrap(bytes), step.attributes())));
+              new Operation.Write(ByteBuffer.wrap(bytes), access.attributes(step))));
     }
   }
 
@@ -119,7 +126,7 @@ final class FileCopier {
     if (digest == null && pair.on(side).isHashing()) {
       digest = fingerprint;
     }
-    try (Sink sink = target.create(step.path(), step.expected(), step.attributes(), tag)) {
+    try (Sink sink = target.create(step.path(), step.expected(), access.attributes(step), tag)) {
       tracker.advance(0, sink.position());
       for (Delta.Range range : Delta.between(basis.layout(), layout)) {
         append(step, source, sink, basis, range);

@@ -30,6 +30,7 @@ final class Pass {
   private final PassTracker tracker;
   private final ContentReader reader;
   private final Journal journal;
+  private final AccessPolicy access;
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
   private final DeletionGuard guard;
@@ -52,7 +53,8 @@ final class Pass {
     tracker = new PassTracker(pair, listener);
     reader = new ContentReader(pair, tracker);
     journal = new Journal(pair, tracker);
-    executor = new StepExecutor(pair, tracker, reader, journal);
+    access = new AccessPolicy(pair, tracker);
+    executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader);
     guard = new DeletionGuard(pair.state());
   }
@@ -141,7 +143,9 @@ final class Pass {
     if (mode != Mode.DRY_RUN) {
       journal.recover(reader);
     }
-    return Scanner.scanBoth(pair, selection, tracker, scopes);
+    ItemTree tree = Scanner.scanBoth(pair, selection, tracker, scopes);
+    access.startRound(tree);
+    return tree;
   }
 
   private Planner.Plan plan(ItemTree tree) {
@@ -197,7 +201,7 @@ final class Pass {
       boolean settled =
           tracker.unsettled().keySet().stream()
               .noneMatch(path -> TreePath.isWithin(path, move.from().path()));
-      if (settled && reader.confirms(move) && !exposesIgnored(selection, move)) {
+      if (settled && reader.confirms(move) && !needsCopy(selection, move)) {
         moves.add(move);
       } else {
         rejectedMoves.add(move.to().path());
@@ -206,13 +210,15 @@ final class Pass {
     return moves;
   }
 
-  /// Another device's rename must not carry a local file out of the reach of its ignore rule.
-  private boolean exposesIgnored(Selection selection, Move move) throws IOException {
+  /// A rename does not apply a default ACL. Another device's rename must not carry a local file out
+  /// of the reach of its ignore rule.
+  private boolean needsCopy(Selection selection, Move move) throws IOException {
     try {
-      return move.target() == Side.LOCAL
-          && !move.isDone()
-          && move.from().on(Side.LOCAL).isDirectory()
-          && selection.isExposedByMove(pair.local(), move.from().path(), move.to().path());
+      return access.adoptsDefaults(move)
+          || (move.target() == Side.LOCAL
+              && !move.isDone()
+              && move.from().on(Side.LOCAL).isDirectory()
+              && selection.isExposedByMove(pair.local(), move.from().path(), move.to().path()));
     } catch (IOException e) {
       pair.describe(move.from().path(), e);
       return true;

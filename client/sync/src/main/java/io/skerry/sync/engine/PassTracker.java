@@ -3,6 +3,7 @@ package io.skerry.sync.engine;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.AttributeMerge;
 import io.skerry.sync.plan.Item;
 import io.skerry.sync.plan.Move;
 import io.skerry.sync.plan.Problem;
@@ -10,6 +11,7 @@ import io.skerry.sync.plan.Side;
 import io.skerry.sync.plan.Step;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +92,14 @@ final class PassTracker {
     problem(item.problem(kind, unreadable(item.path(), failure).detail()));
     Entry local = item.on(Side.LOCAL);
     Entry remote = item.on(Side.REMOTE);
-    if (!local.sameContent(remote) || local.attributes().differsInAccess(remote.attributes())) {
+    if (!local.sameContent(remote)
+        || local.attributes().differsInAccess(remote.attributes())
+        || (local.isDirectory()
+            && Arrays.stream(Side.values())
+                .anyMatch(
+                    side ->
+                        AttributeMerge.restricts(
+                            item.base().on(side).attributes(), item.on(side).attributes())))) {
       failed.add(item.path());
     }
   }

@@ -34,14 +34,21 @@ final class StepExecutor {
   private final PassTracker tracker;
   private final ContentReader reader;
   private final Journal journal;
+  private final AccessPolicy access;
   private final FileCopier copier;
 
-  StepExecutor(PairContext pair, PassTracker tracker, ContentReader reader, Journal journal) {
+  StepExecutor(
+      PairContext pair,
+      PassTracker tracker,
+      ContentReader reader,
+      Journal journal,
+      AccessPolicy access) {
+    this.access = access;
     this.pair = pair;
     this.tracker = tracker;
     this.reader = reader;
     this.journal = journal;
-    this.copier = new FileCopier(pair, tracker, reader, journal);
+    this.copier = new FileCopier(pair, tracker, reader, journal, access);
   }
 
   void execute(List<Step> steps, ConflictResolver conflicts) throws IOException {
@@ -56,12 +63,13 @@ final class StepExecutor {
     for (List<Step> batch : partition(recorded)) {
       updateBase(batch);
     }
-    for (List<Step> level : byDepth(select(steps, Step.Kind.MAKE_DIRECTORY)).values()) {
-      run(level);
-    }
+
     // A directory that became private is protected before new content arrives in it.
     List<Step> attributes = select(steps, Step.Kind.ATTRIBUTES);
     run(attributes.stream().filter(step -> !opensDirectory(step)).toList());
+    for (List<Step> level : byDepth(select(steps, Step.Kind.MAKE_DIRECTORY)).values()) {
+      run(level);
+    }
     pair.workers()
         .map(contested, CONCURRENT_BATCHES, conflicts::handle)
         .forEach(copy -> copy.ifPresent(copies::add));
@@ -85,8 +93,8 @@ final class StepExecutor {
   private static boolean opensDirectory(Step step) {
     Attributes old = step.expected().attributes();
     return step.expected().isDirectory()
-        && step.attributes().differsInAccess(old)
-        && AttributeMerge.includes(step.attributes(), old);
+        && (step.attributes().differsInAccess(old) || step.attributes().mode() != old.mode())
+        && !AttributeMerge.restricts(old, step.attributes());
   }
 
   /// Repeats renames and returns those that failed.
@@ -133,10 +141,13 @@ final class StepExecutor {
             .map(
                 steps,
                 pair.threads(Side.LOCAL),
-                step ->
-                    step.kind() == Step.Kind.AGREE
-                        ? reader.agreedContent(step.item())
-                        : AgreedContent.NONE);
+                step -> {
+                  if (step.kind() == Step.Kind.FORGET) {
+                    return AgreedContent.NONE;
+                  }
+                  access.checkUnion(step);
+                  return reader.agreedContent(step.item());
+                });
     pair.flush();
     pair.state()
         .update(
@@ -232,8 +243,8 @@ final class StepExecutor {
       Operation.Action action =
           switch (step.kind()) {
             case COPY -> new Operation.Link(step.source().detail(), step.attributes());
-            case MAKE_DIRECTORY -> new Operation.MakeDirectory(step.attributes());
-            case ATTRIBUTES -> new Operation.SetAttributes(step.attributes());
+            case MAKE_DIRECTORY -> new Operation.MakeDirectory(access.attributes(step));
+            case ATTRIBUTES -> new Operation.SetAttributes(access.attributes(step));
             case DELETE -> new Operation.Delete();
             default -> throw new IllegalArgumentException(step.toString());
           };

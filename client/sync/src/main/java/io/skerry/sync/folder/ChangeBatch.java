@@ -426,7 +426,10 @@ final class ChangeBatch {
       throw e.is(Libc.EEXIST) ? taken(parent, target.name()) : creationFailure(target.path(), e);
     }
     try (Descriptor directory = parent.openDirectory(target.name())) {
-      directory.setMode((directory.status().mode() & 07000) | mode);
+      int created = directory.status().mode();
+      // The umask does not apply, but a default ACL does.
+      int limit = PosixAcl.read(parent, PosixAcl.DEFAULT).isEmpty() ? 0777 : created | 0700;
+      directory.setMode((created & 07000) | (mode & limit));
       changed.add(directory);
       return new Outcome.Applied(tree.describe(directory, "", directory.status()), Layout.EMPTY);
     }
@@ -447,7 +450,8 @@ final class ChangeBatch {
       if (wanted.mode() != expected.attributes().mode()) {
         int readable = Libc.geteuid() == 0 ? 0 : 0500;
         int retained = status.isDirectory() ? 07000 | readable : readable & 0400;
-        file.setMode((status.mode() & retained) | (wanted.mode() & 0777));
+        file.setMode(
+            (status.mode() & retained) | FileAccess.withinMask(file, wanted.mode() & 0777));
       }
       if (status.isFile() && wanted.mtime() != status.mtime()) {
         file.setMtime(wanted.mtime());

@@ -42,6 +42,7 @@ final class FileSink implements Sink {
   private long position;
   private long logPosition = Digest.BYTES;
   private int blockBytes;
+  private boolean resumable;
   private boolean closed;
 
   FileSink(
@@ -59,6 +60,7 @@ final class FileSink implements Sink {
 
   /// Keeps the intact data of an earlier sink with the same tag. Must be called first.
   void resume(String tag) throws IOException {
+    resumable = !tag.isEmpty();
     Digest header = Digest.of(tag.getBytes(UTF_8));
     ByteBuffer log = ByteBuffer.wrap(partial.log().readAll());
     boolean sameTag = log.remaining() >= Digest.BYTES && Digest.read(log).equals(header);
@@ -226,7 +228,7 @@ final class FileSink implements Sink {
     if (!closed) {
       closed = true;
       try (partial) {
-        if (position == 0) {
+        if (position == 0 || !resumable) {
           partial.discard();
         } else {
           checkpoint();

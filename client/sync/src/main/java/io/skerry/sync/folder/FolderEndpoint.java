@@ -1,13 +1,16 @@
 package io.skerry.sync.folder;
 
 import static io.skerry.sync.endpoint.TreePath.STATE_DIRECTORY;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.sun.jna.Platform;
+import io.skerry.client.AclEntry;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
@@ -17,8 +20,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A directory on a Linux file system. Thread-safe, but must not be closed during another call.
@@ -26,6 +31,8 @@ import org.jspecify.annotations.Nullable;
 /// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
 /// that is written during or after its replacement returns to the folder as a conflict copy.
 public final class FolderEndpoint implements Endpoint {
+  private static final int UMASK = readUmask();
+
   private final Path root;
   private final Consumer<String> notices;
 
@@ -159,6 +166,39 @@ public final class FolderEndpoint implements Endpoint {
   @Override
   public Map<String, Entry> list(String directory) throws IOException {
     return tree == null && directory.isEmpty() ? Map.of() : tree(directory).list(directory);
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path) throws IOException {
+    try (Descriptor parent = tree(path).openDirectory(TreePath.parent(path));
+        Descriptor file = parent.open(path.isEmpty() ? "." : TreePath.name(path))) {
+      List<AclEntry> acl = PosixMetadata.beyondMode(PosixAcl.read(file, PosixAcl.ACCESS));
+      if (acl.isEmpty()) {
+        return Optional.empty();
+      }
+      String metadata = new PosixMetadata("", "", acl, List.of(), Map.of()).encode();
+      return Optional.of(new Attributes(file.status().mode() & 0777, 0, metadata));
+    } catch (ErrnoException e) {
+      throw e.isMissing() ? new StaleEntryException(path) : e;
+    }
+  }
+
+  @Override
+  public int umask() {
+    return UMASK;
+  }
+
+  /// The system call would change the value for other threads.
+  private static int readUmask() {
+    try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"), ISO_8859_1)) {
+      return lines
+          .filter(line -> line.startsWith("Umask:"))
+          .map(line -> Integer.parseInt(line.substring("Umask:".length()).strip(), 8))
+          .findFirst()
+          .orElse(077);
+    } catch (IOException e) {
+      return 077;
+    }
   }
 
   @Override

@@ -81,6 +81,13 @@ public final class AttributeMerge {
             : (granted & ~everyone(after)) == 0);
   }
 
+  /// Returns whether a change may take a permission away from a user other than the owner.
+  public static boolean restricts(Attributes before, Attributes after) {
+    return after.hasOwner()
+        ? after.differsInAccess(before) && !includes(after, before)
+        : Modes.restricts(before.mode(), after.mode());
+  }
+
   /// Clears setuid and setgid unless the content already had them, with the same permissions.
   public static Attributes forContent(Attributes wanted, Attributes ofContent) {
     return wanted.differsInAccess(ofContent) ? withoutSetId(wanted) : wanted;

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// The paths at which a side differs from the base, with their ancestors below the root. Immutable.
@@ -29,6 +30,11 @@ public final class ItemTree {
   /// Returns all items, each directory before its entries.
   public Collection<Item> all() {
     return Collections.unmodifiableCollection(items.values());
+  }
+
+  /// Returns the item at a path.
+  public Optional<Item> find(String path) {
+    return Optional.ofNullable(items.get(path));
   }
 
   List<Item> children(String path) {

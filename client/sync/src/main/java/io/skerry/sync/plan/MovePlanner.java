@@ -183,8 +183,7 @@ public final class MovePlanner {
     Attributes before = move.from().base().on(source).attributes();
     Attributes after = move.to().on(source).attributes();
     return !move.isDone()
-        && after.differsInAccess(before)
-        && !AttributeMerge.includes(after, before)
+        && AttributeMerge.restricts(before, after)
         && !TreePath.parent(move.from().path()).equals(TreePath.parent(move.to().path()));
   }
 }

@@ -12,7 +12,6 @@ import java.util.function.Function;
 ///
 /// A change of type or a conflict takes further rounds.
 public final class Planner {
-  private static final int GROUP_AND_OTHERS = 077;
 
   private final ItemTree tree;
   private final Direction direction;
@@ -134,9 +133,9 @@ public final class Planner {
       if (adoptsAttributes(item.on(target).attributes(), item.on(target.other()).attributes())) {
         add(Step.Kind.ATTRIBUTES, target, item);
       }
-    } else if (differ && attributesChanged(item, target.other())) {
+    } else if (differ && affects(item, target)) {
       add(Step.Kind.ATTRIBUTES, target, item);
-    } else if (differ && attributesChanged(item, target)) {
+    } else if (differ && affects(item, target.other())) {
       add(Step.Kind.ATTRIBUTES, target.other(), item);
     } else if (differ && item.on(target).attributes().hasOwner()) {
       add(Step.Kind.ATTRIBUTES, target, item); // An earlier attempt ended after AGREE.
@@ -149,8 +148,19 @@ public final class Planner {
   private static boolean adoptsAttributes(Attributes target, Attributes source) {
     return source.hasOwner()
         ? !target.equals(source)
-        : target.mode() != source.mode()
-            && (source.mode() & ~target.mode() & GROUP_AND_OTHERS) == 0;
+        : !target.hasAcl()
+            && !source.hasAcl()
+            && target.mode() != source.mode()
+            && !Modes.restricts(source.mode(), target.mode());
+  }
+
+  /// Returns whether the other side has changed the attributes in a way that concerns `target`.
+  private static boolean affects(Item item, Side target) {
+    Attributes own = item.on(target).attributes();
+    return attributesChanged(item, target.other())
+        && (own.hasOwner()
+            || attributesChanged(item, target)
+            || !new Step(Step.Kind.ATTRIBUTES, target, item).attributes().equals(own));
   }
 
   private static boolean attributesChanged(Item item, Side side) {

@@ -77,10 +77,17 @@ public record Step(Kind kind, Side target, Item item) {
   private Attributes withSourceChanges(Attributes attributes) {
     Entry before = item.base().on(target.other());
     Attributes after = source().attributes();
-    if (before.type() != source().type() || expected().type() != source().type()) {
-      return after;
+    boolean replaces = expected().type() == source().type();
+    if (before.type() != source().type()) {
+      return replaces
+          ? after.withMode(Modes.common(expected().attributes().mode(), source()))
+          : after;
     }
-    Attributes merged = attributes.withChanges(before.attributes(), after);
+    // An entry that the target has deleted returns with the restrictions that it had there.
+    Attributes own = replaces ? attributes : item.base().on(target).attributes();
+    Attributes merged =
+        own.withChanges(before.attributes(), after)
+            .withMode(Modes.changed(own.mode(), before.attributes().mode(), source()));
     return kind == Kind.ATTRIBUTES ? merged : merged.withMtime(after.mtime());
   }
 }

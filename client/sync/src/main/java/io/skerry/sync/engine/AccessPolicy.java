@@ -1,0 +1,373 @@
+package io.skerry.sync.engine;
+
+import io.skerry.client.AclEntry;
+import io.skerry.client.FileAcls;
+import io.skerry.sync.endpoint.Attributes;
+import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.plan.ConflictName;
+import io.skerry.sync.plan.Entries;
+import io.skerry.sync.plan.Item;
+import io.skerry.sync.plan.ItemTree;
+import io.skerry.sync.plan.Modes;
+import io.skerry.sync.plan.Move;
+import io.skerry.sync.plan.Side;
+import io.skerry.sync.plan.Step;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Decides the permissions that a step gives its target if the endpoints do not carry ACLs. A
+/// default ACL in the cluster takes precedence over local modes. Otherwise an entry gets no wider
+/// access than its source and the entry that it derives from have. Where that cannot be ensured,
+/// the user is warned. Thread-safe between calls of [#startRound].
+final class AccessPolicy {
+  private static final int READ = 044;
+
+  private final PairContext pair;
+  private final PassTracker tracker;
+  private final Set<String> warned = ConcurrentHashMap.newKeySet();
+  private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
+  private final Map<Location, Integer> hidden = new ConcurrentHashMap<>();
+
+  /// The items whose base has an inode that is no longer there.
+  private final Map<Inode, Item> departed = new HashMap<>();
+
+  private ItemTree tree = new ItemTree(List.of());
+
+  private record Location(Side side, String path) {}
+
+  private record Inode(Side side, long id) {}
+
+  AccessPolicy(PairContext pair, PassTracker tracker) {
+    this.pair = pair;
+    this.tracker = tracker;
+  }
+
+  void startRound(ItemTree scanned) {
+    tree = scanned;
+    defaults.clear();
+    hidden.clear();
+    departed.clear();
+    for (Item item : scanned.all()) {
+      for (Side side : Side.values()) {
+        long id = item.base().on(side).id();
+        if (id != 0 && id != item.on(side).id()) {
+          departed.put(new Inode(side, id), item);
+        }
+      }
+    }
+  }
+
+  /// Returns the attributes to request from the target of a step.
+  Attributes attributes(Step step) throws IOException {
+    Attributes wanted = step.attributes();
+    if (wanted.hasOwner() || step.source().type() == Entry.Type.LINK) {
+      return wanted;
+    }
+    if (step.expected().type() == step.source().type()) {
+      warnIfReplacedByRestricted(step);
+      return wanted.withMode(updatedMode(step, wanted.mode()));
+    }
+    if (step.item().base().on(step.target()).type() == step.source().type()) {
+      return wanted.withMode(recreatedMode(step, wanted.mode()) & ~hidden(step));
+    }
+    Optional<Attributes> derived = derived(step);
+    Attributes result = derived.isPresent() ? derived.get() : wanted.withMode(newMode(step));
+    return result.withMode(result.mode() & ~hidden(step)).withMtime(wanted.mtime());
+  }
+
+  private int updatedMode(Step step, int wanted) throws IOException {
+    int own = step.expected().attributes().mode();
+    if (wanted == own) {
+      return own;
+    }
+    if (step.target() == Side.REMOTE && isShared(step.item())) {
+      if (Modes.restricts(own, wanted)) {
+        warnIfPrivate(step.item());
+      }
+      return step.source().isFile() ? Modes.withExecutable(own, Modes.isExecutable(wanted)) : own;
+    }
+    return Modes.restricts(wanted, own) && step.target() == Side.REMOTE
+        ? wanted & (own | Modes.OWNER | plainMode(Side.LOCAL, step.path(), step.source()))
+        : wanted;
+  }
+
+  private int newMode(Step step) throws IOException {
+    Entry source = step.source();
+    List<AclEntry> inherited = defaults(TreePath.parent(step.path()));
+    int usual =
+        source.isDirectory() || Modes.isExecutable(source.attributes().mode()) ? 0777 : 0666;
+    if (step.target() == Side.REMOTE && !inherited.isEmpty()) {
+      warnIfPrivate(step.item());
+      // The ACL may be removed before the entry is created, so request no more than it grants.
+      return usual & modeOf(inherited);
+    }
+    int mode = plainMode(step.target().other(), step.path(), source);
+    return source.attributes().hasAcl() || !inherited.isEmpty()
+        ? usual & ((mode & ~pair.local().umask()) | Modes.OWNER)
+        : mode;
+  }
+
+  /// The base knows the mode of an entry that was deleted, but not its group or ACL.
+  private int recreatedMode(Step step, int wanted) throws IOException {
+    if (step.target() == Side.LOCAL) {
+      return wanted;
+    }
+    String what = "was deleted in the cluster and is created again ";
+    if (!defaults(TreePath.parent(step.path())).isEmpty()) {
+      warn(step.path(), what + "with its directory's default ACL; set any further entries again");
+      return wanted;
+    }
+    if ((wanted & Attributes.ACL) != 0) {
+      warn(step.path(), what + "for you only, because its ACL is unknown; set it again");
+      return wanted & Modes.OWNER;
+    }
+    if ((wanted >> 3 & 7) != (wanted & 7)) {
+      warn(step.path(), what + "with the default group; change it if it had another");
+    }
+    return wanted;
+  }
+
+  /// Returns the permissions of a new entry that is a conflict copy, or was moved without a rename.
+  private Optional<Attributes> derived(Step step) throws IOException {
+    Optional<Item> moved = origin(step);
+    Optional<String> contested = ConflictName.original(step.path());
+    if (moved.isEmpty() && contested.isEmpty()) {
+      return Optional.empty();
+    }
+    String path =
+        moved.isPresent()
+            ? moved.get().path()
+            : pair.state()
+                .properties(ConflictRegistry.LOCAL_COPIES)
+                .getOrDefault(step.path(), contested.orElseThrow());
+    Entry model = pair.on(step.target()).stat(path);
+    if (model.type() != step.source().type()) {
+      if (step.target() == Side.REMOTE && moved.isEmpty() && path.equals(contested.orElseThrow())) {
+        warn(step.path(), "is created without the group and ACL that " + path + " may have had");
+      }
+      return Optional.empty();
+    }
+    if (step.target() == Side.LOCAL) {
+      int limit = plainMode(Side.LOCAL, path, model) | Modes.OWNER;
+      boolean opened =
+          moved.isPresent()
+              && !Modes.restricts(moved.get().base().remote().attributes().mode(), limit);
+      return Optional.of(Attributes.NONE.withMode(newMode(step) & (opened ? 0777 : limit)));
+    }
+    if (moved.isPresent() && adoptsDefaults(path, model, step.path())) {
+      return Optional.empty();
+    }
+    int own = model.attributes().mode();
+    int mode =
+        moved.isPresent()
+            ? Modes.changed(own, moved.get().base().local().attributes().mode(), step.source())
+            : Modes.common(own, step.source());
+    if (!defaults(TreePath.parent(step.path())).isEmpty()) {
+      mode = model.isFile() ? Modes.withExecutable(own, Modes.isExecutable(mode)) : own;
+    }
+    Attributes all = pair.remote().permissions(path).orElse(model.attributes());
+    int special = model.isDirectory() ? all.mode() & 03000 : 0;
+    return Optional.of(all.withMode(special | (mode & 0777)));
+  }
+
+  /// Returns the item at which the source of a step was last synchronized, if it has moved.
+  private Optional<Item> origin(Step step) {
+    Side side = step.target().other();
+    return Optional.ofNullable(departed.get(new Inode(side, step.source().id())))
+        .filter(item -> item.base().on(side).type() == step.source().type());
+  }
+
+  /// Returns whether a move must be a copy, so that the entry inherits the default ACL of its new
+  /// directory. An entry with permissions of its own keeps them.
+  boolean adoptsDefaults(Move move) throws IOException {
+    Entry entry = move.from().on(Side.REMOTE);
+    return move.target() == Side.REMOTE
+        && !move.isDone()
+        && !entry.attributes().hasOwner()
+        && adoptsDefaults(move.from().path(), entry, move.to().path());
+  }
+
+  private boolean adoptsDefaults(String from, Entry entry, String to) throws IOException {
+    String parent = TreePath.parent(to);
+    if (parent.equals(TreePath.parent(from)) || entry.type() == Entry.Type.LINK) {
+      return false;
+    }
+    while (!parent.isEmpty() && !pair.state().base(parent).remote().isDirectory()) {
+      parent = TreePath.parent(parent); // It is about to be created, and will inherit too.
+    }
+    List<AclEntry> next = defaults(parent);
+    if (next.isEmpty()) {
+      return false;
+    }
+    List<AclEntry> previous = defaults(TreePath.parent(from));
+    if (previous.equals(next) || !entry.attributes().hasAcl()) {
+      return !previous.equals(next);
+    }
+    return !previous.isEmpty()
+        && !Modes.restricts(modeOf(previous) & 0666, entry.attributes().mode())
+        && previous.containsAll(acl(from).stream().filter(it -> it.tag().isNamed()).toList());
+  }
+
+  /// A file that is moved over another takes on that file's group and ACL in the cluster.
+  private void warnIfReplacedByRestricted(Step step) throws IOException {
+    Optional<Item> moved = origin(step);
+    if (moved.isEmpty()
+        || step.target() == Side.LOCAL
+        || ConflictName.original(moved.get().path()).isPresent()) {
+      return;
+    }
+    Attributes old = moved.get().base().remote().attributes();
+    Attributes own = step.expected().attributes();
+    if (Modes.restricts(step.attributes().mode() & READ, old.mode())
+        || ((old.hasAcl() || own.hasAcl())
+            && moved.get().on(Side.REMOTE).isPresent()
+            && !acl(moved.get().path()).equals(acl(step.path())))) {
+      warn(
+          step.path(),
+          "keeps its permissions in the cluster, although it is replaced by "
+              + moved.get().path()
+              + ", which has others");
+    }
+  }
+
+  /// Warns about entries that meet without a base, if only the local one is private.
+  void checkUnion(Step step) {
+    Item item = step.item();
+    Attributes local = item.on(Side.LOCAL).attributes();
+    Attributes remote = item.on(Side.REMOTE).attributes();
+    boolean directory = item.on(Side.LOCAL).isDirectory();
+    if (item.base().local().type() == item.on(Side.LOCAL).type()
+        || local.hasOwner()
+        || !pair.options().direction().modifies(Side.REMOTE)
+        || !Modes.restricts(remote.mode() & (directory ? 011 : READ), local.mode())) {
+      return;
+    }
+    if (remote.hasAcl()) {
+      warnIfPrivate(item);
+    } else {
+      warn(
+          item.path(),
+          "is more private here (mode %03o) than in the cluster (%03o), where %s"
+              .formatted(
+                  local.mode(),
+                  remote.mode() & 0777,
+                  directory
+                      ? "others can see its names and existing files; new files stay private"
+                      : "others can read it and your later edits"));
+    }
+  }
+
+  /// Returns the permissions that a new entry must lose, because its directories deny them on the
+  /// source side only.
+  private int hidden(Step step) throws IOException {
+    String directory = TreePath.parent(step.path());
+    return step.target() == Side.REMOTE && !defaults(directory).isEmpty()
+        ? 0
+        : hidden(step.target(), directory);
+  }
+
+  private int hidden(Side target, String directory) throws IOException {
+    Integer known = hidden.get(new Location(target, directory));
+    if (known != null) {
+      return known;
+    }
+    int sourceReach = Modes.SHARED;
+    int targetReach = Modes.SHARED;
+    for (String at = directory; !at.isEmpty(); at = TreePath.parent(at)) {
+      Entries entries = current(at);
+      Attributes source = entries.on(target.other()).attributes();
+      Attributes own = entries.on(target).attributes();
+      if (source.mode() != own.mode()) {
+        own = pair.on(target).stat(at).attributes(); // This round may have changed it.
+      }
+      sourceReach &= Modes.searchers(source.mode());
+      targetReach &= Modes.searchers(own.mode());
+    }
+    hidden.put(new Location(target, directory), targetReach & ~sourceReach);
+    return targetReach & ~sourceReach;
+  }
+
+  private Entries current(String path) throws IOException {
+    Optional<Item> item = tree.find(path);
+    return item.isPresent() ? item.get().current() : pair.state().base(path);
+  }
+
+  /// Returns whether a default ACL decides the permissions of an entry in the cluster.
+  private boolean isShared(Item item) throws IOException {
+    return !defaults(TreePath.parent(item.path())).isEmpty()
+        || (item.on(Side.REMOTE).isDirectory() && !defaults(item.path()).isEmpty());
+  }
+
+  /// Returns the default ACL of a directory in the cluster.
+  private List<AclEntry> defaults(String directory) throws IOException {
+    List<AclEntry> known = defaults.get(directory);
+    if (known == null) {
+      boolean possible =
+          directory.isEmpty()
+              || current(directory).remote().attributes().hasAcl()
+              || pair.state().base(directory).remote().attributes().hasAcl();
+      known =
+          possible
+              ? pair.remote()
+                  .permissions(directory)
+                  .map(all -> all.metadata().defaultAcl())
+                  .orElse(List.of())
+              : List.of();
+      defaults.put(directory, known);
+    }
+    return known;
+  }
+
+  private List<AclEntry> acl(String path) throws IOException {
+    return pair.remote().permissions(path).map(all -> all.metadata().acl()).orElse(List.of());
+  }
+
+  /// Returns the widest mode that grants no user more than an entry's mode and ACL do.
+  private int plainMode(Side side, String path, Entry entry) throws IOException {
+    int mode = entry.attributes().mode() & 0777;
+    if ((mode & Modes.SHARED) == 0 || (side == Side.REMOTE && !entry.attributes().hasAcl())) {
+      return mode;
+    }
+    return pair.on(side)
+        .permissions(path)
+        .map(all -> FileAcls.modeWithoutAcl(mode & all.mode(), all.metadata().acl()))
+        .orElse(mode);
+  }
+
+  /// Returns the widest mode that a default ACL permits. A mask follows the owning group's entry.
+  private static int modeOf(List<AclEntry> acl) {
+    int group = 0;
+    int other = 0;
+    for (AclEntry entry : acl) {
+      switch (entry.tag()) {
+        case OWNING_GROUP, MASK -> group = entry.permissions();
+        case OTHER -> other = entry.permissions();
+        default -> {}
+      }
+    }
+    return Modes.OWNER | group << 3 | other;
+  }
+
+  /// Warns if the user has made a local entry more private than the umask does.
+  private void warnIfPrivate(Item item) {
+    int mode = item.on(Side.LOCAL).attributes().mode();
+    if ((mode & READ) == 0 && (~pair.local().umask() & READ) != 0) {
+      warn(
+          item.path(),
+          "is private here (mode %03o), but an ACL shares it in the cluster".formatted(mode));
+    }
+  }
+
+  /// A warning about a directory stands for its entries.
+  private void warn(String path, String message) {
+    if (!TreePath.isWithinAny(path, warned) && warned.add(path)) {
+      tracker.notice(path + ": " + message);
+    }
+  }
+}

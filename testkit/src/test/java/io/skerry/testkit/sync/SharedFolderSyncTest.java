@@ -1,0 +1,316 @@
+package io.skerry.testkit.sync;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.AclEntry;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.sync.FolderSettings;
+import io.skerry.sync.FolderSync;
+import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.engine.SyncListener;
+import io.skerry.sync.engine.SyncPair;
+import io.skerry.sync.engine.SyncReport;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Two users with different rights synchronize one directory.
+@ExtendWith(SharedCluster.class)
+class SharedFolderSyncTest {
+  private final String root = "/demo/shared-" + UUID.randomUUID();
+  private Device alice;
+  private Device bob;
+  private FileSystem files;
+
+  private final class Device implements SyncListener {
+    final Skerry client;
+    final Path folder;
+    final List<String> notices = new CopyOnWriteArrayList<>();
+
+    Device(Skerry client, Path folder) throws IOException {
+      this.client = client;
+      this.folder = Files.createDirectory(folder);
+    }
+
+    @Override
+    public void notice(String message) {
+      notices.add(message);
+    }
+
+    FolderSync open() throws IOException {
+      return FolderSync.open(client, FolderSettings.of(folder, root, "test"), Set.of(), this);
+    }
+
+    SyncReport attempt() throws IOException {
+      try (FolderSync sync = open()) {
+        return sync.sync(SyncPair.Scan.RETRY);
+      }
+    }
+
+    /// Runs a pass that must leave no problem, and returns the number of its changes.
+    long sync() throws IOException {
+      SyncReport report = attempt();
+      assertEquals(List.of(), report.problems());
+      return report.uploaded().changes() + report.downloaded().changes();
+    }
+
+    /// Saves by rename, as an editor does.
+    void save(String path, String text, int mode) throws IOException {
+      Files.writeString(folder.resolve("~"), text);
+      chmod("~", mode);
+      move("~", path);
+    }
+
+    void mkdir(String path, int mode) throws IOException {
+      Files.createDirectory(folder.resolve(path));
+      chmod(path, mode);
+    }
+
+    void move(String from, String to) throws IOException {
+      Files.move(folder.resolve(from), folder.resolve(to), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    void chmod(String path, int mode) throws IOException {
+      Files.setAttribute(folder.resolve(path), "unix:mode", mode);
+    }
+
+    int mode(String path) throws IOException {
+      return (Integer) Files.getAttribute(folder.resolve(path), "unix:mode") & 0777;
+    }
+
+    String read(String path) throws IOException {
+      return Files.readString(folder.resolve(path));
+    }
+
+    void assertWarned(String path) {
+      assertTrue(notices.stream().anyMatch(it -> it.startsWith(path + ": ")), notices.toString());
+    }
+  }
+
+  @BeforeEach
+  void connect(LocalCluster cluster, @TempDir Path directory) throws IOException {
+    alice = new Device(cluster.connect("alice"), directory.resolve("alice"));
+    bob = new Device(cluster.connect("bob"), directory.resolve("bob"));
+    files = alice.client.files();
+    files.createDirectory(root, 0777);
+  }
+
+  @AfterEach
+  void close() {
+    alice.client.close();
+    bob.client.close();
+  }
+
+  private static List<AclEntry> acl(int bob, int others) {
+    return List.of(
+        new AclEntry(AclEntry.Tag.OWNER, "", 7),
+        new AclEntry(AclEntry.Tag.USER, "alice", 7),
+        new AclEntry(AclEntry.Tag.USER, "bob", bob),
+        new AclEntry(AclEntry.Tag.OWNING_GROUP, "", others),
+        new AclEntry(AclEntry.Tag.MASK, "", 7),
+        new AclEntry(AclEntry.Tag.OTHER, "", others));
+  }
+
+  private void share(String path, int bob, int others) throws IOException {
+    files.attributes().setAcl(path, acl(bob, others));
+    files.attributes().setDefaultAcl(path, acl(bob, others));
+  }
+
+  private int clusterMode(String path) throws IOException {
+    return files.stat(root + "/" + path).mode();
+  }
+
+  private void assertHiddenFromBob(String path) throws IOException {
+    assertTrue(files.exists(root + "/" + path), path);
+    assertThrows(SkerryException.class, () -> bob.client.files().open(root + "/" + path).close());
+  }
+
+  private void converge() throws IOException {
+    bob.sync();
+    alice.sync();
+    bob.sync();
+    assertEquals(0, alice.sync() + bob.sync());
+  }
+
+  @Test
+  void membersEditEachOthersFilesWhateverTheirLocalModes() throws IOException {
+    share(root, 7, 0);
+    alice.chmod("", 0700);
+    alice.mkdir("sub", 0700);
+    alice.save("sub/private", "alice", 0600);
+    alice.save("doc", "alice", 0644);
+    alice.save("large", "x".repeat(300_000), 0644);
+    alice.save("tool", "alice", 0755);
+    alice.sync();
+    assertEquals(0, alice.sync());
+    assertFalse(alice.notices.toString().contains("chmod"), alice.notices.toString());
+    alice.assertWarned("sub");
+    bob.sync();
+    assertEquals(
+        List.of(0700, 0600, 0700), List.of(bob.mode("sub"), bob.mode("doc"), bob.mode("tool")));
+
+    bob.save("sub/new", "bob", 0600);
+    bob.save("doc", "bob", 0644);
+    bob.save("large", "y".repeat(300_000), 0600);
+    bob.move("sub/private", "renamed");
+    bob.chmod("tool", 0600);
+    bob.chmod("sub", 0755);
+    Files.setLastModifiedTime(bob.folder.resolve("tool"), FileTime.fromMillis(1000));
+    converge();
+    assertEquals("bob", alice.read("doc"));
+    assertEquals(0644, alice.mode("doc"));
+
+    alice.save("doc", "again", 0600);
+    alice.save("sub/new", "again", 0644);
+    alice.chmod("renamed", 0700);
+    alice.chmod("sub", 0500);
+    converge();
+    assertEquals("again", bob.read("sub/new"));
+    assertEquals(List.of(0644, 0700), List.of(bob.mode("doc"), bob.mode("renamed")));
+    List<Integer> modes = new ArrayList<>();
+    for (String path : List.of("doc", "large", "sub/new", "sub", "tool", "renamed")) {
+      modes.add(clusterMode(path));
+    }
+    assertEquals(List.of(0660, 0660, 0660, 0770, 0770, 0770), modes);
+    alice.chmod("sub", 0700);
+  }
+
+  @Test
+  void maskIsNeitherALocalGrantNorExecutableAndAChmodInTheClusterStays() throws IOException {
+    share(root, 7, 5);
+    alice.save("doc", "alice", 0644);
+    alice.sync();
+    files.setMode(root + "/doc", 0674);
+    converge();
+    assertEquals(0644, alice.mode("doc"));
+    assertEquals(0600, bob.mode("doc") & ~044);
+
+    files.setMode(root + "/doc", 0640);
+    alice.save("doc", "edited", 0666);
+    converge();
+    assertEquals(0640, clusterMode("doc"));
+  }
+
+  @Test
+  void memberResolvesAConflictAndBothCanEditTheCopy() throws IOException {
+    share(root, 7, 0);
+    alice.save("doc", "base", 0644);
+    converge();
+    alice.save("doc", "alice", 0644);
+    bob.save("doc", "bob", 0600);
+    alice.sync();
+    converge();
+    try (FolderSync sync = bob.open()) {
+      String copy = sync.conflicts().getFirst().copy().orElseThrow();
+      assertEquals("bob", alice.read(copy));
+      assertEquals(0660, clusterMode(copy));
+      sync.resolve("doc", Conflict.Choice.LOCAL);
+    }
+    converge();
+    assertEquals("bob", alice.read("doc"));
+    assertEquals(0660, clusterMode("doc"));
+  }
+
+  @Test
+  void filesMovedIntoASharedDirectoryInheritItsAcl() throws IOException {
+    alice.mkdir("team", 0755);
+    alice.mkdir("drafts", 0755);
+    alice.save("drafts/doc", "alice", 0644);
+    alice.sync();
+    share(root + "/team", 7, 0);
+    alice.move("drafts", "team/drafts");
+    alice.sync();
+    bob.sync();
+    bob.save("team/drafts/doc", "bob", 0644);
+    converge();
+    assertEquals("bob", alice.read("team/drafts/doc"));
+    assertFalse(files.exists(root + "/drafts"));
+  }
+
+  @Test
+  void readOnlyMembersEditIsReportedAndKept() throws IOException {
+    share(root, 5, 0);
+    alice.save("doc", "base", 0644);
+    converge();
+    bob.chmod("doc", 0700);
+    bob.sync();
+    bob.save("doc", "bob", 0600);
+    String message = bob.attempt().problems().getFirst().message();
+    assertTrue(message.startsWith("cluster: Permission denied"), message);
+
+    alice.save("doc", "alice", 0644);
+    alice.sync();
+    String copy = bob.attempt().problems().getFirst().path();
+    assertEquals(List.of("alice", "bob"), List.of(bob.read("doc"), bob.read(copy)));
+  }
+
+  @Test
+  void conflictCopyAndBackupKeepTheAclOfTheOriginal() throws IOException {
+    alice.save("pay", "base", 0644);
+    alice.sync();
+    files.attributes().setAcl(root + "/pay", acl(0, 4));
+    files.setMode(root + "/pay", 0644);
+    files.truncate(root + "/pay", 1);
+    alice.save("pay", "local", 0644);
+    alice.sync();
+    alice.move("pay", "pay~");
+    alice.save("pay", "saved", 0644);
+    alice.sync();
+    var names = files.list(root).toList();
+    assertEquals(3, names.size());
+    for (var status : names) {
+      assertHiddenFromBob(status.name());
+    }
+  }
+
+  @Test
+  void editThatBeatsADeletionDoesNotLiftAnAcl() throws IOException {
+    alice.mkdir("hr", 0755);
+    alice.save("hr/pay", "base", 0644);
+    alice.sync();
+    files.attributes().setAcl(root + "/hr", acl(0, 5));
+    alice.sync();
+    files.delete(root + "/hr/pay");
+    files.removeDirectory(root + "/hr");
+    alice.save("hr/pay", "edited", 0644);
+    alice.sync();
+    assertHiddenFromBob("hr/pay");
+    alice.assertWarned("hr");
+  }
+
+  @Test
+  void privateDirectoryThatMeetsAnOpenOneStaysPrivate() throws IOException {
+    bob.client.files().createDirectory(root + "/private", 0777);
+    bob.client.files().createDirectory(root + "/private/sub", 0777);
+    alice.mkdir("private", 0700);
+    alice.mkdir("private/sub", 0755);
+    alice.save("private/diary", "secret", 0644);
+    alice.sync();
+    alice.assertWarned("private");
+    alice.save("private/sub/later", "secret", 0644);
+    alice.save("private/diary", "edited", 0664);
+    alice.sync();
+    assertHiddenFromBob("private/diary");
+    assertHiddenFromBob("private/sub/later");
+    assertEquals(0700, alice.mode("private"));
+  }
+}
