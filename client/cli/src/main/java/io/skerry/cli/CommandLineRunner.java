@@ -74,7 +74,7 @@ public final class CommandLineRunner {
   private int handleFailure(Throwable failure) {
     context.terminal().error(FailureReason.describe(failure));
     if (context.variable("SKERRY_TRACE").isPresent()) {
-      failure.printStackTrace(context.terminal().out());
+      context.terminal().stackTrace(failure);
     }
     return FailureReason.exitCode(failure);
   }

@@ -2,6 +2,7 @@ package io.skerry.cli;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Terminal;
 import java.nio.charset.StandardCharsets;
 
 /// Entry point of the `skerry` command.
@@ -14,7 +15,7 @@ public final class Main {
     // Netty needs this only to name channels, and warns if the machine has no network interface.
     System.setProperty("io.netty.machineId", "02:00:00:00:00:00");
     CommandContext context = CommandContext.ofProcess();
-    haltOnHeapExhaustion();
+    haltOnHeapExhaustion(context.terminal());
     int exitCode = new CommandLineRunner(context).run(arguments);
     context.terminal().flush();
     if (Boolean.getBoolean("skerry.training")) {
@@ -26,7 +27,7 @@ public final class Main {
   }
 
   /// Ends the process if a thread dies for lack of heap, because others may wait for it forever.
-  private static void haltOnHeapExhaustion() {
+  private static void haltOnHeapExhaustion(Terminal terminal) {
     // Allocated in advance: the handler may be unable to.
     byte[] message =
         "skerry: out of memory (for a larger heap, set SKERRY_JAVA_OPTS=-Xmx1g)\n"
@@ -37,8 +38,8 @@ public final class Main {
             System.err.write(message, 0, message.length);
             Runtime.getRuntime().halt(ExitCode.FAILED);
           }
-          System.err.print("skerry: internal error in thread " + thread.getName() + ": ");
-          failure.printStackTrace(System.err);
+          terminal.error("internal error in thread " + thread.getName() + ":");
+          terminal.stackTrace(failure);
         });
   }
 }

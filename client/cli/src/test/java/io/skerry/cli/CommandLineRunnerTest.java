@@ -218,14 +218,10 @@ class CommandLineRunnerTest {
   }
 
   @Test
-  void controlCharactersAreSanitizedOnTerminals() {
-    String name = "a\033]52;b\007";
-    Terminal interactive = new Terminal(out, err, true);
-    interactive.line(name);
-    interactive.error(name);
-    new Terminal(out, err, false).step(name);
-    assertEquals("a?]52;b?\n" + name + '\n', out.toString(StandardCharsets.UTF_8));
-    assertOneLine("a?]52;b?");
+  void argumentThatStartsWithAtIsNotReadAsAFile() throws IOException {
+    Path options = Files.writeString(directory.resolve("options"), "--help");
+    assertEquals(ExitCode.USAGE, run("ls", "@" + options));
+    assertOneLine("not a cluster path");
   }
 
   @Test

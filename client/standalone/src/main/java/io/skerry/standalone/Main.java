@@ -81,7 +81,7 @@ public final class Main {
       CommandLine parser = new CommandLine(main).setExpandAtFiles(false);
       parser.parseArgs(arguments);
       if (main.help) {
-        main.context.terminal().step(parser.getUsageMessage().stripTrailing());
+        parser.getUsageMessage().lines().forEach(main.context.terminal()::step);
         return;
       }
       main.start();
@@ -111,21 +111,20 @@ public final class Main {
     LocalNode node = opened.metadataNode();
     String location =
         " at " + node.address() + (node.isLoopback() ? ", for this machine only" : "");
-    context
-        .terminal()
-        .note(
-            """
+    String banner =
+        """
             Skerry is ready%s.
             Back up %s: no file can be decrypted without it.
             To use it from another terminal:
                export SKERRY_DIR='%s'
                %s ls -l /\
             """
-                .formatted(
-                    cluster.layout().isRemoved(node.name()) ? "" : location,
-                    cluster.layout().masterKey(),
-                    cluster.layout().dir(),
-                    context.command()));
+            .formatted(
+                cluster.layout().isRemoved(node.name()) ? "" : location,
+                cluster.layout().masterKey(),
+                cluster.layout().dir(),
+                context.command());
+    banner.lines().forEach(context.terminal()::note);
   }
 
   /// The first caller determines the exit code. A disk that hangs does not prevent the exit.

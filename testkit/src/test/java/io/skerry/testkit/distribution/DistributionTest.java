@@ -89,6 +89,9 @@ class DistributionTest {
         grep plan.conflict-desktop again # prints "Meet on Friday"
         ./skerry cat /demo/quickstart/notes/plan.txt # prints "Meet on Monday"
         ./skerry dev status # prints "(standalone)"
+        ./skerry mkdir /demo/$'e\\e[2J' && touch .hotspotrc .hotspot_compiler
+        script -qec './skerry ls /demo 2>/dev/null' /dev/null </dev/null # prints "e?[2J"
+        ./skerry cat /demo/file 2>&1 | cmp - file
         ./skerry sync add --start job /demo/quickstart/notes # prints "not come back after a reboot"
         timeout 120 sh -c 'until test -e job/plan.txt; do sleep 0.2; done'
         ./skerry sync stop # prints "stopped the sync daemon"

@@ -188,7 +188,7 @@ public final class DiskUsageCommand extends PathCommand {
       return;
     }
     long size = apparent || bytes ? usage.bytes() : allocated;
-    printLine(
-        (bytes && !human ? Long.toString(size) : Quantity.formatUsage(size, human)) + '\t' + path);
+    terminal()
+        .fields(bytes && !human ? Long.toString(size) : Quantity.formatUsage(size, human), path);
   }
 }

@@ -79,9 +79,12 @@ public final class GetAclCommand extends PathCommand {
     for (AclEntry entry : entries) {
       boolean masked = entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP;
       int effective = masked ? entry.permissions() & mask : entry.permissions();
-      String note =
-          effective == entry.permissions() ? "" : "\t#effective:" + AclText.permissions(effective);
-      printLine(prefix + AclText.format(entry) + note);
+      if (effective == entry.permissions()) {
+        printLine(prefix + AclText.format(entry));
+      } else {
+        terminal()
+            .fields(prefix + AclText.format(entry), "#effective:" + AclText.permissions(effective));
+      }
     }
   }
 

@@ -165,7 +165,10 @@ public final class ListCommand extends PathCommand {
   /// Prints entries as they arrive, unless sorting or alignment requires all of them.
   private void printDirectory(Level level, DirectoryListing entries) throws IOException {
     if (!json && (recursive || hasSeveralPaths())) {
-      printLine((first ? "" : "\n") + level.path + ':');
+      if (!first) {
+        printLine("");
+      }
+      printLine(level.path + ':');
       first = false;
     }
     boolean deferred = byTime || bySize || reverse || (!json && (detailed || allocated));

@@ -54,7 +54,7 @@ public final class StatCommand extends PathCommand {
     if (json) {
       printJson(StatusText.json(status));
     } else if (format.isPresent()) {
-      printLine(formatted(format.get(), status));
+      terminal().out().print(formatted(format.get(), status) + '\n');
     } else {
       print(status);
     }
@@ -92,13 +92,13 @@ public final class StatCommand extends PathCommand {
     printLine("Change: " + StatusText.fullTime(status.ctime()));
   }
 
-  private static String formatted(String format, FileStatus status) {
+  private String formatted(String format, FileStatus status) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < format.length(); i++) {
       char c = format.charAt(i);
       if (c == '%' && i + 1 < format.length()) {
         i++;
-        text.append(field(format.charAt(i), status));
+        text.append(terminal().sanitize(field(format.charAt(i), status)));
       } else {
         text.append(c);
       }

@@ -60,7 +60,10 @@ public final class TailCommand extends PathCommand {
       throws IOException {
     try (FileReader reader = files.open(path.path())) {
       if (hasSeveralPaths()) {
-        printLine((first ? "" : "\n") + "==> " + path.path() + " <==");
+        if (!first) {
+          printLine("");
+        }
+        printLine("==> " + path.path() + " <==");
         first = false;
       }
       copy(reader, startOffset(reader, amount, fromStart));

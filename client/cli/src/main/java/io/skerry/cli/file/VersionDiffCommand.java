@@ -1,10 +1,13 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Terminal;
 import io.skerry.client.FileVersions;
 import io.skerry.client.VersionStatus;
 import io.skerry.transfer.VersionDiff;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -35,7 +38,16 @@ public final class VersionDiffCommand extends VersionSubcommand {
   @Override
   void run(FileVersions versions, String path) throws IOException {
     String to = other.isPresent() ? other.get() : currentId(versions, path);
-    VersionDiff.write(versions, path, id, to, terminal().out());
+    if (!terminal().isTty(Terminal.Stream.OUT)) {
+      VersionDiff.write(versions, path, id, to, terminal().out());
+      return;
+    }
+    ByteArrayOutputStream diff = new ByteArrayOutputStream();
+    VersionDiff.write(versions, path, id, to, diff);
+    diff.toString(StandardCharsets.UTF_8)
+        .replace(path, terminal().sanitize(path))
+        .lines()
+        .forEach(line -> terminal().fields(line.split("\t", -1)));
   }
 
   private static String currentId(FileVersions versions, String path) throws IOException {

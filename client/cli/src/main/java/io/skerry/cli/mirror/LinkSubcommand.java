@@ -88,7 +88,7 @@ abstract class LinkSubcommand extends Subcommand {
       result.putAll(Json.object(fields));
       terminal().json(result);
     } else {
-      message.lines().forEach(this::printLine);
+      List.of(message.split("\n")).forEach(this::printLine);
     }
     return ExitCode.DONE;
   }

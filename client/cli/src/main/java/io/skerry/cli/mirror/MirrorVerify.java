@@ -26,7 +26,8 @@ final class MirrorVerify extends LinkSubcommand {
   int run(Skerry admin, MirrorLink link) throws IOException {
 
     MirrorOperations.Verification result = operations(admin, link, root).verify();
-    List<String> lines = new ArrayList<>(result.paths());
+    List<String> lines =
+        new ArrayList<>(result.paths().stream().map(terminal()::sanitize).toList());
     lines.add(
         "compared %d files (%s): %d divergent"
             .formatted(result.files(), Quantity.formatSize(result.bytes()), result.divergent()));

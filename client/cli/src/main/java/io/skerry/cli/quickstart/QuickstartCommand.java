@@ -78,15 +78,19 @@ public final class QuickstartCommand extends Subcommand {
       SampleTree.delete(scratch);
     }
     suggest(cluster);
+    printLine("");
     terminal()
-        .step("\nquickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
+        .step("quickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
     AotTrainingLauncher.start(context(), dir);
     return ExitCode.DONE;
   }
 
   private void step(String text) {
     steps++;
-    terminal().step((steps == 1 ? "" : "\n") + steps + ". " + text);
+    if (steps > 1) {
+      printLine("");
+    }
+    terminal().step(steps + ". " + text);
   }
 
   private void store(Clients clients, SampleTree tree) throws IOException {
@@ -138,7 +142,8 @@ public final class QuickstartCommand extends Subcommand {
   private void suggest(LocalCluster cluster) {
     step("Running servers");
     new StatusText(cluster).print(terminal());
-    printLine("\nTry next:");
+    printLine("");
+    printLine("Try next:");
     if (directory.isPresent()) {
       printLine("   export SKERRY_DIR='" + cluster.layout().dir() + "'");
     }

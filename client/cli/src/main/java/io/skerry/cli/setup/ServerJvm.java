@@ -27,6 +27,8 @@ public final class ServerJvm {
           "-Dcom.google.protobuf.use_unsafe_pre22_gencode=true",
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.leakDetection.level=disabled",
+          "-XX:Flags=/dev/null", // or else the JVM looks in the working directory
+          "-XX:CompileCommandFile=/dev/null",
           "-XX:+ExitOnOutOfMemoryError");
 
   /// Limits inlining, because a metadata server's deep call chains otherwise take seconds to

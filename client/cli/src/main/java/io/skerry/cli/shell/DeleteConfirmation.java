@@ -20,8 +20,7 @@ public final class DeleteConfirmation {
     if (!terminal.isInteractive()) {
       throw CommandException.of("this permanently deletes " + consequence + "; confirm with --yes");
     }
-    terminal.confirm(
-        "This permanently deletes " + consequence + ".\nType " + name + " to confirm:",
-        name::equals);
+    terminal.note("This permanently deletes " + consequence + ".");
+    terminal.confirm("Type " + name + " to confirm:", name::equals);
   }
 }

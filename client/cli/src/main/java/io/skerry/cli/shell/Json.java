@@ -82,7 +82,7 @@ public final class Json {
   }
 
   private void character(char c) {
-    if (c < 0x20) {
+    if (Terminal.isControl(c)) {
       text.append(String.format("\\u%04x", (int) c));
     } else {
       text.append(c);

@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -57,9 +60,15 @@ public final class Terminal {
         ttys);
   }
 
-  /// Prints a line to standard output.
+  /// Prints one line to standard output. See [#sanitize].
   public void line(String text) {
     out.print(sanitize(text));
+    out.print('\n');
+  }
+
+  /// Prints one line of tab-separated fields to standard output.
+  public void fields(String... fields) {
+    out.print(String.join("\t", Arrays.stream(fields).map(this::sanitize).toList()));
     out.print('\n');
   }
 
@@ -68,20 +77,32 @@ public final class Terminal {
     line(Json.text(value));
   }
 
-  /// Replaces control characters if the output is a TTY, so that untrusted file names cannot inject
-  /// escape sequences. Piped output is unchanged.
+  /// Replaces control characters if standard output is a TTY, so that an untrusted name can neither
+  /// send escape sequences nor forge a line. Piped output is unchanged.
   public String sanitize(String text) {
     return ttys.contains(Stream.OUT) ? replaceControlCharacters(text) : text;
   }
 
-  private static String replaceControlCharacters(String text) {
+  /// Replaces each character for which [#isControl] holds with `?`.
+  public static String replaceControlCharacters(String text) {
     char[] chars = text.toCharArray();
     for (int i = 0; i < chars.length; i++) {
-      if (Character.isISOControl(chars[i]) && chars[i] != '\n' && chars[i] != '\t') {
+      if (isControl(chars[i])) {
         chars[i] = '?';
       }
     }
     return new String(chars);
+  }
+
+  /// Returns whether a character is a C0 or C1 control, a Unicode line or paragraph separator, or
+  /// has the property Bidi_Control.
+  static boolean isControl(char c) {
+    return Character.isISOControl(c)
+        || c == 0x061C
+        || c == 0x200E
+        || c == 0x200F
+        || (c >= 0x2028 && c <= 0x202E)
+        || (c >= 0x2066 && c <= 0x2069);
   }
 
   /// Prints a line to standard output and flushes it.
@@ -108,6 +129,13 @@ public final class Terminal {
     flush();
     err.print(replaceControlCharacters(text) + '\n');
     err.flush();
+  }
+
+  /// Prints a stack trace to standard error. Its messages may quote names.
+  public void stackTrace(Throwable failure) {
+    StringWriter trace = new StringWriter();
+    failure.printStackTrace(new PrintWriter(trace));
+    trace.toString().lines().forEach(line -> note(line.replace("\t", "    ")));
   }
 
   /// Prints a sentence and asks whether to continue.
@@ -162,6 +190,11 @@ public final class Terminal {
   /// Returns why writing to standard output failed. Unlike [#hasOutputError], does not flush.
   public Optional<IOException> outputFailure() {
     return outputFailure;
+  }
+
+  /// Returns whether a stream is a TTY.
+  public boolean isTty(Stream stream) {
+    return ttys.contains(stream);
   }
 
   /// Returns whether both output streams are TTYs.

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -98,11 +99,12 @@ final class ControlChannel implements AutoCloseable {
 
   private static void serve(SocketChannel connection, Handler handler) {
     try (connection) {
-      FolderRequest request =
-          FolderRequest.read(new DataInputStream(Channels.newInputStream(connection)));
+      DataInputStream in = new DataInputStream(Channels.newInputStream(connection));
+      Set<Terminal.Stream> ttys = in.readBoolean() ? Set.of(Terminal.Stream.OUT) : Set.of();
+      FolderRequest request = FolderRequest.read(in);
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       ByteArrayOutputStream err = new ByteArrayOutputStream();
-      Terminal terminal = new Terminal(out, err, false);
+      Terminal terminal = new Terminal(out, err, ttys);
       int exitCode;
       try {
         exitCode = handler.execute(request, terminal);
@@ -136,10 +138,12 @@ final class ControlChannel implements AutoCloseable {
       return OptionalInt.empty();
     }
     try (connection) {
-      request.write(new DataOutputStream(Channels.newOutputStream(connection)));
+      DataOutputStream out = new DataOutputStream(Channels.newOutputStream(connection));
+      out.writeBoolean(terminal.isTty(Terminal.Stream.OUT));
+      request.write(out);
       DataInputStream response = new DataInputStream(Channels.newInputStream(connection));
       readText(response).lines().forEach(terminal::note);
-      terminal.out().print(terminal.sanitize(readText(response)));
+      terminal.out().print(readText(response));
       return OptionalInt.of(response.readInt());
     } catch (IOException e) {
       throw new IOException("the running sync of " + folder + " has stopped; try again", e);

@@ -1,5 +1,6 @@
 package io.skerry.cli.sync.jobs;
 
+import io.skerry.cli.shell.Terminal;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ record JobLog(Path current, Path previous) {
             + " "
             + level
             + " "
-            + message.replaceAll("\\p{Cc}", "?")
+            + Terminal.replaceControlCharacters(message)
             + "\n";
     Files.write(
         current,
