@@ -99,7 +99,7 @@ public final class Main {
     }
     System.setProperty(HeapBudget.SHARES, "3");
     Daemon.prepareProcess();
-    LocalCluster cluster = DirectoryOption.cluster(context, directory);
+    LocalCluster cluster = DirectoryOption.clusterToStart(context, directory);
     StandaloneServer opened =
         new StandaloneServer(
             cluster,

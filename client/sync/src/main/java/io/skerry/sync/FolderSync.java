@@ -3,6 +3,7 @@ package io.skerry.sync;
 import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.cluster.ClusterEndpoint;
 import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.OfflineException;
@@ -37,7 +38,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// ```java
 /// var settings = FolderSettings.of(Path.of("notes"), "/demo/notes", "laptop");
-/// try (var sync = FolderSync.open(client, settings, Set.of(), SyncListener.NONE)) {
+/// var user = ProcessEnvironment.ofProcess();
+/// try (var sync = FolderSync.open(client, settings, Set.of(), SyncListener.NONE, user)) {
 ///   boolean agreed = sync.sync(SyncPair.Scan.RETRY).isComplete();
 /// }
 /// ```
@@ -65,6 +67,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
 
   private final FolderSettings settings;
   private final Path folder;
+  private final FolderTrust trust;
   private final Set<Flag> flags;
   private final Deque<Closeable> resources = new ConcurrentLinkedDeque<>();
   private final @Nullable ClusterEndpoint cluster;
@@ -76,17 +79,23 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   private boolean connected;
 
   private FolderSync(
-      @Nullable Skerry client, FolderSettings settings, Set<Flag> flags, SyncListener listener)
+      @Nullable Skerry client,
+      FolderSettings settings,
+      Set<Flag> flags,
+      SyncListener listener,
+      ProcessEnvironment user)
       throws IOException {
     this.client = client;
     this.listener = listener;
     this.settings = settings;
     this.folder = settings.folder();
+    this.trust = new FolderTrust(folder, user);
     this.flags = Set.copyOf(flags);
     cluster = client == null ? null : own(new ClusterEndpoint(client, settings.path()));
     try {
       boolean exists = LocalRoot.exists(folder);
       LocalRoot.requireDistinct(folder, settings.path());
+      trust.requireSeparate(settings.subtrees());
       readBinding();
       if (!exists && client != null) {
         createFolder(client);
@@ -105,26 +114,33 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   /// Opens and locks a folder. Contacts the cluster only if the folder has to be created.
   ///
   /// @param client remains open after [#close]
+  /// @param user locates the user's own files and the record that authenticates the folder's state
   /// @throws io.skerry.sync.folder.FolderBusyException if another sync has the folder open
-  /// @throws IOException if the folder is bound to another path, or neither side exists
+  /// @throws IOException if the folder is bound to another path, has a state that this user did not
+  ///   create, or overlaps the user's Skerry files, or if neither side exists
   public static FolderSync open(
-      Skerry client, FolderSettings settings, Set<Flag> flags, SyncListener listener)
+      Skerry client,
+      FolderSettings settings,
+      Set<Flag> flags,
+      SyncListener listener,
+      ProcessEnvironment user)
       throws IOException {
-    return new FolderSync(client, settings, flags, listener);
+    return new FolderSync(client, settings, flags, listener, user);
   }
 
   /// Opens and locks a bound folder for [#conflicts], [#resolve] and [#localBacklog].
   ///
   /// @param settings from [#lastSettings]
-  public static FolderSync openOffline(FolderSettings settings, SyncListener listener)
-      throws IOException {
-    return new FolderSync(null, settings, Set.of(Flag.EXISTING), listener);
+  public static FolderSync openOffline(
+      FolderSettings settings, SyncListener listener, ProcessEnvironment user) throws IOException {
+    return new FolderSync(null, settings, Set.of(Flag.EXISTING), listener, user);
   }
 
   /// Returns the settings of a folder's last run, or empty if it is not bound.
-  public static Optional<FolderSettings> lastSettings(Path folder) throws IOException {
+  public static Optional<FolderSettings> lastSettings(Path folder, ProcessEnvironment user)
+      throws IOException {
     return Files.isDirectory(folder)
-        ? FolderBinding.read(folder).map(FolderBinding::settings)
+        ? FolderBinding.read(new FolderTrust(folder, user)).map(FolderBinding::settings)
         : Optional.empty();
   }
 
@@ -151,7 +167,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
   }
 
   private void readBinding() throws IOException {
-    Optional<FolderBinding> stored = FolderBinding.read(folder);
+    Optional<FolderBinding> stored = FolderBinding.read(trust);
     if (stored.isEmpty() && flags.contains(Flag.EXISTING)) {
       throw new IOException(
           folder
@@ -189,7 +205,9 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     readBinding(); // again, under the lock
     if (fresh) {
       unlessBound(() -> deleteTree(directory));
+      unlessBound(trust::release);
     }
+    trust.claim();
     SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
     resources.push(state);
     if (state.wasDamaged()) {
@@ -264,7 +282,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
         cluster().identity(); // never bind to an inaccessible directory
         pair.reset();
       }
-      current.write();
+      current.write(trust);
       binding = Optional.of(current);
     }
     if (writable) {

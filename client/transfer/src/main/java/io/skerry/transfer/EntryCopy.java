@@ -42,7 +42,16 @@ abstract class EntryCopy implements Runnable {
 
   @Override
   public final void run() {
-    attempt(() -> start(findExisting()));
+    attempt(
+        () -> {
+          if (context.to.admits(target, source.isDirectory())) {
+            start(findExisting());
+          } else {
+            context.listener.warned(
+                source.path() + ": skipped, because it would be taken for Skerry's own state");
+            finish();
+          }
+        });
   }
 
   private Optional<Entry> findExisting() throws IOException {

@@ -12,6 +12,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.localcluster.LocalClusterException;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.ServerRole;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
@@ -162,7 +164,7 @@ class StandaloneTest {
     assertTrue(line.contains(reason), line);
   }
 
-  private void join(String name) {
+  private void join(String name) throws IOException {
     boolean metadata = name.startsWith("m");
     String role = metadata ? "metadata" : "storage";
     cli()
@@ -188,7 +190,8 @@ class StandaloneTest {
     return home.resolve(".skerry");
   }
 
-  private CliRun cli() {
+  private CliRun cli() throws IOException {
+    new LocalClusterFile(dir()).trust(new ProcessEnvironment(Map.of(), home, home));
     return new CliRun(home);
   }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
@@ -87,7 +88,9 @@ class TransferInterruptionTest {
             }
           }
         };
-    List<Store> stores = List.of(new LocalStore(cache, false), new ClusterStore(alice));
+    List<Store> stores =
+        List.of(
+            new LocalStore(cache, false, ProcessEnvironment.ofProcess()), new ClusterStore(alice));
     List<Location> paths = List.of(Location.of(home + "/f"), Location.of(root + "/f"));
     int from = up ? 0 : 1;
     try (Transfer transfer =

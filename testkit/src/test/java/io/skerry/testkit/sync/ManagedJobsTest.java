@@ -111,7 +111,7 @@ class ManagedJobsTest {
     Files.createSymbolicLink(home.resolve("link"), Path.of("a"));
     assertError(1, "sync add link /NS/b", "already synchronized by job a");
     assertError(1, "sync add link/inner /NS/a", "the folder of job a");
-    assertError(1, "sync add .local /NS/b", "the daemon's files");
+    assertError(1, "sync add .local /NS/b", "Skerry's own files");
     assertError(1, "sync add b /NS/a --name a", "already exists");
     assertError(2, "sync add b /NS/a --name ../b", "--name");
     assertError(1, "sync add b /NS/missing", "neither");

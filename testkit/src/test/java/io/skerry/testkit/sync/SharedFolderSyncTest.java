@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.AclEntry;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
 import io.skerry.sync.FolderSettings;
 import io.skerry.sync.FolderSync;
@@ -24,6 +25,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -57,7 +59,8 @@ class SharedFolderSyncTest {
     }
 
     FolderSync open() throws IOException {
-      return FolderSync.open(client, FolderSettings.of(folder, root, "test"), Set.of(), this);
+      var user = new ProcessEnvironment(Map.of(), folder, Path.of(folder + "-home"));
+      return FolderSync.open(client, FolderSettings.of(folder, root, "test"), Set.of(), this, user);
     }
 
     SyncReport attempt() throws IOException {

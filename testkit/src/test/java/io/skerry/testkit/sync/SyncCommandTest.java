@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.localcluster.proxy.Partitions;
+import io.skerry.proto.types.Macs;
 import io.skerry.testkit.cluster.FreePorts;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -159,7 +161,11 @@ class SyncCommandTest {
     run("sync --reset a @/two");
     assertEquals("1", run("cat @/two/f"));
     String settings = "a/.skerry-sync/settings";
-    write(settings, read(settings).replace("clusterId=", "clusterId=x"));
+    String other = read(settings).split("\n", 2)[1].replace("clusterId=", "clusterId=x");
+    String key = read(".local/state/skerry/trusted/folder-" + read("a/.skerry-sync/id"));
+    byte[] mac =
+        Macs.sign(key.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+    write(settings, "#" + HexFormat.of().formatHex(mac) + "\n" + other);
     fails(1, "sync a @/two", "another cluster");
     write(settings, "corrupt");
     run("rm @/two/f");

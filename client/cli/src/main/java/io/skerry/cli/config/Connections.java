@@ -4,6 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ContentCache;
 import io.skerry.client.config.LocalClusterFile;
@@ -171,14 +172,12 @@ public final class Connections {
     }
     Optional<LocalClusterFile> local =
         LocalClusterFile.of(context.processEnvironment()).filter(Connections::isRunning);
-    Optional<LocalClusterFile> foreign =
-        local.isPresent()
-            ? Optional.empty()
-            : LocalClusterFile.findUntrusted(context.processEnvironment());
-    if (foreign.filter(Connections::isRunning).isPresent()) {
-      throw CommandException.of(
-          foreign.get().dir()
-              + ": this cluster belongs to another user; select a cluster with -C or SKERRY_DIR");
+    Optional<LocalClusterFile> untrusted =
+        LocalClusterFile.findUntrusted(context.processEnvironment());
+    if (local.isEmpty() && untrusted.isPresent()) {
+      context
+          .terminal()
+          .error("warning: ignoring a local cluster: " + untrusted.get().untrustedReason());
     }
     try {
       return local
@@ -186,10 +185,14 @@ public final class Connections {
           .map(this::orJoined)
           .orElseGet(profiles::defaultProfile);
     } catch (ConfigurationException e) {
-      return LocalClusterFile.of(context.processEnvironment())
-          .filter(_ -> allowStopped)
-          .orElseThrow(() -> e)
-          .profile();
+      Optional<LocalClusterFile> stopped = LocalClusterFile.of(context.processEnvironment());
+      if (stopped.isPresent()
+          && !allowStopped
+          && local.isEmpty()
+          && ClientConfigFile.of(context.processEnvironment()).names().isEmpty()) {
+        throw new ConfigurationException(notRunning(stopped.get().dir().toString()));
+      }
+      return stopped.filter(_ -> allowStopped).orElseThrow(() -> e).profile();
     }
   }
 
@@ -210,11 +213,14 @@ public final class Connections {
         LocalClusterFile.of(context.processEnvironment())
             .orElseThrow(() -> CommandException.of("SKERRY_DIR: no cluster in " + directory));
     if (!allowStopped && !isRunning(local) && !isReachable(local.profile())) {
-      throw CommandException.of(
-          "the cluster in %s is not running; start it with: %s dev start"
-              .formatted(directory, context.command()));
+      throw CommandException.of(notRunning(directory));
     }
     return local.profile();
+  }
+
+  private String notRunning(String directory) {
+    return "the cluster in %s is not running; start it with: %s dev start"
+        .formatted(directory, context.command());
   }
 
   /// Servers that run on other machines or under `skerry server ROLE` leave no pid file.

@@ -51,7 +51,7 @@ public final class DevStart extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(context());
+    LocalCluster cluster = DirectoryOption.clusterToStart(context(), directory.value());
     LocalPlan plan =
         new LocalPlan(
             metadata.orElse(METADATA), storage.orElse(STORAGE), worker.orElse(1), sites.orElse(1));

@@ -2,6 +2,7 @@ package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.RelayController;
@@ -42,6 +43,7 @@ public final class DevWipe extends Subcommand {
     Files.deleteIfExists(dir.resolve("lock"));
     try (var remaining = Files.newDirectoryStream(dir)) {
       if (!remaining.iterator().hasNext()) {
+        new LocalClusterFile(dir).distrust(context().processEnvironment());
         Files.delete(dir);
       }
     }

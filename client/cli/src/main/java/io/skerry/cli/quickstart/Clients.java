@@ -8,6 +8,7 @@ import io.skerry.cli.shell.Terminal;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -38,7 +39,9 @@ record Clients(CommandContext context, Path dir, QuickstartCommand.Runner runner
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     Terminal captured = new Terminal(out, err, false);
     // The user's own variables could select another cluster.
-    Map<String, String> environment = Map.of("SKERRY_DIR", dir.toString(), "SKERRY_AS", identity);
+    Map<String, String> environment = new HashMap<>(context.environment());
+    environment.keySet().removeIf(name -> name.startsWith("SKERRY_"));
+    environment.putAll(Map.of("SKERRY_DIR", dir.toString(), "SKERRY_AS", identity));
     int exitCode =
         runner.run(
             new CommandContext(

@@ -52,7 +52,7 @@ public final class QuickstartCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     long begin = System.nanoTime();
-    LocalCluster cluster = DirectoryOption.cluster(context(), directory);
+    LocalCluster cluster = DirectoryOption.clusterToStart(context(), directory);
     Path dir = cluster.layout().dir();
     boolean existing = cluster.exists();
     step(

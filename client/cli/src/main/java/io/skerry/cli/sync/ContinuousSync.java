@@ -2,6 +2,7 @@ package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.FolderSettings;
 import io.skerry.sync.FolderSync;
 import io.skerry.sync.endpoint.OfflineException;
@@ -27,6 +28,10 @@ public final class ContinuousSync implements Closeable {
   /// Observes the passes and the status. Calls come from any thread and must return quickly.
   public interface Listener extends SyncListener, SyncLoop.Observer {}
 
+  /// The arguments of [FolderSync#open].
+  public record Folder(
+      FolderSettings settings, Set<FolderSync.Flag> flags, ProcessEnvironment user) {}
+
   private final Listener listener;
   private final FolderSync folder;
   private final SyncLoop loop;
@@ -38,21 +43,16 @@ public final class ContinuousSync implements Closeable {
   /// @param client configured by `Connections.configForSync`. The caller closes it and runs an
   ///   `IdentityRenewer` for it.
   /// @param every the interval between passes; empty to watch both sides
-  public ContinuousSync(
-      Skerry client,
-      FolderSettings settings,
-      Set<FolderSync.Flag> flags,
-      Optional<Duration> every,
-      Listener listener)
+  public ContinuousSync(Skerry client, Folder target, Optional<Duration> every, Listener listener)
       throws IOException {
     this.listener = listener;
     Forwarder forwarder = new Forwarder();
-    folder = FolderSync.open(client, settings, flags, forwarder);
+    folder = FolderSync.open(client, target.settings(), target.flags(), forwarder, target.user());
     loop = new SyncLoop(new MonitoredFolder(), every, forwarder);
     monitor =
         new ConnectionMonitor(
             client.files(),
-            settings.path(),
+            target.settings().path(),
             () -> every.isEmpty() || passRunning,
             this::connectionChanged);
   }

@@ -1,6 +1,7 @@
 package io.skerry.cli.sync;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.proto.types.Spelling;
@@ -76,8 +77,10 @@ public final class FolderOptions {
 
   /// @param folder from `CommandContext.normalizedPath`
   /// @throws CommandException if an option is invalid
-  public FolderSettings settings(Path folder, RemotePath remote) throws IOException {
-    Optional<String> lastDevice = FolderSync.lastSettings(folder).map(FolderSettings::device);
+  public FolderSettings settings(CommandContext context, Path folder, RemotePath remote)
+      throws IOException {
+    Optional<String> lastDevice =
+        FolderSync.lastSettings(folder, context.processEnvironment()).map(FolderSettings::device);
     try {
       return new FolderSettings(
           folder,

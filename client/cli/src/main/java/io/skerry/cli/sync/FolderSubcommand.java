@@ -26,9 +26,10 @@ abstract class FolderSubcommand extends Subcommand {
   }
 
   /// Returns the last settings of the folder that contains `path`, which need not exist.
-  static Optional<FolderSettings> enclosing(Path path) throws IOException {
+  final Optional<FolderSettings> enclosing(Path path) throws IOException {
     for (Path at = path; at != null; at = at.getParent()) {
-      Optional<FolderSettings> settings = FolderSync.lastSettings(at);
+      Optional<FolderSettings> settings =
+          FolderSync.lastSettings(at, context().processEnvironment());
       if (settings.isPresent()) {
         return settings;
       }
@@ -59,7 +60,8 @@ abstract class FolderSubcommand extends Subcommand {
           FolderSync.Flag.EXISTING,
           folder -> request.execute(folder, terminal()));
     }
-    try (FolderSync folder = FolderSync.openOffline(settings, notices(settings))) {
+    try (FolderSync folder =
+        FolderSync.openOffline(settings, notices(settings), context().processEnvironment())) {
       return request.execute(folder, terminal());
     }
   }
@@ -69,7 +71,13 @@ abstract class FolderSubcommand extends Subcommand {
     Connections connections = new Connections(context());
     try (CancelOnSignal signal = new CancelOnSignal();
         Skerry client = connections.connect(connections.configForSync(remote, false));
-        FolderSync folder = FolderSync.open(client, settings, Set.of(flag), notices(settings))) {
+        FolderSync folder =
+            FolderSync.open(
+                client,
+                settings,
+                Set.of(flag),
+                notices(settings),
+                context().processEnvironment())) {
       signal.onSignal(folder::cancel);
       return task.run(folder);
     }

@@ -124,7 +124,7 @@ public final class SyncCommand extends Subcommand {
           "use only one of --watch, --every, --dry-run, --confirm-deletions and --restore-deleted");
     }
     RemotePath remote = RemotePath.parse(path.get());
-    FolderSettings settings = options.settings(context().normalizedPath(local), remote);
+    FolderSettings settings = options.settings(context(), context().normalizedPath(local), remote);
     var format = new SyncPrinter.Format(json, quiet, verbose || (dryRun && !quiet), dryRun);
     boolean continuous = watch || scheduled;
     Connections connections = new Connections(context());
@@ -137,7 +137,8 @@ public final class SyncCommand extends Subcommand {
           return keepRunning(client, settings, printer, signal);
         }
       }
-      try (FolderSync sync = FolderSync.open(client, settings, flags(), printer)) {
+      try (FolderSync sync =
+          FolderSync.open(client, settings, flags(), printer, context().processEnvironment())) {
         signal.onSignal(sync::cancel);
         int exitCode = printer.finish(runPass(sync));
         if (!dryRun) {
@@ -198,7 +199,8 @@ public final class SyncCommand extends Subcommand {
     Set<FolderSync.Flag> flags = flags();
     do {
       String failure;
-      try (var sync = new ContinuousSync(client, settings, flags, options.every(), printer)) {
+      var folder = new ContinuousSync.Folder(settings, flags, context().processEnvironment());
+      try (var sync = new ContinuousSync(client, folder, options.every(), printer)) {
         signal.onSignal(sync::stop);
         printer.onFailure(sync::stop);
         sync.run();

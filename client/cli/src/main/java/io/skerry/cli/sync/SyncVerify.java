@@ -53,14 +53,16 @@ public final class SyncVerify extends FolderSubcommand {
     }
     RemotePath remote = RemotePath.parse(path.get());
     Path folder = context().localPath(directory).toRealPath();
-    Optional<FolderSettings> last = FolderSync.lastSettings(folder);
+    Optional<FolderSettings> last = FolderSync.lastSettings(folder, context().processEnvironment());
     if (last.isPresent() && !last.get().path().equals(remote.path())) {
       throw CommandException.of(
           folder + " is synchronized with " + last.get().path() + ", not with " + remote);
     }
 
     FolderSettings settings =
-        last.isPresent() ? last.get() : FolderOptions.downOnly().settings(folder, remote);
+        last.isPresent()
+            ? last.get()
+            : FolderOptions.downOnly().settings(context(), folder, remote);
     return verify(settings, remote);
   }
 

@@ -128,7 +128,7 @@ abstract class TransferCommand extends Subcommand {
       String targetArgument)
       throws IOException {
     Path cache = context().processEnvironment().cacheDirectory().resolve("transfers");
-    LocalStore local = new LocalStore(cache, options.resume);
+    LocalStore local = new LocalStore(cache, options.resume, context().processEnvironment());
     Side cluster = new Side.Cluster(new ClusterStore(client), client);
     Side from = direction == Direction.UP ? new Side.Local(local, context(), 0) : cluster;
     Side to = direction == Direction.DOWN ? new Side.Local(local, context(), 1) : cluster;

@@ -3,7 +3,6 @@ package io.skerry.cli.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
@@ -12,19 +11,20 @@ import io.skerry.cli.shell.Terminal;
 import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
+import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Profile;
 import io.skerry.localcluster.PidFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -32,6 +32,8 @@ import org.junit.jupiter.api.io.TempDir;
 /// file.
 class ConnectionsTest {
   @TempDir Path home = Path.of("");
+
+  private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
 
   @BeforeEach
   void writeFile() throws IOException {
@@ -51,8 +53,7 @@ class ConnectionsTest {
   }
 
   private CommandContext context(Map<String, String> environment) {
-    Terminal terminal =
-        new Terminal(new ByteArrayOutputStream(), new ByteArrayOutputStream(), false);
+    Terminal terminal = new Terminal(messages, messages, false);
     return new CommandContext(
         new GlobalOptions(), terminal, environment, home, home, Optional.empty());
   }
@@ -110,8 +111,14 @@ class ConnectionsTest {
     Files.createDirectories(home.resolve(".skerry/nodes/m1"));
     Files.writeString(home.resolve(".skerry/cluster.yaml"), "cluster: skerry-1\n");
     Files.writeString(home.resolve(".skerry/nodes/m1/pid"), "999999999 1\n");
+    trustLocalCluster();
 
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
+    Map<String, String> unjoined = Map.of("SKERRY_CONFIG", "none.yaml");
+    String failure =
+        assertThrows(ConfigurationException.class, () -> select(unjoined, Optional.empty()))
+            .message();
+    assertTrue(failure.contains("is not running"), failure);
   }
 
   @Test
@@ -136,6 +143,11 @@ class ConnectionsTest {
         home.resolve(".skerry/cluster.yaml"),
         "cluster: skerry-1\nservers: [\"127.0.0.1:5\"]\nidentity: alice\n");
     PidFile.in(node).write(ProcessHandle.current().pid());
+    trustLocalCluster();
+  }
+
+  private void trustLocalCluster() throws IOException {
+    new LocalClusterFile(home.resolve(".skerry")).trust(context(Map.of()).processEnvironment());
   }
 
   @Test
@@ -159,15 +171,13 @@ class ConnectionsTest {
   }
 
   @Test
-  @Tag("e2e")
-  void otherUsersLocalClusterMustBeSelectedExplicitly() throws IOException {
-    assumeTrue(Files.getAttribute(home, "unix:uid").equals(0), "needs root");
+  void downloadedLocalClusterMustBeSelectedExplicitly() throws IOException {
     runLocalCluster();
-    Path dir = Files.setAttribute(home.resolve(".skerry"), "unix:uid", 4711);
+    Path dir = home.resolve(".skerry");
+    new LocalClusterFile(dir).distrust(context(Map.of()).processEnvironment());
 
-    assertThrows(CommandException.class, () -> select(Map.of(), Optional.empty()));
-    assertEquals("prod", select(Map.of(), Optional.of("prod")).name());
-    assertEquals("skerry-1", select(Map.of("SUDO_UID", "4711"), Optional.empty()).name());
+    assertEquals("prod", select(Map.of(), Optional.empty()).name());
+    assertTrue(messages.toString(StandardCharsets.UTF_8).contains("ignoring a local cluster"));
     assertEquals("skerry-1", select(Map.of("SKERRY_DIR", dir.toString()), Optional.empty()).name());
   }
 
@@ -212,6 +222,7 @@ class ConnectionsTest {
     Files.writeString(
         home.resolve(".skerry/cluster.yaml"),
         "cluster: skerry-1\nservers: [\"127.0.0.1:5\", \"127.0.0.1:6\"]\nidentity: alice\n");
+    trustLocalCluster();
 
     Profile profile = select(Map.of(), Optional.of("127.0.0.1:6"));
 

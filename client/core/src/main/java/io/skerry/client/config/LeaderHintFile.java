@@ -83,7 +83,8 @@ public final class LeaderHintFile implements LeaderHints {
     leaders.forEach((key, value) -> text.append(value).append(' ').append(key).append('\n'));
     try {
       Path dir = path.toAbsolutePath().getParent();
-      if (dir != null) {
+      // A wiped local cluster must not reappear as a directory that nobody trusts.
+      if (dir != null && !dir.endsWith(LocalClusterFile.DIR)) {
         Files.createDirectories(dir);
       }
       Path tempFile = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());

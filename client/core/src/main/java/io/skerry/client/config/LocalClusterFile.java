@@ -1,9 +1,14 @@
 package io.skerry.client.config;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 
 /// Reads the client settings of a local cluster from `.skerry/cluster.yaml`.
@@ -12,7 +17,7 @@ import java.util.Optional;
 public record LocalClusterFile(Path dir) {
   public static final String DIR = ".skerry";
   public static final String FILE = "cluster.yaml";
-  private static final String OWNER = "unix:uid";
+  private static final String RECORD = "cluster-";
 
   /// Returns the cluster in `SKERRY_DIR` if set, otherwise the nearest trusted one in the working
   /// directory or its ancestors. See [#isTrusted].
@@ -23,7 +28,7 @@ public record LocalClusterFile(Path dir) {
         : findNearest(environment, /* trusted= */ true);
   }
 
-  /// Returns the nearest cluster that [#of] ignores because another user owns it.
+  /// Returns the nearest cluster that [#of] ignores because it is not trusted.
   public static Optional<LocalClusterFile> findUntrusted(ProcessEnvironment environment) {
     return environment.variable("SKERRY_DIR").isPresent()
         ? Optional.empty()
@@ -36,31 +41,73 @@ public record LocalClusterFile(Path dir) {
         ancestor != null;
         ancestor = ancestor.getParent()) {
       Path dir = ancestor.resolve(DIR);
-      if (Files.isRegularFile(dir.resolve(FILE)) && isTrusted(dir, environment) == trusted) {
-        return Optional.of(new LocalClusterFile(dir));
+      LocalClusterFile found = new LocalClusterFile(dir);
+      if (Files.isRegularFile(dir.resolve(FILE)) && found.isTrusted(environment) == trusted) {
+        return Optional.of(found);
       }
     }
     return Optional.empty();
   }
 
-  /// Returns whether a discovered directory is owned by the current user, root or the user that ran
-  /// `sudo`. Without this check, an attacker could plant one in `/tmp` and receive other users'
-  /// data.
-  public static boolean isTrusted(Path dir, ProcessEnvironment environment) {
-    if (!dir.getFileSystem().supportedFileAttributeViews().contains("unix")) {
-      return true;
-    }
-    Path process = Path.of("/proc/self");
-    Path ownedByUser = Files.exists(process) ? process : Path.of(System.getProperty("user.home"));
+  /// Returns whether [#trust] was called for this place, and the cluster file is unchanged since.
+  /// Any other directory may have come with a download, to receive the user's data.
+  public boolean isTrusted(ProcessEnvironment environment) {
     try {
-      Object owner = Files.getAttribute(dir, OWNER, LinkOption.NOFOLLOW_LINKS);
-      return owner.equals(0)
-          || owner.equals(Files.getAttribute(ownedByUser, OWNER))
-          || environment
-              .variable("SUDO_UID")
-              .equals(Optional.of(Integer.toUnsignedString((Integer) owner)));
+      Optional<String> stored = TrustStore.of(environment).read(recordName());
+      return stored.isPresent() && stored.get().equals(record());
     } catch (IOException e) {
       return false;
+    }
+  }
+
+  /// Lets this user's commands discover the directory, which must exist, as it is now.
+  public void trust(ProcessEnvironment environment) throws IOException {
+    TrustStore.of(environment).write(recordName(), record());
+  }
+
+  /// Reverses [#trust].
+  public void distrust(ProcessEnvironment environment) throws IOException {
+    TrustStore.of(environment).delete(recordName());
+  }
+
+  /// Says why the directory is not used, and how to use it.
+  public String untrustedReason() {
+    return dir
+        + " was not started here by this user, or has changed since, and may have come with a"
+        + " download; if it is yours, run: skerry dev start --dir "
+        + dir;
+  }
+
+  /// Returns the directories that [#trust] was called for and that still hold a cluster.
+  static List<Path> trustedDirectories(ProcessEnvironment environment) throws IOException {
+    return TrustStore.of(environment).readAll(RECORD).stream()
+        .map(record -> Path.of(record.substring(record.indexOf(' ') + 1)))
+        .filter(dir -> Files.exists(dir.resolve(FILE)))
+        .toList();
+  }
+
+  /// A symbolic link to a trusted directory is another place.
+  private Path place() {
+    Path parent = dir.getParent();
+    return parent == null ? dir : ProtectedPaths.realPath(parent).resolve(dir.getFileName());
+  }
+
+  private String recordName() {
+    return RECORD + sha256(place().toString());
+  }
+
+  private String record() throws IOException {
+    Path file = dir.resolve(FILE);
+    String content = Files.isRegularFile(file) ? Files.readString(file) : "";
+    return sha256(Files.getOwner(dir, LinkOption.NOFOLLOW_LINKS) + "\n" + content) + ' ' + place();
+  }
+
+  private static String sha256(String text) {
+    try {
+      byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+      return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 

@@ -30,10 +30,36 @@ class ProfilesTest {
         identities:
           alice: {certificate: c.pem, key: k.pem, ca: a.pem}
         """);
+    new LocalClusterFile(dir).trust(environment(directory));
+  }
+
+  private ProcessEnvironment environment(Path workingDirectory) {
+    return new ProcessEnvironment(Map.of(), workingDirectory, directory);
+  }
+
+  @Test
+  void downloadedClusterIsNotDiscovered(@TempDir Path download) throws IOException {
+    Path own = directory.resolve(LocalClusterFile.DIR);
+    Path planted = Files.createSymbolicLink(download.resolve(LocalClusterFile.DIR), own);
+    Profiles profiles = new Profiles(environment(download.resolve("below")));
+    assertThrows(ConfigurationException.class, () -> profiles.resolve("here"));
+
+    Files.delete(planted);
+    Files.createDirectory(planted);
+    Files.copy(own.resolve(LocalClusterFile.FILE), planted.resolve(LocalClusterFile.FILE));
+    assertThrows(ConfigurationException.class, () -> profiles.resolve("here"));
+    assertEquals(Map.of(), profiles.resolve("h:1").identities());
+  }
+
+  @Test
+  void overwrittenClusterFileIsNotTrusted() throws IOException {
+    Path file = directory.resolve(LocalClusterFile.DIR).resolve(LocalClusterFile.FILE);
+    Files.writeString(file, Files.readString(file).replace("h:1", "attacker:1"));
+    assertThrows(ConfigurationException.class, () -> resolve("here"));
   }
 
   private Profile resolve(String name) {
-    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).resolve(name);
+    return new Profiles(environment(directory)).resolve(name);
   }
 
   @Test

@@ -2,6 +2,9 @@ package io.skerry.transfer.local;
 
 import static io.skerry.transfer.linux.Libc.cString;
 
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.ProtectedPaths;
+import io.skerry.client.config.TrustStore;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.linux.Libc;
 import io.skerry.transfer.store.Accounts;
@@ -34,6 +37,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 public final class LocalStore implements Store, Closeable {
   private static final int RENAME_NOREPLACE = 1;
 
+  private final ProtectedPaths protectedPaths;
   private final AbandonedFiles abandoned;
   private final boolean keepBesideTarget;
   private final Set<PartialFile> unfinished = ConcurrentHashMap.newKeySet();
@@ -48,7 +52,10 @@ public final class LocalStore implements Store, Closeable {
   /// @param cache directory that keeps suspended files for a day; created on demand
   /// @param keepBesideTarget whether a suspended file that cannot be moved to the cache stays in
   ///   the target's directory under a hidden name, instead of being deleted
-  public LocalStore(Path cache, boolean keepBesideTarget) {
+  /// @param user locates the user's configuration and state, which the store does not write to
+  public LocalStore(Path cache, boolean keepBesideTarget, ProcessEnvironment user)
+      throws IOException {
+    this.protectedPaths = ProtectedPaths.of(user);
     this.abandoned = new AbandonedFiles(cache);
     this.keepBesideTarget = keepBesideTarget;
   }
@@ -66,6 +73,16 @@ public final class LocalStore implements Store, Closeable {
   @Override
   public Optional<Entry> resolve(String path) throws IOException {
     return LocalEntry.find(path, 0).map(entry -> entry);
+  }
+
+  @Override
+  public boolean admits(Location target, boolean directory) throws IOException {
+    Path path = Path.of(target.path());
+    if (protectedPaths.refuses(path, directory)) {
+      throw new FileSystemException(
+          target.path(), null, "reserved for Skerry's own files; download to another directory");
+    }
+    return !path.endsWith(TrustStore.FOLDER_ID) && PartialName.parse(path).isEmpty();
   }
 
   @Override

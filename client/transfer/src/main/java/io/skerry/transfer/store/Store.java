@@ -43,6 +43,13 @@ public interface Store {
     return Optional.empty();
   }
 
+  /// Returns whether an entry is copied to `target`, or else skipped with a warning.
+  ///
+  /// @throws IOException if the attempt is an error
+  default boolean admits(Location target, boolean directory) throws IOException {
+    return true;
+  }
+
   Accounts users();
 
   Accounts groups();

@@ -3,6 +3,7 @@ package io.skerry.cli.sync.jobs;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.config.ProtectedPaths;
 import java.io.File;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -99,7 +100,7 @@ record DaemonControl(CommandContext context, JobStore store) {
     Path file = UNIT_HOME.resolve("systemd/user").resolve(UNIT);
     return context
         .distribution()
-        .filter(own -> own.equals(JobStore.realPath(UNIT_HOME)) && Files.exists(file))
+        .filter(own -> own.equals(ProtectedPaths.realPath(UNIT_HOME)) && Files.exists(file))
         .map(_ -> file.toString());
   }
 

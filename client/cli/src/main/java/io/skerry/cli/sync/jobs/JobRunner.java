@@ -107,10 +107,11 @@ final class JobRunner implements ContinuousSync.Listener {
       log("info", "synchronizing " + job.settings().folder() + " with " + job.settings().path());
       status(status);
     }
+    var folder =
+        new ContinuousSync.Folder(
+            job.settings(), Set.of(FolderSync.Flag.EXISTING), context.processEnvironment());
     try (Skerry client = Skerry.connect(job.selection().config(context));
-        ContinuousSync opened =
-            new ContinuousSync(
-                client, job.settings(), Set.of(FolderSync.Flag.EXISTING), job.every(), this)) {
+        ContinuousSync opened = new ContinuousSync(client, folder, job.every(), this)) {
       sync = opened;
       if (stopped.getCount() > 0) {
         opened.run();

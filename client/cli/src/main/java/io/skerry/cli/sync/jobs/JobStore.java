@@ -35,16 +35,6 @@ record JobStore(Path root) {
     return new JobStore(context.stateDirectory().resolve("sync"));
   }
 
-  /// Resolves symbolic links in the part of an absolute path that exists.
-  static Path realPath(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException e) {
-      Path parent = path.getParent();
-      return parent == null ? path : realPath(parent).resolve(parent.relativize(path));
-    }
-  }
-
   Path definitions() {
     return root.resolve("jobs");
   }

@@ -6,6 +6,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.ProtectedPaths;
 import io.skerry.sync.engine.SyncStatus;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,9 +69,9 @@ public abstract class JobSubcommand extends Subcommand {
     if (job.isPresent()) {
       return job.get();
     }
-    Path folder = JobStore.realPath(context().normalizedPath(operand));
+    Path folder = ProtectedPaths.realPath(context().normalizedPath(operand));
     return store().list(terminal()::error).stream()
-        .filter(other -> JobStore.realPath(other.settings().folder()).equals(folder))
+        .filter(other -> ProtectedPaths.realPath(other.settings().folder()).equals(folder))
         .findFirst()
         .orElseThrow(
             () ->

@@ -4,13 +4,13 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProtectedPaths;
 import io.skerry.sync.FolderSettings;
 import io.skerry.sync.FolderSync;
 import io.skerry.sync.engine.SyncListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -60,7 +60,7 @@ final class SyncAdd extends JobSubcommand {
           "--name takes up to 48 letters, digits, '_', '.' or '-', and cannot start with . or -");
     }
     RemotePath path = RemotePath.parse(remote);
-    FolderSettings settings = options.settings(context().normalizedPath(local), path);
+    FolderSettings settings = options.settings(context(), context().normalizedPath(local), path);
     Optional<Duration> every = options.every();
     ClusterSelection selection = ClusterSelection.of(context(), path);
     Job job;
@@ -107,15 +107,17 @@ final class SyncAdd extends JobSubcommand {
           }
         };
     try (Skerry client = Skerry.connect(job.selection().config(context()));
-        FolderSync folder = FolderSync.open(client, job.settings(), Set.of(), notices)) {
+        FolderSync folder =
+            FolderSync.open(
+                client, job.settings(), Set.of(), notices, context().processEnvironment())) {
       folder.connect();
     }
   }
 
   private void requireSeparate(FolderSettings settings) throws IOException {
-    Path folder = JobStore.realPath(settings.folder());
+    Path folder = ProtectedPaths.realPath(settings.folder());
     for (Job job : store().list(terminal()::error)) {
-      Path other = JobStore.realPath(job.settings().folder());
+      Path other = ProtectedPaths.realPath(job.settings().folder());
       if (other.equals(folder)) {
         throw CommandException.of(local + " is already synchronized by job " + job.name());
       }
@@ -123,15 +125,6 @@ final class SyncAdd extends JobSubcommand {
         throw CommandException.of(
             local + " overlaps " + other + ", the folder of job " + job.name());
       }
-    }
-    // Otherwise the cluster could define jobs, and each log line would cause another pass.
-    Path own = JobStore.realPath(store().root());
-    List<String> subtrees = settings.subtrees().isEmpty() ? List.of("") : settings.subtrees();
-    if (subtrees.stream()
-        .map(folder::resolve)
-        .anyMatch(tree -> own.startsWith(tree) || tree.startsWith(own))) {
-      throw CommandException.of(
-          local + " overlaps the daemon's files in " + own + "; select subtrees with --only");
     }
   }
 

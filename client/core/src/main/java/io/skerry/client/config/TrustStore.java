@@ -1,0 +1,63 @@
+package io.skerry.client.config;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Records of the local clusters and sync states that this user has created. Those lie among
+/// ordinary files, where a download can imitate them; ownership proves nothing, because the user
+/// owns every download. The records are therefore kept in the user's state directory. Thread-safe.
+public record TrustStore(Path directory) {
+  /// The file in a synchronized folder that names the folder's record.
+  public static final String FOLDER_ID = ".skerry-sync/id";
+
+  public static TrustStore of(ProcessEnvironment environment) {
+    return new TrustStore(environment.stateDirectory().resolve("trusted"));
+  }
+
+  /// Returns a record, or empty if there is none.
+  ///
+  /// @param name a plain file name
+  public Optional<String> read(String name) throws IOException {
+    Path file = directory.resolve(name);
+    return Files.exists(file) ? Optional.of(Files.readString(file)) : Optional.empty();
+  }
+
+  /// Returns the records whose names begin with `prefix`.
+  List<String> readAll(String prefix) throws IOException {
+    List<String> records = new ArrayList<>();
+    if (Files.isDirectory(directory)) {
+      try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix + "*")) {
+        for (Path file : files) {
+          read(String.valueOf(file.getFileName())).ifPresent(records::add);
+        }
+      }
+    }
+    return records;
+  }
+
+  /// Replaces a record atomically and durably. Only the user can read it. Requires POSIX.
+  public void write(String name, String text) throws IOException {
+    Files.createDirectories(
+        directory,
+        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    Path temporary = Files.createTempFile(directory, "new-", "");
+    Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+    Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
+    }
+  }
+
+  public void delete(String name) throws IOException {
+    Files.deleteIfExists(directory.resolve(name));
+  }
+}

@@ -1,0 +1,172 @@
+package io.skerry.testkit.security;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.config.LocalClusterFile;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.localcluster.PidFile;
+import io.skerry.testkit.cluster.Commands;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Files that bob supplies never become alice's configuration, identity or sync state.
+@ExtendWith(SharedCluster.class)
+final class DownloadedContentTest {
+  private static final String FOREIGN_STATE = "was not written by this user's sync";
+
+  private final String remote = "/demo/downloads-" + UUID.randomUUID();
+  private final LocalCluster cluster;
+  private final CliRun alice;
+  private final CliRun bob;
+
+  DownloadedContentTest(LocalCluster cluster, @TempDir Path homes) throws IOException {
+    this.cluster = cluster;
+    alice = CliRun.of(cluster, homes.resolve("alice"), List.of("alice"));
+    bob = CliRun.of(cluster, homes.resolve("bob"), List.of("bob"));
+    run(alice, "mkdir @");
+    run(alice, "chmod 777 @");
+  }
+
+  private String run(CliRun user, String line) {
+    return user.succeed(line.replace("@", remote).split(" "));
+  }
+
+  private void refused(String line, String reason) {
+    CliRun.Result result = alice.run(List.of(line.replace("@", remote).split(" ")));
+    assertTrue(result.exitCode() == 1 && result.err().contains(reason), line + ": " + result);
+  }
+
+  private static void write(CliRun user, String path, String text) throws IOException {
+    Path file = user.home().resolve(path);
+    Files.createDirectories(file.getParent());
+    Files.writeString(file, text);
+  }
+
+  private void copy(CliRun owner, String from, String to) throws IOException {
+    Commands.run("cp", "-aT", owner.home() + "/" + from, alice.home() + "/" + to);
+  }
+
+  @Test
+  void aPlantedClusterChangesNoIdentityAndControlsNoProcess() throws IOException {
+    write(
+        bob,
+        "tree/.skerry/cluster.yaml",
+        """
+        cluster: planted
+        servers: ["%s"]
+        identity: alice
+        identities:
+          alice: {certificate: %2$s/certificate.pem, key: %2$s/key.pem, ca: %2$s/authority.pem}
+        """
+            .formatted(String.join("\", \"", cluster.metadataServers()), cluster.identity("bob")));
+    PidFile.standalone(bob.home().resolve("tree/.skerry")).write(ProcessHandle.current().pid());
+    run(bob, "put -r tree @");
+    run(alice, "get -r @/tree/. .");
+
+    run(alice, "touch @/secret");
+    assertEquals("alice", run(alice, "stat -c %U @/secret"));
+    for (String command : List.of("dev status", "dev start", "quickstart")) {
+      refused(command, "may have come with a download");
+    }
+  }
+
+  @Test
+  void anotherUsersSyncStateIsRefusedAndLeftAsItIs() throws IOException {
+    write(bob, "tree/sub/file", "text");
+    run(bob, "sync tree @/inbox");
+    copy(bob, "tree", "tree");
+    for (String line :
+        List.of(
+            "sync tree @/inbox",
+            "sync --reset tree @/other",
+            "sync --dry-run tree @/inbox",
+            "sync add tree @/inbox",
+            "sync confirm tree/sub",
+            "sync conflicts tree/sub",
+            "sync resolve tree/sub/file --keep local",
+            "sync verify tree")) {
+      refused(line, FOREIGN_STATE);
+    }
+    Commands.run("diff", "-r", bob.home() + "/tree", alice.home() + "/tree");
+
+    String records = ".local/state/skerry/trusted";
+    Files.createDirectories(alice.home().resolve(records));
+    copy(bob, records, records);
+    run(alice, "sync conflicts tree");
+  }
+
+  @Test
+  void ownStateSurvivesACopyButNeitherADownloadNorTampering() throws IOException {
+    write(alice, "mine/file", "text");
+    run(alice, "sync mine @/mine");
+    copy(alice, "mine", "copied");
+    run(alice, "sync conflicts copied");
+
+    run(alice, "put -r mine @/backup");
+    run(alice, "get -r @/backup downloaded");
+    refused("sync downloaded @/mine", FOREIGN_STATE);
+    refused("get -r -f @/backup/. mine", "reserved for Skerry's own files");
+
+    String settings = "mine/.skerry-sync/settings";
+    write(
+        alice, settings, Files.readString(alice.home().resolve(settings)).replace("/mine", "/bob"));
+    refused("sync confirm mine", FOREIGN_STATE);
+
+    Path database = alice.home().resolve("copied/.skerry-sync/state.db");
+    Files.delete(database);
+    Files.createSymbolicLink(database, alice.home().resolve("victim"));
+    refused("sync copied @/mine", FOREIGN_STATE);
+  }
+
+  @Test
+  void aStateDirectoryWithoutContentIsAnInterruptedFirstUse() throws IOException {
+    write(alice, "mine/.skerry-sync/lock", "");
+    run(alice, "sync mine @/mine");
+    run(alice, "sync verify mine");
+  }
+
+  @Test
+  void syncStaysOutOfTheUsersOwnFiles() throws IOException {
+    write(alice, "documents/letter", "text");
+    Path config = alice.home().resolve(".config");
+    Files.createSymbolicLink(config, Files.move(config, alice.home().resolve("dotfiles")));
+    write(alice, "checkout/.skerry/cluster.yaml", "cluster: local");
+    new LocalClusterFile(alice.home().resolve("checkout/.skerry"))
+        .trust(new ProcessEnvironment(Map.of(), alice.home(), alice.home()));
+
+    for (String folder :
+        List.of(".", "--only .local .", "--only .config .", "dotfiles", "checkout")) {
+      refused("sync " + folder + " @/home", "overlaps Skerry's own files");
+    }
+    run(alice, "sync --only documents . @/home");
+    assertEquals(remote + "/home/documents/letter", run(alice, "find @/home -type f"));
+  }
+
+  @Test
+  void getStaysOutOfTheUsersOwnFiles() throws IOException {
+    write(bob, "tree/.config/skerry/config.yaml", "default: theirs");
+    write(bob, "tree/.config/editor", "data");
+    Files.createSymbolicLink(bob.home().resolve("tree/.local"), Path.of(".config"));
+    run(bob, "put -r tree @");
+    Path config = alice.home().resolve(".config/skerry/config.yaml");
+    String before = Files.readString(config);
+
+    refused("get -r -f @/tree/. .", "reserved for Skerry's own files");
+    assertEquals(before, Files.readString(config));
+    assertFalse(Files.exists(alice.home().resolve(".local"), LinkOption.NOFOLLOW_LINKS));
+    assertEquals("data", Files.readString(alice.home().resolve(".config/editor")));
+  }
+}
