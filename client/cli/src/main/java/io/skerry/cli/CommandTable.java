@@ -32,6 +32,7 @@ import io.skerry.cli.file.QuotaCommand;
 import io.skerry.cli.file.ReadLinkCommand;
 import io.skerry.cli.file.RemoveCommand;
 import io.skerry.cli.file.SetAclCommand;
+import io.skerry.cli.file.ShareCommand;
 import io.skerry.cli.file.StatCommand;
 import io.skerry.cli.file.TailCommand;
 import io.skerry.cli.file.TouchCommand;
@@ -124,6 +125,7 @@ final class CommandTable {
           new Group(
               "Namespaces and access",
               List.of(
+                  new Entry("share", ShareCommand::new),
                   new Entry("namespace", NamespaceCommand::new),
                   new Entry("user", UserCommand::new),
                   new Entry("group", GroupCommand::new),

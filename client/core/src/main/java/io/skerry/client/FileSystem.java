@@ -219,6 +219,9 @@ public interface FileSystem {
   /// Returns the API for listing, reading and restoring earlier contents of files.
   FileVersions versions();
 
+  /// Returns access to shared directories.
+  Shares shares();
+
   /// Creates a hard link.
   ///
   /// @param link the path to create

@@ -1,14 +1,18 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
+import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Roles;
+import io.skerry.metadata.model.Share;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.RoleRow;
 import io.skerry.proto.stored.RolesRow;
+import io.skerry.proto.stored.ShareRow;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.VersionPolicy;
@@ -35,7 +39,8 @@ final class NamespaceRows {
           RolesRow.newBuilder()
               .setDefaultRole(r.roles().defaultRole().number())
               .addAllUsers(rows(r.roles().users()))
-              .addAllGroups(rows(r.roles().groups())));
+              .addAllGroups(rows(r.roles().groups()))
+              .addAllShares(r.roles().shares().stream().map(NamespaceRows::row).toList()));
     }
     return row.setId(r.id())
         .setName(r.name())
@@ -115,7 +120,33 @@ final class NamespaceRows {
   }
 
   private static Roles roles(RolesRow r) {
-    return new Roles(role(r.getDefaultRole()), byId(r.getUsersList()), byId(r.getGroupsList()));
+    return new Roles(
+        role(r.getDefaultRole()),
+        byId(r.getUsersList()),
+        byId(r.getGroupsList()),
+        r.getSharesList().stream().map(NamespaceRows::share).toList());
+  }
+
+  private static ShareRow row(Share share) {
+    return ShareRow.newBuilder()
+        .setDirectory(share.directory().value())
+        .setGroup(share.grantee().tag() == Acl.Tag.GROUP)
+        .setId(share.grantee().id())
+        .setRole(share.role().number())
+        .setGrantor(share.grantor())
+        .setAuthority(share.authority().number())
+        .setEndedMillis(share.endedMillis())
+        .build();
+  }
+
+  private static Share share(ShareRow r) {
+    return new Share(
+        new InodeId(r.getDirectory()),
+        r.getGroup() ? Share.Grantee.group(r.getId()) : Share.Grantee.user(r.getId()),
+        role(r.getRole()),
+        r.getGrantor(),
+        Share.Authority.ofNumber(r.getAuthority()),
+        r.getEndedMillis());
   }
 
   private static SortedMap<Integer, NamespaceRole> byId(List<RoleRow> rows) {

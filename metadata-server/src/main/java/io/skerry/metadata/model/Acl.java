@@ -46,7 +46,12 @@ public record Acl(int namespace, long id, long refCount, List<Entry> entries) im
   ///
   /// @param id uid or gid of a named entry; otherwise 0
   /// @param permissions read 4, write 2, execute 1
-  public record Entry(Tag tag, int id, int permissions) {}
+  public record Entry(Tag tag, int id, int permissions) {
+    /// Returns this entry with only those of its permissions that are in `bits`.
+    public Entry limitedTo(int bits) {
+      return new Entry(tag, id, permissions & bits);
+    }
+  }
 
   public static RowKey<Acl> key(int namespace, long id) {
     return new KeyBytes().int32(namespace).int64(id).key(Table.ACL);

@@ -9,6 +9,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.query.FollowFeed.EntryPath;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.PathRole;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
@@ -34,7 +35,7 @@ final class FeedAccessFilter {
   private final Caller caller;
   private final int namespace;
   private final InodeId root;
-  private final Map<InodeId, Traversal> traversals = new LinkedHashMap<>();
+  private final Map<InodeId, Optional<PathRole>> traversals = new LinkedHashMap<>();
 
   FeedAccessFilter(StateReader state, Caller caller, int namespace, InodeId root) {
     this.state = state;
@@ -52,8 +53,12 @@ final class FeedAccessFilter {
       return false;
     }
     Inode watched = found.get();
-    if (!canTraverse(watched.isDirectory() ? watched.id() : new InodeId(watched.parent()))) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+    InodeId directory = watched.isDirectory() ? watched.id() : new InodeId(watched.parent());
+    if (!canTraverse(directory) && !(root.equals(InodeId.ROOT) && caller.grants().hasShares())) {
+      // The caller chooses the ID, so the error must not describe the inode.
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED,
+          "Permission denied: watching requires search permission on the whole path");
     }
     return true;
   }
@@ -66,7 +71,7 @@ final class FeedAccessFilter {
             it ->
                 id.equals(InodeId.ROOT)
                     || (!it.isDirectory() && it.links() > 1)
-                    || traversal(new InodeId(it.parent())) != Traversal.DELETED);
+                    || traversal(new InodeId(it.parent())).isPresent());
   }
 
   private Optional<Inode> linkedInode(InodeId id) {
@@ -79,37 +84,35 @@ final class FeedAccessFilter {
     return Permissions.isAllowed(state, caller, inode, bits);
   }
 
-  /// Whether the caller can search a directory and all its ancestors.
-  private enum Traversal {
-    ALLOWED,
-    DENIED,
-    DELETED
-  }
-
   private boolean canTraverse(InodeId id) {
-    return traversal(id) == Traversal.ALLOWED;
+    return traversal(id).filter(PathRole::isReachable).isPresent();
   }
 
+  /// Returns the caller's role on the entries of a directory, or empty if that has been deleted.
   /// Walks up to the first cached ancestor, then caches the result for each directory below it.
-  private Traversal traversal(InodeId directory) {
+  private Optional<PathRole> traversal(InodeId directory) {
     Deque<Inode> ancestors = new ArrayDeque<>();
     InodeId current = directory;
-    Traversal traversal = traversals.get(current);
-    while (traversal == null) {
+    Optional<PathRole> traversal = Optional.empty();
+    while (true) {
+      if (traversals.containsKey(current)) {
+        traversal = traversals.get(current);
+        break;
+      }
       Optional<Inode> next = linkedInode(current);
       if (next.isEmpty() || ancestors.size() == MAX_DEPTH) {
-        traversal = next.isEmpty() ? Traversal.DELETED : Traversal.DENIED;
-      } else {
-        ancestors.push(next.get());
-        InodeId parentRef = new InodeId(next.get().parent());
-        traversal = current.equals(InodeId.ROOT) ? Traversal.ALLOWED : traversals.get(parentRef);
-        current = parentRef;
+        traversal = next.map(_ -> PathRole.start(caller).unreachable());
+        break;
       }
+      ancestors.push(next.get());
+      if (current.equals(InodeId.ROOT)) {
+        traversal = Optional.of(PathRole.start(caller));
+        break;
+      }
+      current = new InodeId(next.get().parent());
     }
     for (Inode step : ancestors) {
-      if (traversal == Traversal.ALLOWED && !allowed(step, Permissions.EXECUTE)) {
-        traversal = Traversal.DENIED;
-      }
+      traversal = traversal.map(it -> it.through(state, caller, step));
       traversals.put(step.id(), traversal);
     }
     return traversal;
@@ -137,15 +140,23 @@ final class FeedAccessFilter {
       inside = new boolean[size];
       listable = new Access[size];
       Access[] searchable = new Access[size];
+      PathRole[] roles = new PathRole[size];
       for (int i = 0; i < size; i++) {
         Directory directory = batch.directories().get(i);
         int parentRef = directory.parentIndex();
         inside[i] = directory.inode().equals(root) || (parentRef >= 0 && inside[parentRef]);
-        searchable[i] =
-            checkAccess(
-                parentRef < 0 ? Access.GRANTED : searchable[parentRef],
-                directory,
-                Permissions.EXECUTE);
+        PathRole above = parentRef < 0 ? PathRole.start(caller) : roles[parentRef];
+        PathRole role = above.at(caller, directory.inode());
+        // A share restores access that the directories above it do not give.
+        Access path =
+            !role.isReachable()
+                ? Access.NONE
+                : parentRef < 0 || !above.isReachable() ? Access.GRANTED : searchable[parentRef];
+        searchable[i] = checkAccess(path, directory, Permissions.EXECUTE);
+        roles[i] =
+            role.inside(
+                directory.ownership().uid(),
+                searchable[i] != Access.NONE || (!role.isReachable() && wasSearchable(directory)));
         listable[i] = checkAccess(searchable[i], directory, LIST);
       }
     }
@@ -179,6 +190,11 @@ final class FeedAccessFilter {
       return wasAllowed(directory, aclDeleted ? 0 : directory.acl(), bits)
           ? pathAccess
           : Access.NONE;
+    }
+
+    private boolean wasSearchable(Directory directory) {
+      return (directory.acl() == 0 || state.get(Acl.key(namespace, directory.acl())).isPresent())
+          && wasAllowed(directory, directory.acl(), Permissions.EXECUTE);
     }
 
     private boolean wasAllowed(Directory directory, long acl, int bits) {

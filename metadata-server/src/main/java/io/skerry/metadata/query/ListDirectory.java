@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,26 @@ public record ListDirectory(
   public record Page(List<Entry> entries, boolean more) {}
 
   public Page execute(StateReader state) throws RejectedException {
-    return page(state, directory(state));
+    Optional<Page> routes = routes(state);
+    return routes.isPresent() ? routes.get() : page(state, directory(state));
+  }
+
+  /// Lists the entries that lead to the caller's shares, if the caller may see no others.
+  public Optional<Page> routes(StateReader live) throws RejectedException {
+    if (!caller.grants().hasShares()) {
+      return Optional.empty();
+    }
+    PathWalk walk = new PathWalk(live, caller);
+    Inode directory = walk.lookUp(target, NamespaceRole.NONE);
+    if (!walk.isRouteOnly(directory)) {
+      return Optional.empty();
+    }
+    List<Dentry> rows =
+        walk.routeEntries(directory).stream()
+            .filter(it -> after.isEmpty() || it.name().compareTo(after.get()) > 0)
+            .toList();
+    // Reads as for history, which is never delegated, because a new share recalls nothing here.
+    return Optional.of(page(HistoryView.of(live.forHistory()), rows));
   }
 
   /// Resolves the directory and checks that the caller may list it.
@@ -56,11 +76,17 @@ public record ListDirectory(
   /// Reads the page without checking permissions. The result does not depend on the caller.
   public Page page(StateReader live, Inode directory) {
     StateReader state = directory.id().isLive() ? live : HistoryView.of(live);
-    int pageSize = Math.clamp(limit, 1, MAX_LIMIT);
     RowRange<Dentry> range = Dentry.after(directory.namespace(), directory.id(), after);
-    List<Dentry> rows = state.scan(range, pageSize + 1);
-    List<Dentry> page = rows.subList(0, Math.min(pageSize, rows.size()));
-    return new Page(entries(state, page), rows.size() > pageSize);
+    return page(state, state.scan(range, pageSize() + 1));
+  }
+
+  private int pageSize() {
+    return Math.clamp(limit, 1, MAX_LIMIT);
+  }
+
+  private Page page(StateReader state, List<Dentry> rows) {
+    List<Dentry> page = rows.subList(0, Math.min(pageSize(), rows.size()));
+    return new Page(entries(state, page), rows.size() > pageSize());
   }
 
   private static List<Entry> entries(StateReader state, List<Dentry> page) {

@@ -10,14 +10,15 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.VersionName;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
+import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.version.PathHistory;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -55,8 +56,7 @@ public record ListVersionedNames(
             .flatMap(it -> listable(permissions, it).stream())
             .toList();
     if (directories.isEmpty()) {
-      boolean exists = new PathWalk(state, caller).resolve(target).isDirectory();
-      throw new RejectedException(exists ? ErrorCode.PERMISSION_DENIED : ErrorCode.NOT_A_DIRECTORY);
+      throw Denials.of(state, caller, FileTypeChecks.requireDirectory(live(state)), LIST);
     }
     List<Entry> entries = new ArrayList<>();
     Optional<Name> position = after;
@@ -97,7 +97,7 @@ public record ListVersionedNames(
   private Optional<Inode> current(StateReader state) throws RejectedException {
     Inode found;
     try {
-      found = new PathWalk(state, caller).resolve(target);
+      found = live(state);
     } catch (RejectedException e) {
       return Optional.empty(); // reported unless a deleted directory had this path
     }
@@ -105,6 +105,12 @@ public record ListVersionedNames(
       throw RejectedException.invalid("A path in a snapshot has no versions; use the live path");
     }
     return Optional.of(found).filter(Inode::isDirectory);
+  }
+
+  private Inode live(StateReader state) throws RejectedException {
+    Inode found = new PathWalk(state, caller).lookUp(target);
+    Permissions.requireLive(found.id());
+    return found;
   }
 
   private Optional<Inode> listable(HistoryPermissions permissions, InodeId id) {

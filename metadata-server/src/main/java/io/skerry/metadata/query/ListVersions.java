@@ -7,6 +7,7 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.version.PathHistory;
@@ -55,8 +56,8 @@ public record ListVersions(Caller caller, FileTarget target) {
         .forEachOrdered(entries::add);
     if (entries.isEmpty()) {
       if (path.current().isPresent()) {
-        FileTypeChecks.requireRegular(path.current().get());
-        throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+        throw Denials.of(
+            state, caller, FileTypeChecks.requireRegular(path.current().get()), Permissions.READ);
       }
       throw new RejectedException(ErrorCode.NOT_FOUND);
     }

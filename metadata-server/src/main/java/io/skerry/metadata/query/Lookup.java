@@ -12,6 +12,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,10 +30,14 @@ public record Lookup(Caller caller, FileTarget target, int requiredPermissions) 
 
   /// Returns the inode. A trailing symbolic link is not followed.
   public Inode execute(StateReader state) throws RejectedException {
-    Inode found = new PathWalk(state, caller).lookUp(target);
+    PathWalk walk = new PathWalk(state, caller);
+    boolean writes = (requiredPermissions & Permissions.WRITE) != 0;
+    Inode found = walk.lookUp(target, writes ? NamespaceRole.WRITER : NamespaceRole.NONE);
+    if (!writes && requiredPermissions != 0 && walk.isRouteOnly(found)) {
+      return found;
+    }
     Permissions.requireAccess(state, caller, found, requiredPermissions);
-    if ((requiredPermissions & Permissions.WRITE) != 0
-        && !state.mirrors(target.namespace()).isEmpty()) {
+    if (writes && !state.mirrors(target.namespace()).isEmpty()) {
       requireWritableRole(state);
     }
     return found;

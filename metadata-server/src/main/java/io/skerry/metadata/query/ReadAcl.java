@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
 /// Reads an inode's ACLs. Like reading its mode, this requires only search permission along the
@@ -20,7 +21,7 @@ public record ReadAcl(Caller caller, FileTarget target) {
   public record Result(Inode inode, List<Acl.Entry> access, List<Acl.Entry> defaults) {}
 
   public Result execute(StateReader state) throws RejectedException {
-    Inode inode = new PathWalk(state, caller).lookUp(target);
+    Inode inode = new PathWalk(state, caller).lookUp(target, NamespaceRole.NONE);
     int namespace = inode.namespace();
     List<Acl.Entry> stored = Acls.entries(state, namespace, inode.extras().acl());
     return new Result(

@@ -1,5 +1,6 @@
 package io.skerry.metadata.query;
 
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Namespace;
@@ -7,7 +8,9 @@ import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.User;
+import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.NamespaceRole;
@@ -50,16 +53,39 @@ public record UnauthorizedLocks(
       return false;
     }
     User user = found.get();
-    Caller caller = new Caller(principal.get(), user.uid(), user.gid(), user.groups(), false);
-    if (!Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)) {
+    // An impersonating user acquires locks under the roles of other users, which are not recorded.
+    boolean impersonates = !user.impersonatedUids().isEmpty();
+    Caller caller =
+        new Caller(principal.get(), user.uid(), user.gid(), user.groups(), false)
+            .in(namespace.get());
+    if (impersonates) {
+      return !Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)
+          && !caller.grants().confers(NamespaceRole.READER);
+    }
+    if (!hasRole(state, caller, namespace.get(), fence, NamespaceRole.READER)) {
       return true;
     }
-    // An impersonating user acquires locks under the roles of other users, which are not recorded.
-    return user.impersonatedUids().isEmpty()
-        && !Permissions.hasRole(caller, namespace.get(), NamespaceRole.WRITER)
+    return !hasRole(state, caller, namespace.get(), fence, NamespaceRole.WRITER)
         && state
             .scan(Lock.of(fence.namespace(), fence.inode(), fence.session()), fence.locks())
             .stream()
             .anyMatch(Lock::exclusive);
+  }
+
+  private static boolean hasRole(
+      StateReader state,
+      Caller caller,
+      Namespace namespace,
+      LockFence fence,
+      NamespaceRole needed) {
+    return Permissions.hasRole(caller, namespace, needed)
+        || (caller.grants().confers(needed)
+            && HistoryView.of(state)
+                .get(Inode.key(namespace.id(), fence.inode()))
+                .map(
+                    it ->
+                        new HistoryPermissions(state, caller)
+                            .hasRole(it, needed, /* ifUnknown= */ true))
+                .orElse(true));
   }
 }

@@ -74,6 +74,7 @@ import io.skerry.metadata.rpc.fs.FeedHandlers;
 import io.skerry.metadata.rpc.fs.LockHandlers;
 import io.skerry.metadata.rpc.fs.NamespaceHandlers;
 import io.skerry.metadata.rpc.fs.SessionHandlers;
+import io.skerry.metadata.rpc.fs.ShareHandlers;
 import io.skerry.metadata.rpc.fs.SnapshotHandlers;
 import io.skerry.metadata.rpc.fs.TrashHandlers;
 import io.skerry.metadata.rpc.fs.VersionHandlers;
@@ -306,6 +307,7 @@ public final class MetadataServer implements AutoCloseable {
         new FeedHandlers(shared.resolver(), shared.calls()).bindService(),
         new SnapshotHandlers(shared).bindService(),
         new TrashHandlers(shared).bindService(),
+        new ShareHandlers(shared).bindService(),
         new VersionHandlers(shared).bindService(),
         new TaskHandlers(shared).bindService(),
         shared.inline().bindService(),

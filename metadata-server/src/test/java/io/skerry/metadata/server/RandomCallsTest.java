@@ -41,6 +41,7 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RestoreTrashRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
+import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
@@ -93,6 +94,7 @@ final class RandomCallsTest {
           KeyServiceGrpc.getServiceDescriptor(),
           TaskServiceGrpc.getServiceDescriptor(),
           SnapshotServiceGrpc.getServiceDescriptor(),
+          ShareServiceGrpc.getServiceDescriptor(),
           TrashServiceGrpc.getServiceDescriptor(),
           VersionServiceGrpc.getServiceDescriptor(),
           BackupServiceGrpc.getServiceDescriptor(),

@@ -91,8 +91,9 @@ class P5NamespaceRolesTest {
     assertDenied(() -> files.access(file, WRITE));
     assertEquals(
         file
-            + ": Permission denied: the writer role in /roles-read is required; ask a namespace"
-            + " owner to grant it",
+            + ": Permission denied: the writer role in /roles-read is required, but bob has the"
+            + " role reader; the namespace's owner, alice, can run: skerry share add"
+            + " /roles-read/file user:bob --write",
         assertThrows(SkerryException.class, () -> files.delete(file)).getMessage());
     assertDenied(() -> files.setMode(file, 0600));
     assertDenied(() -> files.truncate(file, 0));

@@ -4,18 +4,28 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 
 /// Edits an ACL with `setfacl` semantics: unless set explicitly, the mask becomes the union of the
-/// entries that it limits.
+/// entries that it limits. Unlike `setfacl`, it never widens an entry that the user did not name,
+/// as a wider mask or none would: such an entry is reduced to what the old mask left of it.
 final class AclEdit {
   private final List<AclEntry> entries = new ArrayList<>();
+  private final int oldMask;
 
   /// Starts from an existing ACL.
   ///
   /// @param minimal whether to keep only the owner, owning group and other entries
   AclEdit(List<AclEntry> before, boolean minimal) {
     entries.addAll(before);
+    oldMask =
+        before.stream()
+            .filter(it -> it.tag() == Tag.MASK)
+            .mapToInt(AclEntry::permissions)
+            .findFirst()
+            .orElse(7);
     if (minimal) {
+      limit(it -> true, oldMask);
       entries.removeIf(entry -> entry.tag().isNamed() || entry.tag() == Tag.MASK);
     }
   }
@@ -45,26 +55,43 @@ final class AclEdit {
       }
     }
     if (!explicitMask) {
-      recalculateMask();
+      recalculateMask(
+          toSet.stream()
+              .filter(it -> it.defaultAcl() == defaultAcl)
+              .map(AclText.EntrySpec::entry)
+              .toList());
     }
+  }
+
+  private void limit(Predicate<AclEntry> selected, int bits) {
+    entries.replaceAll(
+        it ->
+            isMasked(it) && selected.test(it)
+                ? new AclEntry(it.tag(), it.name(), it.permissions() & bits)
+                : it);
+  }
+
+  private static boolean isMasked(AclEntry entry) {
+    return entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP;
   }
 
   private void remove(AclEntry match) {
     entries.removeIf(entry -> entry.tag() == match.tag() && entry.name().equals(match.name()));
   }
 
-  private void recalculateMask() {
+  private void recalculateMask(List<AclEntry> named) {
     entries.removeIf(entry -> entry.tag() == Tag.MASK);
-    if (entries.stream().noneMatch(entry -> entry.tag().isNamed())) {
-      return;
-    }
     int union = 0;
     for (AclEntry entry : entries) {
-      if (entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP) {
-        union |= entry.permissions();
+      if (isMasked(entry)) {
+        union |= entry.permissions() & (named.contains(entry) ? 7 : oldMask);
       }
     }
-    entries.add(new AclEntry(Tag.MASK, "", union));
+    boolean extended = entries.stream().anyMatch(entry -> entry.tag().isNamed());
+    limit(entry -> !named.contains(entry), extended ? oldMask | ~union : oldMask);
+    if (extended) {
+      entries.add(new AclEntry(Tag.MASK, "", union));
+    }
   }
 
   List<AclEntry> entries() {

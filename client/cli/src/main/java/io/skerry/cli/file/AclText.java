@@ -14,7 +14,17 @@ final class AclText {
   /// An entry from the command line.
   ///
   /// @param defaultAcl whether it applies to the default ACL rather than the access ACL
-  record EntrySpec(boolean defaultAcl, AclEntry entry) {}
+  /// @param conditionalExecute whether it has the permission `X`
+  record EntrySpec(boolean defaultAcl, AclEntry entry, boolean conditionalExecute) {
+    /// Resolves `X`, which is `x` for a directory and for a file that is already executable.
+    EntrySpec on(boolean directory, int mode) {
+      boolean execute = conditionalExecute && (directory || (mode & 0111) != 0);
+      return new EntrySpec(
+          defaultAcl,
+          new AclEntry(entry.tag(), entry.name(), entry.permissions() | (execute ? 1 : 0)),
+          false);
+    }
+  }
 
   /// Parses a comma-separated list of `[d:]KIND:[NAME][:PERMISSIONS]`.
   ///
@@ -40,7 +50,8 @@ final class AclText {
     String name = shortForm ? "" : parts[1];
     Tag tag = tag(parts[0], name, item);
     int permissions = withPermissions ? permissions(parts[parts.length - 1], item) : 0;
-    return new EntrySpec(defaultAcl, new AclEntry(tag, name, permissions));
+    boolean conditional = withPermissions && parts[parts.length - 1].contains("X");
+    return new EntrySpec(defaultAcl, new AclEntry(tag, name, permissions), conditional);
   }
 
   private static Tag tag(String kind, String name, String item) {
@@ -67,7 +78,7 @@ final class AclText {
     if (text.matches("[0-7]")) {
       return Integer.parseInt(text);
     }
-    if (!text.matches("[rwx-]{1,3}")) {
+    if (!text.matches("[rwxX-]{1,4}")) {
       throw invalidEntry(item);
     }
     return (text.contains("r") ? 4 : 0)

@@ -84,6 +84,11 @@ public abstract class PathCommand extends Subcommand {
     return connect(paths, others, (files, operands) -> runAll(files, operands, expand));
   }
 
+  /// Returns the exit code for the failures that have been reported so far.
+  int exitCode() {
+    return exitCode;
+  }
+
   /// Returns whether there is more than one operand after expansion. Valid inside an action.
   boolean hasSeveralPaths() {
     return severalPaths;

@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     header = "Modify access control lists (ACLs).",
     footer = {
       "  skerry setfacl -m user:bob:rw- /demo/report.pdf",
-      "  skerry setfacl -R -m group:staff:r-x,d:group:staff:r-x /demo/photos",
+      "  skerry setfacl -R -m group:staff:rX,d:group:staff:rX /demo/photos",
       "  skerry setfacl -x user:bob /demo/report.pdf",
       "  skerry setfacl -b /demo/report.pdf       keep only the permission bits"
     })
@@ -29,7 +29,7 @@ public final class SetAclCommand extends PathCommand {
       paramLabel = "ENTRIES",
       description =
           "Add or modify entries: user:NAME:rw-, group:NAME:r-x, mask::rw-. Prefix with d: for the"
-              + " default ACL.")
+              + " default ACL. X is x for directories and for files that are already executable.")
   private Optional<String> modify = Optional.empty();
 
   @Option(
@@ -77,7 +77,9 @@ public final class SetAclCommand extends PathCommand {
     TreeChange.Change editAcl =
         (entry, status) -> {
           if (!status.isSymbolicLink()) {
-            change(files, entry, status.isDirectory(), new AclChanges(toSet, toRemove));
+            List<AclText.EntrySpec> resolved =
+                toSet.stream().map(it -> it.on(status.isDirectory(), status.mode())).toList();
+            change(files, entry, status.isDirectory(), new AclChanges(resolved, toRemove));
           }
         };
     new TreeChange(this, files, editAcl).run(Operands.referent(files, path), recursive);
@@ -104,7 +106,7 @@ public final class SetAclCommand extends PathCommand {
     }
     AclEdit edit = new AclEdit(clearDefault ? List.of() : acls.defaults(), /* minimal= */ false);
     if (changes.affects(true)) {
-      edit.addMissingBaseEntries(acls.access());
+      edit.addMissingBaseEntries(new AclEdit(acls.access(), /* minimal= */ true).entries());
       edit.apply(changes.toSet(), changes.toRemove(), /* defaultAcl= */ true);
     }
     if (changes.affects(true) || !acls.defaults().isEmpty()) {

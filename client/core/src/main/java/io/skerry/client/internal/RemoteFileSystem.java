@@ -18,6 +18,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.NewEntry;
 import io.skerry.client.PosixUser;
+import io.skerry.client.Shares;
 import io.skerry.client.Snapshots;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.StagedFile;
@@ -41,6 +42,7 @@ import io.skerry.client.internal.namespace.IncrementalExtentRemoval;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.namespace.PagedListing;
 import io.skerry.client.internal.namespace.RemoteChangeFeed;
+import io.skerry.client.internal.namespace.ShareCalls;
 import io.skerry.client.internal.namespace.SnapshotCalls;
 import io.skerry.client.internal.namespace.TrashCalls;
 import io.skerry.client.internal.namespace.TreeWalk;
@@ -423,6 +425,11 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public Trash trash() {
     return new TrashCalls(calls);
+  }
+
+  @Override
+  public Shares shares() {
+    return new ShareCalls(calls);
   }
 
   @Override

@@ -233,6 +233,9 @@ final class ContentOperations {
     }
     FileStatus status = editor.status();
     Node node = context.nodes().recordLookup(parent, create.name(), status);
+    if (status.version() == 1) {
+      CopiedPermissions.onCreated(node, status, thread, create.umask());
+    }
     OpenedFile file = openFiles.registerCreated(context.files(), node, editor);
     if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
       // Another client created the file after the kernel's lookup.

@@ -89,7 +89,7 @@ final class ExtendedAttributes {
     return AclXattrs.encode(entries, accounts);
   }
 
-  private void setAcl(Node node, String name, List<AclEntry> entries)
+  private void setAcl(Node node, String name, List<AclEntry> entries, int thread)
       throws SkerryException, FuseException {
     requireAclSupport(node);
     String path = context.pathForUpdate(node);
@@ -98,6 +98,7 @@ final class ExtendedAttributes {
     } else {
       attributes().setAcl(path, entries);
     }
+    CopiedPermissions.onAclSet(context, node, thread, name.equals(PosixAcl.DEFAULT), entries);
   }
 
   void list(Node node, Operation.ListExtendedAttributes list, Reply reply)
@@ -132,10 +133,11 @@ final class ExtendedAttributes {
     return names;
   }
 
-  void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseException {
+  void set(Node node, Operation.SetExtendedAttribute set, int thread)
+      throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
     if (AclXattrs.isAclName(set.name())) {
-      setAcl(node, set.name(), AclXattrs.decode(value));
+      setAcl(node, set.name(), AclXattrs.decode(value), thread);
       return;
     }
     requireUserPrefix(set.name());
@@ -152,10 +154,10 @@ final class ExtendedAttributes {
     attributes().set(context.pathForUpdate(node), set.name(), value, existing);
   }
 
-  void remove(Node node, Operation.RemoveExtendedAttribute remove)
+  void remove(Node node, Operation.RemoveExtendedAttribute remove, int thread)
       throws SkerryException, FuseException {
     if (AclXattrs.isAclName(remove.name())) {
-      setAcl(node, remove.name(), List.of());
+      setAcl(node, remove.name(), List.of(), thread);
       return;
     }
     requireUserPrefix(remove.name());

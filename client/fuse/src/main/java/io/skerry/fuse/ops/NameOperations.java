@@ -61,14 +61,15 @@ final class NameOperations {
     reply.bytes(bytes);
   }
 
-  void makeDirectory(Node parent, Operation.MakeDirectory request, Reply reply)
+  void makeDirectory(Node parent, Operation.MakeDirectory request, int thread, Reply reply)
       throws SkerryException, FuseException {
     String path = context.nodes().path(parent, request.name());
     FileStatus created =
         context
             .files()
             .createDirectory(path, request.mode() & Modes.PERMISSIONS, umask(request.umask()));
-    context.replyEntry(parent, request.name(), created, reply);
+    Node node = context.replyEntry(parent, request.name(), created, reply);
+    CopiedPermissions.onCreated(node, created, thread, request.umask());
   }
 
   void makeSymbolicLink(Node parent, Operation.MakeSymbolicLink request, Reply reply)

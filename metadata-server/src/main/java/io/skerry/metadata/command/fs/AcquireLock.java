@@ -13,6 +13,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
 
 /// Acquires a lock unless another owner holds a conflicting one. Atomically replaces the owner's
 /// existing locks in the range, so reacquiring succeeds. Outcome: inode ID, fence, the session's
@@ -22,7 +23,8 @@ public record AcquireLock(Caller caller, FileTarget target, LockRequest request)
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, request.owner().session());
-    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).lookUp(target));
+    NamespaceRole role = request.exclusive() ? NamespaceRole.WRITER : NamespaceRole.READER;
+    Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).lookUp(target, role));
     FileLocks.requirePermission(state, caller, target, file, request);
     FileLocks locks = new FileLocks(state, file.namespace(), file.id());
     if (!locks.conflicts(request).isEmpty()) {

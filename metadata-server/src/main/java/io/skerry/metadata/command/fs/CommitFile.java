@@ -11,6 +11,7 @@ import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.extent.ChunkCommitter;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTypeChecks;
+import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -20,6 +21,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -79,6 +81,7 @@ public record CommitFile(
     Inode file = state.requireAccessible(namespace, inode);
     FileTypeChecks.requireRegular(file);
     requireWriter(state, file);
+    new PathWalk(state, caller).requireFileRole(file, NamespaceRole.WRITER, /* open= */ true);
     if (ifVersion != 0 && ifVersion != file.version()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }

@@ -22,7 +22,10 @@ public record PurgeVersions(Caller caller, FileTarget target) implements Command
     VersionRetention.Purged purged =
         new VersionRetention(state, target.namespace()).purge(caller, path);
     if (purged.removed() == 0 && purged.denied() > 0) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED,
+          "Permission denied: purging versions requires permission to delete the file from its"
+              + " directory");
     }
     return Outcome.done(purged.removed());
   }

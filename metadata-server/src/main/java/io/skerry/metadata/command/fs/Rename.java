@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -61,7 +62,18 @@ public record Rename(
       replaced = move(state, pair);
       versions.afterRename(caller, moved, from, to);
     }
+    updateShares(state, pair);
     return Outcome.done(moved.id().value(), replaced);
+  }
+
+  private void updateShares(Overlay state, Pair pair) throws RejectedException {
+    MovedTree tree = new MovedTree(state, caller, nowNanos);
+    tree.update(pair.moved().key(), pair.from().directory(), pair.to().directory());
+    if (mode == RenameMode.EXCHANGE) {
+      tree.update(pair.other().orElseThrow().key(), pair.to().directory(), pair.from().directory());
+    } else {
+      pair.other().ifPresent(it -> tree.keepPrivate(pair.moved().key(), it, pair.to().directory()));
+    }
   }
 
   private Pair resolve(PathWalk walk) throws RejectedException {

@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -57,6 +58,7 @@ public record RestoreTrash(
     state.delete(row.key());
     state.put(restored);
     new Dentries(state, nowNanos).add(directory, slot.name(), restored);
+    new MovedTree(state, caller, nowNanos).updateRestored(restored.key(), directory);
     return Outcome.done(inode.id().value());
   }
 

@@ -9,6 +9,7 @@ import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Acls;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -153,7 +154,7 @@ final class TreeCopy {
 
   private void require(Inode original, int permissions) throws RejectedException {
     if (!access.isAllowed(original, permissions)) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+      throw Denials.of(state, command.caller(), original, permissions);
     }
   }
 

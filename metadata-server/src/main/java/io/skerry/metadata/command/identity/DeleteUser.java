@@ -5,6 +5,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.DeletedAccount;
+import io.skerry.metadata.model.Share;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.cluster.FormatLevels;
@@ -13,7 +14,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
 /// Deletes a user with all credentials and grants, and the user's primary group unless it has other
@@ -35,7 +35,7 @@ public record DeleteUser(long nowMillis, Caller caller, String name) implements 
     state.delete(user.key());
     state.put(new DeletedAccount(false, user.uid(), name, issuedUntil));
     Grants.requireRemainingOwners(state, List.of(user));
-    Grants.update(state, roles -> roles.withUser(user.uid(), NamespaceRole.NONE));
+    Grants.update(state, roles -> roles.without(Share.Grantee.user(user.uid())));
     state
         .get(UserGroup.key(name))
         .filter(group -> group.gid() != 0 && DeleteUserGroup.members(state, group).isEmpty())

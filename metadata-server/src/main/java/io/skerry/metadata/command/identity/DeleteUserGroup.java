@@ -5,6 +5,7 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.DeletedAccount;
+import io.skerry.metadata.model.Share;
 import io.skerry.metadata.model.User;
 import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.rules.cluster.FormatLevels;
@@ -13,7 +14,6 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
 /// Deletes a user group and its grants. Files keep the gid.
@@ -58,6 +58,6 @@ public record DeleteUserGroup(Caller caller, String name, boolean removeMembers)
   static void remove(Overlay state, UserGroup group) {
     state.delete(group.key());
     state.put(DeletedAccount.of(group));
-    Grants.update(state, roles -> roles.withGroup(group.gid(), NamespaceRole.NONE));
+    Grants.update(state, roles -> roles.without(Share.Grantee.group(group.gid())));
   }
 }

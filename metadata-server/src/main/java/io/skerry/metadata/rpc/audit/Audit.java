@@ -18,6 +18,7 @@ import io.skerry.proto.rpc.BatchResult;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
+import io.skerry.proto.rpc.ShareServiceGrpc;
 import io.skerry.proto.rpc.SnapshotServiceGrpc;
 import io.skerry.proto.rpc.TrashServiceGrpc;
 import io.skerry.proto.rpc.VersionServiceGrpc;
@@ -48,6 +49,7 @@ public final class Audit implements ServerInterceptor {
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
           AttributeServiceGrpc.SERVICE_NAME,
+          ShareServiceGrpc.SERVICE_NAME,
           TrashServiceGrpc.SERVICE_NAME,
           VersionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME,

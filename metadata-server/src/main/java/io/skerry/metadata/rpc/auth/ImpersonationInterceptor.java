@@ -22,6 +22,7 @@ public final class ImpersonationInterceptor implements ServerInterceptor {
           "skerry.rpc.v1.AttributeService",
           "skerry.rpc.v1.LockService",
           "skerry.rpc.v1.SnapshotService",
+          "skerry.rpc.v1.ShareService",
           "skerry.rpc.v1.VersionService",
           "skerry.rpc.v1.TrashService");
 

@@ -54,7 +54,7 @@ public final class Mutations {
       Mutation mutation, Responses.PendingCall<R> call, GroupCalls.ReplyBuilder<R> reply) {
     TokenScopeCheck.requirePermitted(mutation.replica(), mutation.command());
     if (!MirrorGuard.isReadOrCleanup(mutation.command())) {
-      mutation.location().requireRole(mutation.caller(), NamespaceRole.WRITER);
+      mutation.location().requireRoleOrShare(mutation.caller(), NamespaceRole.WRITER);
     }
     RequestKey request =
         RequestMapper.request(mutation.id())

@@ -13,7 +13,9 @@ import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.chunk.InlineCapacity;
+import io.skerry.metadata.rules.permission.AccountNames;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
@@ -41,6 +43,19 @@ public final class RequestResolver {
   private final RootGroupCache rootCache;
   private final ImportedNamespaces importedNamespaces;
 
+  private final AccountNames names =
+      new AccountNames() {
+        @Override
+        public String user(int uid) {
+          return snapshot().userName(uid);
+        }
+
+        @Override
+        public String group(int gid) {
+          return snapshot().groupName(gid);
+        }
+      };
+
   public RequestResolver(
       LocalGroups groups, RootGroupCache rootCache, ImportedNamespaces importedNamespaces) {
     this.groups = groups;
@@ -49,7 +64,18 @@ public final class RequestResolver {
   }
 
   /// A namespace and the local replica of its metadata group.
-  public record Location(Namespace namespace, GroupReplica replica) {
+  ///
+  /// @param path the requested path below the root, for error messages; empty if unknown
+  public record Location(Namespace namespace, GroupReplica replica, List<String> path) {
+    /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
+    ///   namespace or in one of its shared directories. Path resolution checks which one.
+    public void requireRoleOrShare(Caller caller, NamespaceRole needed) {
+      if (!caller.grants().confers(needed) && !Permissions.hasRole(caller, namespace, needed)) {
+        RejectedException denial = Denials.ofRole(caller, namespace, needed, path);
+        throw RpcException.beforeDeduplication(denial.code(), denial.text());
+      }
+    }
+
     /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
     ///   namespace
     public void requireRole(Caller caller, NamespaceRole needed) {
@@ -113,7 +139,18 @@ public final class RequestResolver {
             TokenScopeCheck.describeScope());
     return Optional.ofNullable(Impersonation.CLAIM.get())
         .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
-        .orElse(authenticated);
+        .orElse(authenticated)
+        .withNames(names);
+  }
+
+  /// Returns the effective caller with its shares in a namespace.
+  public Caller caller(Location location) {
+    return caller().in(location.namespace());
+  }
+
+  /// Returns whether the caller's access token, if any, covers a namespace.
+  public static boolean isInScope(String namespace) {
+    return TokenScopeCheck.covers(namespace);
   }
 
   /// Returns the only namespace that the caller may access, if it is a mirror identity.
@@ -162,13 +199,25 @@ public final class RequestResolver {
   /// Locates a namespace. Verifies that the caller has a role in it, that this server leads its
   /// metadata group, and that the group has imported it.
   public Location locate(String name) {
-    return locate(name, Optional.empty());
+    return locate(name, Optional.empty(), List.of(), /* shares= */ false);
   }
 
-  /// Like [#locate(String)], but accepts a follower if the caller allows stale reads.
+  /// Like [#locate(String)], but also admits a caller who has only shares. The handler must use
+  /// [#caller(Location)], and reveal nothing about files except through path resolution.
+  public Location locateFiles(String name) {
+    return locateFiles(name, Optional.empty(), List.of());
+  }
+
+  /// Like [#locateFiles(String)], but accepts a follower if the caller allows stale reads.
   ///
   /// @param staleness maximum age of the result; empty requires the leader
-  public Location locate(String name, Optional<Duration> staleness) {
+  /// @param path see [Location#path]
+  public Location locateFiles(String name, Optional<Duration> staleness, List<String> path) {
+    return locate(name, staleness, path, /* shares= */ true);
+  }
+
+  private Location locate(
+      String name, Optional<Duration> staleness, List<String> path, boolean shares) {
     TokenScopeCheck.requireNamespace(name);
     Namespace namespace =
         find(rows -> rows.namespace(name))
@@ -176,10 +225,14 @@ public final class RequestResolver {
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     requireFreshSnapshot();
-    Location location = new Location(namespace, replica);
+    Location location = new Location(namespace, replica, path);
     // Operators get here only for the usage and mirror links of a namespace.
     if (!namespace.roles().defaultRole().includes(NamespaceRole.READER) && !isOperator()) {
-      location.requireRole(caller(), NamespaceRole.READER);
+      if (shares) {
+        location.requireRoleOrShare(caller(location), NamespaceRole.READER);
+      } else {
+        location.requireRole(caller(), NamespaceRole.READER);
+      }
     }
     if (!importedNamespaces.isCached(namespace.id())) {
       EventLoopStat.requireOffEventLoop();
@@ -195,7 +248,7 @@ public final class RequestResolver {
   }
 
   /// Returns the local replica of a group. Fails with `RETRY` if the group is new and not open yet.
-  private GroupReplica replica(int group) {
+  public GroupReplica replica(int group) {
     Optional<GroupReplica> open = groups.group(group);
     if (open.isPresent()) {
       return open.get();

@@ -40,6 +40,10 @@ final class TokenScopeCheck {
         .map(identity -> MirrorAccount.parse(identity.name()).orElseThrow().namespace());
   }
 
+  static boolean covers(String namespace) {
+    return currentScope().covers(namespace);
+  }
+
   static void requireNamespace(String name) {
     Optional<String> mirrored = mirrorNamespace();
     if (mirrored.isPresent() && !mirrored.get().equals(name)) {

@@ -156,8 +156,8 @@ public final class ContentCalls {
 
   void allocateChunks(
       AllocateChunksRequest request, Responses.PendingCall<AllocateChunksReply> call) {
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     boolean small = request.getInlineEligible() || request.getKeys() > 0;
     AllocationRequest allocation =
         allocationRequest(request.getId(), request.getChunks(), request.getAvoidNodesList(), small)
@@ -191,8 +191,8 @@ public final class ContentCalls {
   }
 
   void commitFile(CommitFileRequest request, Responses.PendingCall<StatReply> call) {
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     CommitFile command =
         new CommitFile(
             mutations.nowNanos(),

@@ -18,6 +18,7 @@ import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.CallerGrants;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.DelegationInfo;
@@ -52,6 +53,8 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
 
   /// The root group snapshot against which the lease was last authorized.
   private volatile Optional<RootGroupSnapshot> authorizedSnapshot = Optional.empty();
+
+  private CallerGrants authorizedGrants = CallerGrants.CHECKED;
 
   private record ActiveLease(GroupReplica replica, Namespace namespace, long lease) {
     DelegationTable table() {
@@ -108,11 +111,12 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     if (activeLease.isPresent()) {
       throw RpcException.invalid("the delegation lease has already been started");
     }
-    RequestResolver.Location location = resolver.locate(message.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(message.getNamespace());
+    Caller caller = resolver.caller(location);
     requireSession(location.replica(), caller, message.getSession());
     requireLeaderLease(location.replica());
     authorizedSnapshot = Optional.of(resolver.snapshot());
+    authorizedGrants = caller.grants();
     DelegationClient holder =
         new DelegationClient(
             location.namespace().id(), message.getSession(), caller.sessionOwner(), this);
@@ -180,8 +184,12 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
             .namespace(lease.namespace().name())
             .filter(it -> it.id() == lease.namespace().id())
             .orElseThrow(RpcException::namespaceDeleted);
-    new RequestResolver.Location(current, lease.replica())
-        .requireRole(caller, NamespaceRole.READER);
+    caller = caller.in(current);
+    new RequestResolver.Location(current, lease.replica(), List.of())
+        .requireRoleOrShare(caller, NamespaceRole.READER);
+    if (!caller.grants().equals(authorizedGrants)) {
+      throw RpcException.retry("the user's shares have changed");
+    }
     requireUnchangedPermissions(caller, current.name());
     if (responses instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
       return; // responses would accumulate for a client that is not reading

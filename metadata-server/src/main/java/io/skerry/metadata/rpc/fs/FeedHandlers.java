@@ -29,6 +29,7 @@ import io.skerry.proto.rpc.WatchReply;
 import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.concurrent.TimeUnit;
 
 /// gRPC handlers for change feeds. Each long poll blocks its own virtual thread, and permissions
@@ -62,7 +63,7 @@ public final class FeedHandlers implements BindableService {
 
   private WatchReply watch(WatchRequest request) {
     BlockingPolicy.requireBlockingThread();
-    RequestResolver.Location location = resolver.locate(request.getFile().getNamespace());
+    RequestResolver.Location location = resolver.locateFiles(request.getFile().getNamespace());
     FeedWaiters waiters = location.replica().feedWaiters();
     waiters.addReaders(1);
     try {
@@ -87,12 +88,13 @@ public final class FeedHandlers implements BindableService {
     long after = start.after();
     while (true) {
       // Resolve again each time: the leader or the caller's permissions may have changed.
-      RequestResolver.Location current = resolver.locate(request.getFile().getNamespace());
+      RequestResolver.Location current = resolver.locateFiles(request.getFile().getNamespace());
       if (current.namespace().id() != location.namespace().id()) {
         throw RpcException.namespaceDeleted();
       }
       FollowFeed query =
-          new FollowFeed(resolver.caller(), current.namespace().id(), start.root(), after, limit);
+          new FollowFeed(
+              resolver.caller(current), current.namespace().id(), start.root(), after, limit);
       // Events are history: following them recalls no write delegation.
       FollowFeed.Page page =
           calls.read(current.replica(), view -> query.execute(view.forHistory()));
@@ -120,7 +122,7 @@ public final class FeedHandlers implements BindableService {
   }
 
   private Start start(WatchRequest request, RequestResolver.Location location) {
-    Caller caller = resolver.caller();
+    Caller caller = resolver.caller(location);
     int namespace = location.namespace().id();
     FileTarget target = RequestMapper.target(request.getFile(), location.namespace());
     return calls.read(
@@ -144,7 +146,9 @@ public final class FeedHandlers implements BindableService {
   /// may still be visible.
   private static InodeId resolveWatchRoot(View view, Caller caller, FileTarget target)
       throws RejectedException {
-    Inode found = new PathWalk(view, caller).lookUp(target);
+    boolean root = target.base().equals(InodeId.ROOT) && target.names().isEmpty();
+    Inode found =
+        new PathWalk(view, caller).lookUp(target, root ? NamespaceRole.NONE : NamespaceRole.READER);
     if (!found.id().isLive()) {
       throw new RejectedException(
           ErrorCode.NOT_SUPPORTED, "Snapshots and file versions cannot be watched");

@@ -53,8 +53,9 @@ final class FileCalls {
 
   /// @param staleness maximum age of the result; empty for a linearizable read
   ResolvedFile resolve(FileRef file, Optional<Duration> staleness) {
-    RequestResolver.Location location = resolver.locate(file.getNamespace(), staleness);
-    Caller caller = resolver.caller();
+    List<String> path = file.getBase() <= InodeId.ROOT.value() ? file.getNamesList() : List.of();
+    RequestResolver.Location location = resolver.locateFiles(file.getNamespace(), staleness, path);
+    Caller caller = resolver.caller(location);
     return new ResolvedFile(caller, location, target(file, location, caller));
   }
 

@@ -54,6 +54,10 @@ final class ListingCache {
   /// @param index the Raft index that `rows` reflects
   ListReply list(ListDirectory query, StateReader rows, long index, RootGroupSnapshot root)
       throws RejectedException {
+    Optional<ListDirectory.Page> routes = query.routes(rows);
+    if (routes.isPresent()) {
+      return Replies.page(routes.get(), root, index, query.namesOnly());
+    }
     Inode directory = query.directory(rows);
     PageKey key =
         new PageKey(

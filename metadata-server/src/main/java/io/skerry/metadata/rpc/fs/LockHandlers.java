@@ -83,8 +83,8 @@ public final class LockHandlers implements BindableService {
 
   private void releaseLocks(
       ReleaseLocksRequest request, Responses.PendingCall<ReleaseLocksReply> call) {
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getId().getSession());
     ReleaseLocks command =
         new ReleaseLocks(

@@ -60,7 +60,7 @@ final class MetadataReads {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
     int permissions = request.getRequiredPermissions() & Permissions.ALL;
     if ((permissions & Permissions.WRITE) != 0) {
-      resolved.location().requireRole(resolved.caller(), NamespaceRole.WRITER);
+      resolved.location().requireRoleOrShare(resolved.caller(), NamespaceRole.WRITER);
     }
     Lookup query = new Lookup(resolved.caller(), resolved.target(), permissions);
     long lease = request.getDelegationLease();

@@ -134,7 +134,7 @@ public final class NamespaceHandlers implements BindableService {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED, "an operator sees only the usage of whole namespaces");
     }
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
     resolver.caller();
     FileSystemSpace.Space space = space(request, location);
     return StatFileSystemReply.newBuilder()

@@ -56,8 +56,8 @@ final class OpenFileLeaseCalls {
     if (request.getHandlesCount() > MAX_HANDLES || request.getClosedCount() > MAX_HANDLES) {
       throw RpcException.invalid("a request can name at most " + MAX_HANDLES + " files");
     }
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     List<Optional<ReadHandles.VerifiedHandle>> opened = new ArrayList<>(request.getHandlesCount());
     List<Secret> macs = resolver.snapshot().macSecrets();
     request
@@ -191,8 +191,8 @@ final class OpenFileLeaseCalls {
     if (request.getChunksCount() > MAX_CHUNKS) {
       throw RpcException.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     List<Secret> macs = resolver.snapshot().macSecrets();
     ReadHandles.VerifiedHandle opened = verify(request.getReadHandle(), location, caller, macs);
     List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();

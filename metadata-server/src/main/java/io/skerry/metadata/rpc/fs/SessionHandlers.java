@@ -123,7 +123,7 @@ public final class SessionHandlers implements BindableService {
     }
     return request.getNamespace().isEmpty()
         ? resolver.root()
-        : resolver.locate(request.getNamespace()).replica();
+        : resolver.locateFiles(request.getNamespace()).replica();
   }
 
   private RenewSessionReply renew(RenewSessionRequest request) {
@@ -193,8 +193,8 @@ public final class SessionHandlers implements BindableService {
     if (request.getInodesCount() > MAX_CLOSED) {
       throw RpcException.invalid("a request can close at most " + MAX_CLOSED + " files");
     }
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     CloseForWrite command =
         new CloseForWrite(
             caller,
@@ -210,8 +210,8 @@ public final class SessionHandlers implements BindableService {
       throw RpcException.invalid(
           "a request can release at most " + MAX_RELEASED + " chunks and the same number of keys");
     }
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     ReleaseAllocations command =
         new ReleaseAllocations(
             mutations.nowMillis(),

@@ -49,7 +49,7 @@ final class TreeRemovals {
       return command;
     }
     BlockingPolicy.requireBlockingThread();
-    resolved.location().requireRole(resolved.caller(), NamespaceRole.WRITER);
+    resolved.location().requireRoleOrShare(resolved.caller(), NamespaceRole.WRITER);
     CheckKey key = new CheckKey(resolved.caller(), resolved.target());
     Optional<TreeDeleteCheck> progress = Optional.ofNullable(checks.getIfPresent(key));
     while (true) {

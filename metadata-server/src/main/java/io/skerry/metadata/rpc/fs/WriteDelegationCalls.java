@@ -65,8 +65,8 @@ final class WriteDelegationCalls {
   }
 
   void reserve(ReserveInodesRequest request, Responses.PendingCall<ReserveInodesReply> call) {
-    RequestResolver.Location location = resolver.locate(request.getNamespace());
-    Caller caller = resolver.caller();
+    RequestResolver.Location location = resolver.locateFiles(request.getNamespace());
+    Caller caller = resolver.caller(location);
     WriteDelegationId id = id(request.getId(), location);
     WriteRecalls recalls = recalls(location.replica());
     long client = ClientId.CURRENT.get();

@@ -27,9 +27,9 @@ record WriteGrantCalls(HandlerDependencies shared) {
     if (request.getChunksCount() > MAX_CHUNKS) {
       throw RpcException.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }
-    RequestResolver.Location location = shared.resolver().locate(request.getNamespace());
-    Caller caller = shared.resolver().caller();
-    location.requireRole(caller, NamespaceRole.WRITER);
+    RequestResolver.Location location = shared.resolver().locateFiles(request.getNamespace());
+    Caller caller = shared.resolver().caller(location);
+    location.requireRoleOrShare(caller, NamespaceRole.WRITER);
     RootGroupSnapshot rows = shared.resolver().snapshot();
     List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();
     return shared

@@ -308,7 +308,7 @@ public final class TaskHandlers implements BindableService {
     Replies.Writer writer =
         new Replies.Writer(context.request().getId().getSession(), resolver.snapshot());
     Replies.ChunkGrants allocated = replies.allocationGrants(view, List.of(chunk), caller, writer);
-    var location = new RequestResolver.Location(namespace, context.replica());
+    var location = new RequestResolver.Location(namespace, context.replica(), List.of());
     AllocateChunksReply.Builder target =
         replies
             .allocation(view, location, allocated, List.of(content.inode().fileKey()))

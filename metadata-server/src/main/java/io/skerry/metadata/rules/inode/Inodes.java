@@ -13,6 +13,7 @@ import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -188,11 +189,14 @@ public final class Inodes {
   /// Restricts the requested mode by the directory's default ACL or, if there is none, by the
   /// umask.
   private AclRules.Inherited initialPermissions(Inode directory, Spec spec) {
-    long defaults = directory.extras().defaultAcl();
-    return defaults == 0 || spec.type() == FileType.SYMBOLIC_LINK
-        ? new AclRules.Inherited(spec.mode().effective(), List.of())
-        : AclRules.inherited(
-            Acls.entries(state, directory.namespace(), defaults), spec.mode().unmasked());
+    if (directory.extras().defaultAcl() == 0 || spec.type() == FileType.SYMBOLIC_LINK) {
+      return new AclRules.Inherited(spec.mode().effective(), List.of());
+    }
+    List<Acl.Entry> defaults =
+        Acls.entries(state, directory.namespace(), directory.extras().defaultAcl());
+    return ShareCoverage.of(state, directory.namespace(), directory.id()).marks(defaults)
+        ? AclRules.inheritedFromShare(defaults, spec.mode().unmasked())
+        : AclRules.inherited(defaults, spec.mode().unmasked());
   }
 
   private InodeExtras extras(Inode directory, Spec spec, List<Acl.Entry> entries) {

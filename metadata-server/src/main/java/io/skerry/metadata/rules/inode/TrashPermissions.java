@@ -4,10 +4,11 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.PathRole;
 import io.skerry.metadata.rules.permission.Permissions;
-import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Map;
@@ -38,15 +39,11 @@ public final class TrashPermissions {
   /// A directory and its ancestors, any of which may be in the trash.
   ///
   /// @param parent empty for the root
-  /// @param traversable whether the caller may search all ancestors
+  /// @param role the caller's role on the directory's entries
   /// @param inPlace whether the directory is still linked at this path
   /// @param watermark the highest trash watermark of the directory and its ancestors
   public record Ancestry(
-      Inode directory,
-      Optional<Ancestry> parent,
-      boolean traversable,
-      boolean inPlace,
-      long watermark) {
+      Inode directory, Optional<Ancestry> parent, PathRole role, boolean inPlace, long watermark) {
     /// Returns the path from the namespace root, or empty if it exceeds the maximum length.
     /// Computed on demand because trees may be thousands of levels deep.
     public Optional<String> path() {
@@ -104,7 +101,7 @@ public final class TrashPermissions {
           new Ancestry(
               directory,
               Optional.empty(),
-              /* traversable= */ true,
+              PathRole.start(caller).through(state, caller, directory),
               /* inPlace= */ true,
               watermark));
     }
@@ -113,7 +110,7 @@ public final class TrashPermissions {
             new Ancestry(
                 directory,
                 parent,
-                ancestry.traversable() && isAllowed(ancestry.directory(), Permissions.EXECUTE),
+                ancestry.role().through(state, caller, directory),
                 ancestry.inPlace() && directory.links() > 0,
                 Math.max(watermark, ancestry.watermark())));
   }
@@ -130,17 +127,8 @@ public final class TrashPermissions {
     Optional<Ancestry> found = ancestryOf(row);
     return found.isPresent()
         && (row.uid() == caller.uid() || row.number() > found.get().watermark())
-        && found.get().traversable()
-        && isRemovable(found.get().directory(), inode);
-  }
-
-  private boolean isRemovable(Inode directory, Inode inode) {
-    try {
-      Permissions.requireRemovable(state, caller, directory, inode);
-      return true;
-    } catch (RejectedException e) {
-      return false;
-    }
+        && found.get().role().role().includes(NamespaceRole.WRITER)
+        && Permissions.isRemovable(state, caller, found.get().directory(), inode);
   }
 
   /// Returns whether the entry may be included in the caller's listings.

@@ -6,6 +6,7 @@ import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Session;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -57,7 +58,7 @@ public final class FileLocks {
             || Permissions.isAllowed(state, caller, file, Permissions.WRITE)
             || (!writes && Permissions.isAllowed(state, caller, file, Permissions.READ));
     if (!allowed) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+      throw Denials.of(state, caller, file, writes ? Permissions.WRITE : Permissions.READ);
     }
   }
 

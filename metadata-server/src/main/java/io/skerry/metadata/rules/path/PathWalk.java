@@ -5,8 +5,10 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Denials;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -15,6 +17,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +25,8 @@ import org.jspecify.annotations.Nullable;
 /// Resolves paths, following symbolic links and checking search permission on each directory.
 ///
 /// Paths may lead into `.snapshots`. There, [#resolve] and the methods that return a [Slot] fail
-/// with READ_ONLY, so a mutation needs no check of its own.
+/// with READ_ONLY, so a mutation needs no check of its own. They also require the writer role at
+/// that place, for callers whose role depends on shares.
 public final class PathWalk {
   /// Maximum directory depth. Only renames could produce deeper trees, and they enforce this limit.
   public static final int MAX_DEPTH = 8_192;
@@ -35,9 +39,16 @@ public final class PathWalk {
   private int steps;
   private @Nullable HistoryPermissions history;
 
+  /// Null unless the caller has shares.
+  private final @Nullable SharedPaths shared;
+
+  /// The path that is being resolved, for error messages.
+  private List<Name> requested = List.of();
+
   public PathWalk(StateReader state, Caller caller) {
     this.state = HistoryView.of(state);
     this.caller = caller;
+    this.shared = caller.grants().hasShares() ? new SharedPaths(this.state, caller, this) : null;
   }
 
   /// Returns the number of directories traversed so far, in either direction.
@@ -57,22 +68,95 @@ public final class PathWalk {
   /// "." or "..".
   record WalkResult(Inode directory, Optional<Name> name, Optional<Dentry> entry) {}
 
-  /// Returns the live inode that the target refers to.
+  /// Returns the live inode that the target refers to, in order to change it.
   public Inode resolve(FileTarget target) throws RejectedException {
-    Inode found = lookUp(target);
+    Inode found = lookUp(target, NamespaceRole.WRITER);
     Permissions.requireLive(found.id());
     return found;
   }
 
-  /// Like [#resolve], but the inode may be in history. Read its rows through a [HistoryView].
+  /// Like [#resolve], for reading. The inode may be in history; read its rows through a
+  /// [HistoryView].
   public Inode lookUp(FileTarget target) throws RejectedException {
+    return lookUp(target, NamespaceRole.READER);
+  }
+
+  /// Like [#lookUp(FileTarget)], for an operation that needs this role on the inode. NONE also
+  /// finds the directories that only lead to a share.
+  public Inode lookUp(FileTarget target, NamespaceRole needed) throws RejectedException {
+    Inode found;
     if (target.names().isEmpty()) {
-      return start(target, state.get(Inode.key(target.namespace(), target.base())));
+      found = start(target, state.get(Inode.key(target.namespace(), target.base())));
+      if (!found.isDirectory()) {
+        requireFileRole(found, needed, target.openProof() != FileTarget.OpenProof.NONE);
+        return found;
+      }
+    } else {
+      WalkResult result = walk(target, target.follow());
+      found =
+          result.name().isEmpty()
+              ? state.get(result.directory().key()).orElseThrow()
+              : inode(result.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+      if (!found.isDirectory()) {
+        // A file version has no directory; its permissions include its former and present paths.
+        if (found.id().view() != InodeId.FILE_VERSION_VIEW) {
+          requireRole(result.directory(), needed);
+        }
+        return found;
+      }
     }
-    WalkResult result = walk(target, target.follow());
-    return result.name().isEmpty()
-        ? state.get(result.directory().key()).orElseThrow()
-        : inode(result.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+    requireRole(found, needed);
+    return found;
+  }
+
+  /// Fails unless the caller has the role on a directory that it has reached.
+  private void requireRole(Inode directory, NamespaceRole needed) throws RejectedException {
+    if (!hasRole(directory, needed)) {
+      throw denial(directory, needed);
+    }
+  }
+
+  private boolean hasRole(Inode directory, NamespaceRole needed) throws RejectedException {
+    return shared == null || shared.roleAt(directory).includes(needed);
+  }
+
+  /// Fails unless the caller has the role where a file that was addressed by ID is now.
+  ///
+  /// @param open whether the caller has the file open, which suffices if it has no known location
+  public void requireFileRole(Inode file, NamespaceRole needed, boolean open)
+      throws RejectedException {
+    NamespaceRole role = needed.max(NamespaceRole.READER);
+    if (!caller.grants().role().includes(role) && !history().hasRole(file, role, open)) {
+      throw Denials.ofRole(caller, namespace(file), role, List.of());
+    }
+  }
+
+  /// Explains why the caller lacks a role on a directory or its entries.
+  private RejectedException denial(Inode directory, NamespaceRole needed) throws RejectedException {
+    boolean refusedByMode = caller.grants().role().includes(needed) || hasRole(directory, needed);
+    return refusedByMode
+        ? Denials.of(state, caller, directory, Permissions.EXECUTE)
+        : Denials.ofRole(
+            caller, namespace(directory), needed, requested.stream().map(Name::value).toList());
+  }
+
+  private Namespace namespace(Inode inode) throws RejectedException {
+    return state.require(Namespace.key(inode.namespace()), ErrorCode.STALE);
+  }
+
+  /// Returns whether the caller sees only those entries of a directory that lead to a share.
+  public boolean isRouteOnly(Inode directory) throws RejectedException {
+    return shared != null
+        && directory.isDirectory()
+        && !(shared.roleInside(directory) != NamespaceRole.NONE
+            && isAllowed(directory, Permissions.READ))
+        && (shared.roleAt(directory) == NamespaceRole.NONE
+            || !shared.visibleEntries(directory).isEmpty());
+  }
+
+  /// Returns the entries of a directory for which [#isRouteOnly] holds, in name order.
+  public List<Dentry> routeEntries(Inode directory) {
+    return shared == null ? List.of() : shared.visibleEntries(directory);
   }
 
   /// Resolves a file for reading. If the open proof is stale and the file is still linked, a
@@ -114,6 +198,9 @@ public final class PathWalk {
     }
     try {
       Inode nearest = parent(file.withParent(new InodeId(directory)));
+      if (shared != null) {
+        return shared.roleInside(nearest) != NamespaceRole.NONE;
+      }
       requireSearch(nearest);
       requireReachable(nearest);
       return true;
@@ -125,7 +212,7 @@ public final class PathWalk {
   /// Returns the parent directory (traversal fields only) if the target's last component does not
   /// exist.
   public Optional<Inode> parentIfMissing(FileTarget target) throws RejectedException {
-    Slot slot = resolveSlot(target, ErrorCode.NOT_FOUND);
+    Slot slot = findSlot(target, ErrorCode.NOT_FOUND, /* followLast= */ false);
     return slot.entry().isPresent() ? Optional.empty() : Optional.of(slot.directory());
   }
 
@@ -139,7 +226,9 @@ public final class PathWalk {
 
   /// Looks up a name in an already resolved directory.
   public Slot resolveSlot(Inode directory, Name name) throws RejectedException {
-    return liveSlot(directory, name, entry(directory, name));
+    Slot slot = liveSlot(directory, name, entry(directory, name));
+    requireRole(directory, NamespaceRole.WRITER);
+    return slot;
   }
 
   /// Like `resolveSlot`, but follows a trailing symbolic link if the target says so. Used to create
@@ -150,6 +239,20 @@ public final class PathWalk {
   }
 
   private Slot resolveSlot(FileTarget target, ErrorCode emptyPathError, boolean followLast)
+      throws RejectedException {
+    Slot slot = findSlot(target, emptyPathError, followLast);
+    // As in POSIX, creating an existing name fails for that reason, even without write access.
+    if (emptyPathError == ErrorCode.ALREADY_EXISTS
+        && slot.entry().isPresent()
+        && !hasRole(slot.directory(), NamespaceRole.WRITER)) {
+      throw new RejectedException(ErrorCode.ALREADY_EXISTS);
+    }
+    requireRole(slot.directory(), NamespaceRole.WRITER);
+    return slot;
+  }
+
+  /// Like `resolveSlot`, for a caller that only reads.
+  public Slot findSlot(FileTarget target, ErrorCode emptyPathError, boolean followLast)
       throws RejectedException {
     if (target.names().isEmpty()) {
       throw new RejectedException(emptyPathError);
@@ -166,6 +269,7 @@ public final class PathWalk {
   }
 
   private WalkResult walk(FileTarget target, boolean followLast) throws RejectedException {
+    requested = target.base().equals(InodeId.ROOT) ? target.names() : List.of();
     WalkResult result =
         target.precondition().isPresent()
             ? walkConditionally(target, target.precondition().get())
@@ -223,9 +327,13 @@ public final class PathWalk {
 
   private Inode walkTo(FileTarget.Boundary boundary, FileTarget target) throws RejectedException {
     List<Name> names = target.names().subList(0, boundary.depth());
+    List<Name> outer = requested;
     try {
       Inode found =
-          lookUp(new FileTarget(target.namespace(), target.base(), names, /* follow= */ true));
+          lookUp(
+              new FileTarget(target.namespace(), target.base(), names, /* follow= */ true),
+              NamespaceRole.NONE);
+      requested = outer;
       if (found.id().equals(boundary.directory())) {
         return found;
       }
@@ -295,30 +403,54 @@ public final class PathWalk {
   /// Checks search permission and looks up a name.
   Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
     steps++;
-    requireSearch(directory);
+    FileTypeChecks.requireDirectory(directory);
+    if (shared == null) {
+      requireSearch(directory);
+    }
     Optional<Dentry> entry = state.get(Dentry.key(directory.namespace(), directory.id(), name));
+    if (shared != null
+        && shared.roleInside(directory) == NamespaceRole.NONE
+        && (entry.isEmpty() || !leadsToShare(shared, entry.get()))) {
+      throw denial(directory, NamespaceRole.READER);
+    }
     if (entry.isPresent() && entry.get().child().view() == InodeId.FILE_VERSION_VIEW) {
       require(inode(entry.get()), 0); // the name bypasses the file's own path
     }
     return entry;
   }
 
+  private boolean leadsToShare(SharedPaths paths, Dentry entry) {
+    return entry.child().view() == InodeId.FILE_VERSION_VIEW
+        || (entry.type() == FileType.DIRECTORY
+            && paths.isOnRoute(entry.namespace(), entry.child()));
+  }
+
   private void require(Inode inode, int bits) throws RejectedException {
-    if (inode.id().isLive()) {
-      Permissions.require(state, caller, inode, bits);
-      return;
+    if (!isAllowed(inode, bits)) {
+      throw Denials.of(state, caller, inode, bits);
     }
+  }
+
+  boolean isAllowed(Inode inode, int bits) {
+    return inode.id().isLive()
+        ? Permissions.grants(state, caller, inode, bits)
+        : history().isAllowed(inode, bits);
+  }
+
+  private HistoryPermissions history() {
     if (history == null) {
       history = new HistoryPermissions(state, caller);
     }
-    if (!history.isAllowed(inode, bits)) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
-    }
+    return history;
   }
 
   void requireSearch(Inode directory) throws RejectedException {
     FileTypeChecks.requireDirectory(directory);
-    require(directory, Permissions.EXECUTE);
+    if (shared == null) {
+      require(directory, Permissions.EXECUTE);
+    } else if (shared.roleInside(directory) == NamespaceRole.NONE && !isRouteOnly(directory)) {
+      throw denial(directory, NamespaceRole.READER);
+    }
   }
 
   private Inode start(FileTarget target, Optional<Inode> base) throws RejectedException {
@@ -342,6 +474,13 @@ public final class PathWalk {
       }
       if (caller.isMirror() && start.id().isLive() && !hasReachableLink(start)) {
         throw RejectedException.stale(start.id()); // it could otherwise overwrite the trash
+      }
+      return;
+    }
+    if (shared != null) {
+      if (!hasRole(start, NamespaceRole.READER)
+          && !shared.isOnRoute(start.namespace(), start.id())) {
+        throw denial(start, NamespaceRole.READER);
       }
       return;
     }

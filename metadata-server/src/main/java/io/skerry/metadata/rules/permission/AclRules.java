@@ -90,6 +90,30 @@ public final class AclRules {
     return List.copyOf(acl);
   }
 
+  /// Completes an ACL that has no mask entry. Without named entries it needs none, and the owning
+  /// group keeps its effective permissions.
+  public static List<Entry> withMask(List<Entry> entries, int mask) {
+    List<Entry> acl = new ArrayList<>(entries);
+    if (entries.stream().anyMatch(entry -> entry.tag().isNamed())) {
+      acl.add(new Entry(Tag.MASK, 0, mask));
+    } else {
+      acl.replaceAll(entry -> entry.tag() == Tag.OWNING_GROUP ? entry.limitedTo(mask) : entry);
+    }
+    acl.sort(ORDER);
+    return List.copyOf(acl);
+  }
+
+  /// Like [#inherited], in a shared directory: named entries get what the mode requests for the
+  /// owner, so that members can use files that a program creates with mode 0644 or 0600.
+  public static Inherited inheritedFromShare(List<Entry> defaults, int bits) {
+    int gained = bits >> 6 & ~(bits >> 3) & 7;
+    List<Entry> limited =
+        defaults.stream()
+            .map(it -> it.tag() == Tag.OWNING_GROUP ? it.limitedTo(~gained) : it)
+            .toList();
+    return inherited(limited, bits | gained << 3);
+  }
+
   /// Intersects the requested mode with a directory's default ACL. The umask does not apply.
   public static Inherited inherited(List<Entry> defaults, int bits) {
     int group = find(defaults, Tag.MASK).or(() -> find(defaults, Tag.OWNING_GROUP)).orElse(0);

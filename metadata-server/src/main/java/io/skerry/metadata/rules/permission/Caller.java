@@ -1,6 +1,9 @@
 package io.skerry.metadata.rules.permission;
 
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.Share;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
@@ -11,8 +14,17 @@ import java.util.List;
 /// @param groups supplementary gids
 /// @param superuser true for administrators, mirror identities and the service itself
 /// @param scope the access token's scope as text; empty if unrestricted
+/// @param grants the caller's grants in the namespace of the request
+/// @param names used only for error messages
 public record Caller(
-    String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
+    String principal,
+    int uid,
+    int gid,
+    List<Integer> groups,
+    boolean superuser,
+    String scope,
+    CallerGrants grants,
+    AccountNames names) {
   /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
@@ -20,6 +32,12 @@ public record Caller(
 
   public Caller {
     groups = List.copyOf(groups);
+  }
+
+  /// Creates a caller without shares.
+  public Caller(
+      String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
+    this(principal, uid, gid, groups, superuser, scope, CallerGrants.CHECKED, AccountNames.NUMERIC);
   }
 
   /// Creates a caller without a token scope.
@@ -56,5 +74,20 @@ public record Caller(
 
   public boolean isInGroup(int group) {
     return gid == group || groups.contains(group);
+  }
+
+  /// Returns whether the caller is this user or a member of this user group.
+  public boolean is(Share.Grantee grantee) {
+    return grantee.tag() == Acl.Tag.USER ? uid == grantee.id() : isInGroup(grantee.id());
+  }
+
+  /// Returns this caller with the grants that it has in a namespace.
+  public Caller in(Namespace namespace) {
+    return new Caller(
+        principal, uid, gid, groups, superuser, scope, CallerGrants.of(this, namespace), names);
+  }
+
+  public Caller withNames(AccountNames changed) {
+    return new Caller(principal, uid, gid, groups, superuser, scope, grants, changed);
   }
 }

@@ -15,6 +15,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
+import io.skerry.proto.types.NamespaceRole;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,12 +54,13 @@ public final class HistoryPermissions {
 
   /// The present path to a directory, including the directory itself.
   ///
-  /// @param searchable whether the caller may search every known directory
+  /// @param role the caller's role on the entries of the directory, judged by the known directories
   /// @param complete whether every directory is known
   /// @param linked whether no directory has been deleted
-  private record PathAccess(boolean searchable, boolean complete, boolean linked) {
-    static final PathAccess EMPTY = new PathAccess(true, true, true);
-    static final PathAccess UNKNOWN = new PathAccess(true, false, false);
+  private record PathAccess(PathRole role, boolean complete, boolean linked) {
+    boolean searchable() {
+      return role.isReachable();
+    }
   }
 
   /// @param state the live state
@@ -106,11 +108,32 @@ public final class HistoryPermissions {
   /// @param bits 0 checks only the paths
   public boolean isAllowed(FileVersion version, Inode then, int bits) {
     return grants(then, bits)
-        && version.ancestors().stream()
-            .allMatch(
-                it -> Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
+        && couldReach(version, then)
         && isAllowedNow(version.namespace(), version.inode(), bits)
         && (caller.superuser() || successorsAllow(version, version.inode(), version.names(), bits));
+  }
+
+  /// A version records no IDs of its ancestors. A caller with shares therefore needs a role where
+  /// the version is listed, and passes a private ancestor only if one like it still leads there.
+  private boolean couldReach(FileVersion version, Inode then) {
+    List<AccessControl> refusing =
+        version.ancestors().stream()
+            .filter(
+                it -> !Permissions.grants(caller, it.ownership(), it.acl(), Permissions.EXECUTE))
+            .toList();
+    if (!caller.grants().hasShares()
+        || (refusing.isEmpty() && caller.grants().role() != NamespaceRole.NONE)) {
+      return refusing.isEmpty();
+    }
+    return version.names().stream()
+        .map(VersionName::directory)
+        .allMatch(
+            directory ->
+                canSearch(version.namespace(), directory)
+                    && (refusing.isEmpty()
+                        || (then.extras().acl() != 0
+                            && ancestors(state.forHistory(), then, directory)
+                                .containsAll(refusing))));
   }
 
   /// Checks the present permissions of an inode in a snapshot and those of its successors.
@@ -197,6 +220,26 @@ public final class HistoryPermissions {
     return access.searchable() && access.complete();
   }
 
+  /// Returns whether the caller may search a live or deleted directory and has this role in it.
+  public boolean canSearch(int namespace, InodeId directory, NamespaceRole needed) {
+    return canSearch(namespace, directory)
+        && path(namespace, directory.value()).role().role().includes(needed);
+  }
+
+  /// Returns whether the caller's grants give this role on one of a file's present or last links,
+  /// regardless of modes and ACLs.
+  ///
+  /// @param file a live, deleted or historical file
+  /// @param ifUnknown the result for a file whose location is no longer known
+  public boolean hasRole(Inode file, NamespaceRole needed, boolean ifUnknown) {
+    if (!file.id().isLive()) {
+      return needed == NamespaceRole.READER && isAllowed(file, Permissions.READ);
+    }
+    return links(present(file.namespace(), file.id()).orElse(file)).stream()
+        .anyMatch(
+            path -> path.role().granted().includes(needed) || (ifUnknown && !path.complete()));
+  }
+
   /// Checks only the present permissions and path of an inode, which may have been deleted.
   ///
   /// @param id a live ID
@@ -233,8 +276,22 @@ public final class HistoryPermissions {
 
   private boolean canReach(Inode inode) {
     if (inode.id().equals(InodeId.ROOT)) {
-      return true;
+      return PathRole.start(caller).at(caller, inode.id()).isReachable();
     }
+    List<PathAccess> links = links(inode);
+    // A link in a deleted tree counts only if the file has no other.
+    boolean linked = links.size() > MAX_LINKS_TRIED || links.stream().anyMatch(PathAccess::linked);
+    boolean owner = Permissions.isOwnerOrSuperuser(caller, inode);
+    return links.stream()
+        .anyMatch(
+            path ->
+                path.role().at(caller, inode.id()).isReachable()
+                    && (path.complete() || owner)
+                    && (path.linked() || !linked));
+  }
+
+  /// Returns the paths to the directories that contain an inode.
+  private List<PathAccess> links(Inode inode) {
     steps = 0;
     int namespace = inode.namespace();
     List<PathAccess> links = new ArrayList<>(List.of(path(namespace, inode.parent())));
@@ -244,12 +301,7 @@ public final class HistoryPermissions {
         links.add(path(namespace, link.parent().value()));
       }
     }
-    // A link in a deleted tree counts only if the file has no other.
-    boolean linked = links.size() > MAX_LINKS_TRIED || links.stream().anyMatch(PathAccess::linked);
-    boolean owner = Permissions.isOwnerOrSuperuser(caller, inode);
-    return links.stream()
-        .anyMatch(
-            path -> path.searchable() && (path.complete() || owner) && (path.linked() || !linked));
+    return links;
   }
 
   private PathAccess path(int namespace, long directory) {
@@ -262,17 +314,20 @@ public final class HistoryPermissions {
               ? Optional.empty()
               : present(namespace, new InodeId(current));
       if (found.isEmpty()) {
-        access = PathAccess.UNKNOWN;
+        access = new PathAccess(PathRole.start(caller), /* complete= */ false, /* linked= */ false);
       } else {
         chain.add(found.get());
         current = found.get().parent();
-        access = found.get().id().equals(InodeId.ROOT) ? PathAccess.EMPTY : paths.get(current);
+        access =
+            found.get().id().equals(InodeId.ROOT)
+                ? new PathAccess(PathRole.start(caller), /* complete= */ true, /* linked= */ true)
+                : paths.get(current);
       }
     }
     for (Inode next : chain.reversed()) {
       access =
           new PathAccess(
-              access.searchable() && grants(next, Permissions.EXECUTE),
+              access.role().through(state.forHistory(), caller, next),
               access.complete(),
               access.linked() && next.links() > 0);
       paths.put(next.id().value(), access);

@@ -12,6 +12,7 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
+import java.util.Map;
 
 /// POSIX permission checks on modes and ACLs, and namespace role checks. Without an ACL, only the
 /// first matching class (owner, group, other) applies. Superusers bypass the checks.
@@ -40,7 +41,7 @@ public final class Permissions {
   }
 
   /// Checks only the inode's own mode and ACL.
-  static boolean grants(StateReader state, Caller caller, Inode inode, int bits) {
+  public static boolean grants(StateReader state, Caller caller, Inode inode, int bits) {
     long acl = isOwnerOrSuperuser(caller, inode) ? 0 : inode.extras().acl();
     return grants(caller, inode.ownership(), Acls.entries(state, inode.namespace(), acl), bits);
   }
@@ -63,7 +64,7 @@ public final class Permissions {
   public static void require(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
     if (!isAllowed(state, caller, inode, bits)) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+      throw Denials.of(state, caller, inode, bits);
     }
   }
 
@@ -76,7 +77,8 @@ public final class Permissions {
     }
     boolean executable = inode.isDirectory() || (inode.ownership().mode() & ANY_EXECUTE) != 0;
     if ((bits & EXECUTE) != 0 && !executable) {
-      throw new RejectedException(ErrorCode.PERMISSION_DENIED);
+      throw Denials.denied(
+          "the mode has no execute bit; the owner can set it with: skerry chmod +x");
     }
     require(state, caller, inode, bits);
   }
@@ -88,26 +90,30 @@ public final class Permissions {
     }
   }
 
-  /// Returns whether the caller has at least this role. The namespace's original owner always has
+  /// Returns the caller's role throughout a namespace. The namespace's original owner always has
   /// every role, which prevents a lockout.
-  public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
+  public static NamespaceRole role(Caller caller, Namespace namespace) {
+    if (caller.superuser() || caller.uid() == namespace.uid()) {
+      return NamespaceRole.OWNER;
+    }
     Roles roles = namespace.roles();
-    return roles.defaultRole().includes(needed)
-        || caller.superuser()
-        || caller.uid() == namespace.uid()
-        || roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE).includes(needed)
-        || roles.groups().entrySet().stream()
-            .anyMatch(
-                group -> group.getValue().includes(needed) && caller.isInGroup(group.getKey()));
+    NamespaceRole role =
+        roles.defaultRole().max(roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE));
+    for (Map.Entry<Integer, NamespaceRole> group : roles.groups().entrySet()) {
+      role = caller.isInGroup(group.getKey()) ? role.max(group.getValue()) : role;
+    }
+    return role;
+  }
+
+  /// Returns whether the caller has at least this role throughout a namespace.
+  public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
+    return role(caller, namespace).includes(needed);
   }
 
   public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)
       throws RejectedException {
     if (!hasRole(caller, namespace, needed)) {
-      throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED,
-          "Permission denied: the %s role in /%s is required; ask a namespace owner to grant it"
-              .formatted(needed, namespace.name()));
+      throw Denials.ofNamespaceRole(caller, namespace, needed);
     }
   }
 
@@ -117,7 +123,10 @@ public final class Permissions {
 
   public static void requireOwner(Caller caller, Inode inode) throws RejectedException {
     if (!isOwnerOrSuperuser(caller, inode)) {
-      throw new RejectedException(ErrorCode.NOT_PERMITTED);
+      throw notPermitted(
+          "%s: only the owner, %s, or an administrator may change this"
+              .formatted(
+                  ErrorCode.NOT_PERMITTED.text(), caller.names().user(inode.ownership().uid())));
     }
   }
 
@@ -142,12 +151,22 @@ public final class Permissions {
   public static void requireRemovable(
       StateReader state, Caller caller, Inode directory, Inode child) throws RejectedException {
     require(state, caller, directory, WRITE | EXECUTE);
-    boolean sticky = (directory.ownership().mode() & STICKY) != 0;
-    if (sticky
-        && !isOwnerOrSuperuser(caller, child)
-        && caller.uid() != directory.ownership().uid()) {
+    if (isProtectedBySticky(caller, directory, child)) {
       throw notPermitted("The directory is sticky and the entry belongs to another user");
     }
+  }
+
+  /// Returns whether [#requireRemovable] would succeed.
+  public static boolean isRemovable(
+      StateReader state, Caller caller, Inode directory, Inode child) {
+    return isAllowed(state, caller, directory, WRITE | EXECUTE)
+        && !isProtectedBySticky(caller, directory, child);
+  }
+
+  private static boolean isProtectedBySticky(Caller caller, Inode directory, Inode child) {
+    return (directory.ownership().mode() & STICKY) != 0
+        && !isOwnerOrSuperuser(caller, child)
+        && caller.uid() != directory.ownership().uid();
   }
 
   /// Clears the setuid and setgid bits after a write, unless the caller is a superuser.

@@ -35,7 +35,7 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
     Set<VersionName> names = new LinkedHashSet<>();
     Optional<Inode> current = Optional.empty();
     try {
-      PathWalk.Slot slot = walk.resolveSlotForCreate(target, ErrorCode.IS_A_DIRECTORY);
+      PathWalk.Slot slot = walk.findSlot(target, ErrorCode.IS_A_DIRECTORY, target.follow());
       current = slot.entry().map(walk::inode);
       names.add(new VersionName(slot.directory().id(), slot.name()));
     } catch (RejectedException e) {
@@ -61,7 +61,8 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
           directories.stream()
               .flatMap(
                   it -> children(state, walk, new FileTarget(namespace, it, List.of(name), true)))
-              .filter(it -> permissions.canSearch(namespace, it))
+              // A share can lie below a directory that the caller may not search.
+              .filter(it -> caller.grants().hasShares() || permissions.canSearch(namespace, it))
               .flatMap(it -> permissions.present(namespace, it).stream())
               .filter(
                   it ->
@@ -91,7 +92,9 @@ public record PathHistory(int namespace, Optional<Inode> current, List<VersionNa
     try {
       return walk.steps() > PathWalk.MAX_DEPTH
           ? Optional.empty()
-          : Optional.of(walk.resolve(link)).filter(Inode::isDirectory).map(Inode::id);
+          : Optional.of(walk.lookUp(link))
+              .filter(it -> it.isDirectory() && it.id().isLive())
+              .map(Inode::id);
     } catch (RejectedException e) {
       return Optional.empty(); // only deleted directories of this name can continue the path
     }

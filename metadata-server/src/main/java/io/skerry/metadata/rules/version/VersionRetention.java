@@ -12,9 +12,9 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
-import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -123,7 +123,8 @@ public final class VersionRetention {
     long found = 0;
     long removed = 0;
     for (VersionName name : path.names()) {
-      if (state.size() >= MAX_ROWS || !permissions.canSearch(namespace, name.directory())) {
+      if (state.size() >= MAX_ROWS
+          || !permissions.canSearch(namespace, name.directory(), NamespaceRole.WRITER)) {
         continue;
       }
       Predicate<FileVersion> removable = removable(caller, name);
@@ -188,12 +189,7 @@ public final class VersionRetention {
   }
 
   private boolean canRemove(Caller caller, Inode directory, Inode file) {
-    try {
-      Permissions.requireRemovable(state, caller, directory, file);
-      return true;
-    } catch (RejectedException e) {
-      return false;
-    }
+    return Permissions.isRemovable(state, caller, directory, file);
   }
 
   /// Deletes a bounded number of the versions in discarded directories.

@@ -38,6 +38,11 @@ public enum NamespaceRole {
     return number >= other.number;
   }
 
+  /// Returns the role that includes both.
+  public NamespaceRole max(NamespaceRole other) {
+    return includes(other) ? this : other;
+  }
+
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

@@ -24,6 +24,7 @@ import io.skerry.proto.rpc.LockServiceOuterClass;
 import io.skerry.proto.rpc.MirrorServiceOuterClass;
 import io.skerry.proto.rpc.NamespaceServiceOuterClass;
 import io.skerry.proto.rpc.PeerServiceOuterClass;
+import io.skerry.proto.rpc.ShareServiceOuterClass;
 import io.skerry.proto.rpc.SnapshotServiceOuterClass;
 import io.skerry.proto.rpc.StorageMembership;
 import io.skerry.proto.rpc.SyncJobServiceOuterClass;
@@ -68,6 +69,7 @@ final class MessageFormTest {
           StorageMembership.getDescriptor(),
           TaskServiceOuterClass.getDescriptor(),
           SnapshotServiceOuterClass.getDescriptor(),
+          ShareServiceOuterClass.getDescriptor(),
           TrashServiceOuterClass.getDescriptor(),
           VersionServiceOuterClass.getDescriptor(),
           Mirror.getDescriptor(),

@@ -39,6 +39,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           Map.entry("skerry.rpc.v1.LockService", USERS),
           Map.entry("skerry.rpc.v1.FeedService", USERS),
           Map.entry("skerry.rpc.v1.SnapshotService", USERS),
+          Map.entry("skerry.rpc.v1.ShareService", USERS),
           Map.entry("skerry.rpc.v1.TrashService", USERS),
           Map.entry("skerry.rpc.v1.VersionService", USERS),
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),

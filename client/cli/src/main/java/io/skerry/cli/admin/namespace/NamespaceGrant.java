@@ -4,9 +4,12 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.ShareStatus;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
+import java.util.List;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -53,7 +56,9 @@ public final class NamespaceGrant extends Subcommand {
                         "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
     return AdminRunner.run(
         context(),
-        cluster -> {
+        List.of(),
+        skerry -> {
+          ClusterAdmin cluster = skerry.cluster();
           String namespaceName = NamespaceShow.find(cluster, name).name();
           NamespaceStatus changed = cluster.grantRole(namespaceName, grantee, requested);
           String line = "/" + namespaceName + ": " + formatRoles(changed);
@@ -66,6 +71,14 @@ public final class NamespaceGrant extends Subcommand {
                         + " still has the role "
                         + defaultRole
                         + " because it is granted to everybody");
+          }
+          for (ShareStatus share : skerry.files().shares().list("/" + namespaceName)) {
+            if (share.grantee().equals(grantee) && !requested.includes(share.role())) {
+              terminal()
+                  .error(
+                      "%s keeps the share of %s; see: skerry share remove --help"
+                          .formatted(grantee, share.path().orElse("a deleted directory")));
+            }
           }
         });
   }

@@ -1,0 +1,117 @@
+package io.skerry.cli.file;
+
+import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.Operands;
+import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.ShareUpdate;
+import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceRole;
+import java.io.IOException;
+import java.util.List;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// A command that adds or removes the shares of one directory.
+abstract class ShareChange extends PathCommand {
+  private static final long PROGRESS_ENTRIES = 20_000;
+
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  @Parameters(index = "0", paramLabel = "PATH", description = "The directory.")
+  private String path = "";
+
+  @Parameters(
+      index = "1..*",
+      arity = "1..*",
+      paramLabel = "GRANTEE",
+      description = "user:NAME or group:NAME.")
+  private List<String> grantees = List.of();
+
+  private long reported;
+
+  /// Changes one share and reports the result.
+  abstract void change(Skerry skerry, RemotePath directory, String grantee) throws IOException;
+
+  @Override
+  public Integer call() throws IOException {
+    for (String grantee : grantees) {
+      if (!grantee.matches("(user|group):.+")) {
+        throw CommandException.usage(
+            "invalid grantee \"" + grantee + "\"; expected user:NAME or group:NAME");
+      }
+    }
+    RemotePath directory = RemotePath.parse(path);
+    try (Skerry skerry = new Connections(context()).open(List.of(directory))) {
+      return withJsonArray(
+          json,
+          () -> {
+            for (String grantee : grantees) {
+              reported = 0;
+              runAll(skerry.files(), List.of(directory), (_, it) -> change(skerry, it, grantee));
+            }
+            return exitCode();
+          });
+    }
+  }
+
+  /// Shows the progress of a large tree.
+  void progress(long visited) {
+    if (visited - reported >= PROGRESS_ENTRIES) {
+      reported = visited;
+      terminal()
+          .note(
+              "checked the ACLs of " + visited + " entries; if interrupted, run the command again");
+    }
+  }
+
+  void print(
+      String text, String directory, String grantee, NamespaceRole role, ShareUpdate update) {
+    if (json) {
+      printJson(
+          Json.object(
+              "path", directory,
+              "grantee", grantee,
+              "access", ShareList.access(role),
+              "changed", update.changed(),
+              "opened", update.opened(),
+              "restricted", update.restricted(),
+              "unreadable", update.unreadable()));
+    } else {
+      printLine(text);
+    }
+  }
+
+  /// Warns if users without a share can read a directory, which its members would not expect.
+  void warnIfPublic(Skerry skerry, String directory) throws IOException {
+    String name = RemotePath.parse(directory).names().getFirst();
+    boolean open =
+        skerry.cluster().namespaces().stream()
+            .filter(it -> it.name().equals(name))
+            .anyMatch(
+                it ->
+                    it.roles().getOrDefault("everybody", NamespaceRole.NONE) != NamespaceRole.NONE);
+    for (RemotePath next = RemotePath.parse(directory);
+        open && !next.isRoot();
+        next = next.parent()) {
+      open =
+          Operands.find(skerry.files(), next, LinkPolicy.FOLLOW)
+              .filter(it -> (it.mode() & 01) != 0)
+              .isPresent();
+    }
+    if (open) {
+      terminal()
+          .error(
+              ("every user has a role in /%s and may enter %s; to admit only members, run:"
+                      + " skerry setfacl -m other::--- %s")
+                  .formatted(name, directory, directory));
+    }
+  }
+
+  static String entries(long count) {
+    return count + (count == 1 ? " entry" : " entries");
+  }
+}

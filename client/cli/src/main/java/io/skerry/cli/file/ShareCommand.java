@@ -1,0 +1,21 @@
+package io.skerry.cli.file;
+
+import picocli.CommandLine.Command;
+
+/// Parent of the share commands.
+@Command(
+    name = "share",
+    header = "Share a directory with users or groups.",
+    description = {
+      "A share gives access to one directory tree and to nothing else in its namespace. Members"
+          + " who",
+      "may write can edit each other's files."
+    },
+    subcommands = {ShareAdd.class, ShareList.class, ShareRemove.class},
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry share add /data/team group:staff --write",
+      "  skerry share list",
+      "  skerry share remove /data/team user:bob"
+    })
+public final class ShareCommand {}

@@ -1,0 +1,80 @@
+package io.skerry.cli.file;
+
+import io.skerry.cli.config.Connections;
+import io.skerry.cli.config.Operands;
+import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Json;
+import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.shell.Table;
+import io.skerry.client.ShareStatus;
+import io.skerry.client.Skerry;
+import io.skerry.proto.types.NamespaceRole;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Lists shares.
+@Command(
+    name = "list",
+    header = "List shared directories.",
+    description =
+        "Owners of a namespace see all its shares, and other users those that they can reach.",
+    footer = {"  skerry share list", "  skerry share list /data/team"})
+public final class ShareList extends Subcommand {
+  @Option(names = "--json", description = "Print a JSON array.")
+  private boolean json;
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "PATH",
+      description = "List the shares at, above and below this path (default: all).")
+  private String path = "/";
+
+  @Override
+  public Integer call() throws IOException {
+    RemotePath selected = RemotePath.parse(path);
+    try (Skerry skerry = new Connections(context()).open(List.of(selected))) {
+      List<ShareStatus> shares =
+          skerry.files().shares().list(Operands.resolve(skerry.files(), selected).path());
+      if (json) {
+        terminal().json(shares.stream().map(ShareList::json).toList());
+      } else if (shares.isEmpty()) {
+        terminal().note("no shares");
+      } else {
+        Table table = new Table("PATH", "GRANTEE", "ACCESS", "SHARED BY");
+        for (ShareStatus share : shares) {
+          table.row(
+              share.path().orElse("/" + share.namespace() + " (a directory in the trash)"),
+              share.grantee(),
+              share.role() == NamespaceRole.NONE
+                  ? "none (run share remove again)"
+                  : access(share.role()),
+              share.grantor());
+        }
+        table.print(terminal());
+      }
+      return ExitCode.DONE;
+    }
+  }
+
+  static String access(NamespaceRole role) {
+    return switch (role) {
+      case NONE -> "none";
+      case READER -> "read";
+      case WRITER, OWNER -> "write";
+    };
+  }
+
+  private static Map<String, Object> json(ShareStatus share) {
+    return Json.object(
+        "namespace", share.namespace(),
+        "path", share.path().orElse(""),
+        "grantee", share.grantee(),
+        "access", access(share.role()),
+        "sharedBy", share.grantor());
+  }
+}

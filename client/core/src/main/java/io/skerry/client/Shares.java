@@ -1,0 +1,41 @@
+package io.skerry.client;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
+import java.util.function.LongConsumer;
+
+/// Directories that are shared with users or user groups. Thread-safe.
+///
+/// A share gives its grantee access to one directory tree and to nothing else in the namespace. It
+/// consists of a role that is limited to the tree, and of access and default ACL entries in it. A
+/// grantee is written `user:NAME` or `group:NAME`.
+public interface Shares {
+  /// Shares a directory, or changes the access that a share gives. The ACLs of a large tree change
+  /// in steps; after a failure, repeat the call.
+  ///
+  /// @param role READER or WRITER
+  /// @param progress receives the number of entries visited so far
+  /// @throws SkerryException NOT_PERMITTED unless the caller is an administrator, an owner of the
+  ///   namespace, or the directory's owner and the grantee has the role throughout the namespace
+  ShareUpdate add(String path, String grantee, NamespaceRole role, LongConsumer progress)
+      throws SkerryException;
+
+  /// Ends a share's role at once, and then removes its ACL entries. After a failure, the share is
+  /// listed with the role NONE until the call is repeated.
+  ///
+  /// @param progress receives the number of entries visited so far
+  /// @throws SkerryException PERMISSION_DENIED unless the caller is an administrator, an owner of
+  ///   the namespace or of the directory, or added the share
+  ShareUpdate remove(ShareStatus share, LongConsumer progress) throws SkerryException;
+
+  /// Lists the shares at, above and below a path, sorted by path. `/` selects all namespaces. Users
+  /// who do not own a namespace see only the shares of directories that they can reach.
+  List<ShareStatus> list(String path) throws SkerryException;
+
+  /// Restores the entries of the enclosing shares in the ACLs of one of the caller's files, after a
+  /// copying tool has replaced them. Does nothing outside a shared directory.
+  ///
+  /// @param keepMask whether to keep the present ACL mask, which may exclude the members
+  FileStatus reapply(String path, boolean keepMask) throws SkerryException;
+}

@@ -1,0 +1,409 @@
+package io.skerry.testkit.security;
+
+import static io.skerry.proto.types.NamespaceRole.READER;
+import static io.skerry.proto.types.NamespaceRole.WRITER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileAttributes;
+import io.skerry.client.FileSystem;
+import io.skerry.client.FileWriter;
+import io.skerry.client.LinkPolicy;
+import io.skerry.client.ShareStatus;
+import io.skerry.client.ShareUpdate;
+import io.skerry.client.Skerry;
+import io.skerry.client.TrashedFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.InodePath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.testkit.cluster.LocalCluster;
+import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.Contents;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.TempDir;
+
+/// P5: a share gives access to one directory tree and to nothing else. In each test alice owns a
+/// namespace in which nobody else has a role, and shares `team` below a private directory.
+@ExtendWith(SharedCluster.class)
+class P5SharingTest {
+  private static final AtomicInteger NAMESPACES = new AtomicInteger();
+  private static final int WRITE = 2;
+
+  private final LocalCluster cluster;
+  private final List<Skerry> clients = new ArrayList<>();
+  private final Skerry administrator;
+  private final FileSystem admin;
+  private final FileSystem alice;
+  private final FileSystem bob;
+  private final String namespace = "sharing-" + NAMESPACES.incrementAndGet();
+  private final String root = "/" + namespace;
+  private final String parent = root + "/private/open";
+  private final String team = parent + "/team";
+  private final CliRun cli;
+
+  P5SharingTest(LocalCluster cluster, @TempDir Path home) throws IOException {
+    this.cluster = cluster;
+    administrator = connect("admin");
+    admin = administrator.files();
+    alice = connect("alice").files();
+    bob = connect("bob").files();
+    cli = CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
+    cli.succeed("--as", "admin", "namespace", "create", namespace, "--owner", "alice");
+    cli.succeed("--as", "admin", "namespace", "set", namespace, "versions=5", "trash=1d");
+    cli.succeed("namespace", "grant", namespace, "everybody", "none");
+    alice.createDirectory(root + "/private", 0700);
+    alice.createDirectories(team, 0755);
+    write(alice, team + "/plan", 0644);
+    for (String directory : List.of(root, root + "/private", parent)) {
+      write(alice, directory + "/sibling", 0666);
+    }
+  }
+
+  private Skerry connect(String user) {
+    clients.add(cluster.connect(user));
+    return clients.getLast();
+  }
+
+  @AfterEach
+  void close() {
+    clients.forEach(Skerry::close);
+  }
+
+  private static void write(FileSystem files, String path, int mode) throws IOException {
+    try (FileWriter out =
+        files.create(path, CreateOptions.defaults().withMode(mode).overwriting())) {
+      out.write(path.getBytes(UTF_8));
+    }
+  }
+
+  private static void edit(FileSystem files, String path) throws IOException {
+    Contents.overwrite(files, path, "edited".getBytes(UTF_8));
+  }
+
+  private static String read(FileSystem files, String path) throws IOException {
+    return new String(Contents.read(files, path), UTF_8);
+  }
+
+  private static List<String> names(FileSystem files, String path) throws IOException {
+    List<String> names = new ArrayList<>();
+    files.list(path).forEach(it -> names.add(it.name()));
+    return names;
+  }
+
+  private ShareUpdate share(String path, NamespaceRole role) throws IOException {
+    return alice.shares().add(path, "user:bob", role, _ -> {});
+  }
+
+  private static String denied(Executable call) {
+    SkerryException failure = assertThrows(SkerryException.class, call);
+    assertEquals(ErrorCode.PERMISSION_DENIED, failure.errorCode(), failure::toString);
+    return String.valueOf(failure.getMessage());
+  }
+
+  /// Runs the command that a denial suggests, as the owner.
+  private void followAdvice(Executable call) throws Throwable {
+    String message = denied(call);
+    cli.succeed(message.substring(message.indexOf("can run: skerry ") + 16).split(" ", -1));
+    call.execute();
+  }
+
+  @Test
+  void membersEditEachOthersFilesWhateverTheirMode() throws IOException {
+    write(alice, team + "/before", 0600);
+    assertEquals(List.of(team + "/before"), share(team, WRITER).openedPaths());
+
+    for (int mode : new int[] {0600, 0644}) {
+      for (List<FileSystem> users : List.of(List.of(alice, bob), List.of(bob, alice))) {
+        String directory = team + "/" + mode + "-" + users.indexOf(alice);
+        users.getFirst().createDirectory(directory, mode | 0100, 077);
+        write(users.getFirst(), directory + "/file", mode);
+        edit(users.getLast(), directory + "/file");
+        assertEquals(mode | 060, alice.stat(directory + "/file").mode());
+        users.getLast().rename(directory + "/file", directory + "/moved", false);
+        users.getLast().deleteTree(directory);
+      }
+    }
+    edit(bob, team + "/before");
+    edit(bob, team + "/plan");
+    assertEquals(0, alice.stat(team + "/plan").mode() & 0111);
+  }
+
+  @Test
+  void shareExposesNothingElse() throws IOException {
+    alice.createDirectory(parent + "/other", 0777);
+    share(team, WRITER);
+    bob.createSymbolicLink(team + "/up", "../sibling");
+    bob.createSymbolicLink(team + "/absolute", root + "/sibling");
+    bob.createSymbolicLink(team + "/around", "../team/plan");
+    alice.setMode(parent, 0777);
+    alice.attributes().set(parent, "user.note", new byte[1], FileAttributes.SetMode.ANY);
+
+    assertEquals(List.of("private"), names(bob, root));
+    assertEquals(List.of("open"), names(bob, root + "/private"));
+    assertEquals(List.of("team"), names(bob, parent));
+    assertEquals(team + "/plan", read(bob, team + "/around"));
+    bob.createDirectories(team + "/a/b", 0755);
+    for (String directory : List.of(root, root + "/private", parent)) {
+      assertEquals(
+          denied(() -> bob.stat(directory + "/missing")).replace("missing", "sibling"),
+          denied(() -> bob.stat(directory + "/sibling")));
+      denied(() -> read(bob, directory + "/sibling"));
+      denied(() -> write(bob, directory + "/new", 0644));
+      denied(() -> bob.usage(directory, LinkPolicy.FOLLOW));
+      denied(
+          () -> bob.cloneTree(directory.equals(root) ? parent : directory, team + "/clone", false));
+      denied(() -> bob.createLink(team + "/link", directory + "/sibling"));
+      denied(() -> bob.rename(team + "/plan", directory + "/plan", false));
+      denied(() -> bob.versions().list(directory + "/sibling"));
+      denied(() -> bob.versions().listDirectory(directory));
+    }
+    denied(() -> read(bob, team + "/up"));
+    denied(() -> read(bob, team + "/absolute"));
+    denied(() -> bob.attributes().get(parent, "user.note"));
+    denied(() -> bob.watch(parent));
+    denied(() -> bob.deleteTree(team));
+    denied(() -> bob.snapshots().list(namespace));
+    String other = InodePath.of(team, alice.stat(parent + "/other").inode());
+    assertFalse(denied(() -> names(bob, other)).contains("other"));
+    denied(() -> write(bob, other + "/new", 0644));
+  }
+
+  @Test
+  void readShareAllowsNoChangeEvenBesideWriteShare() throws IOException {
+    alice.createDirectory(root + "/inbox", 0755);
+    share(root + "/inbox", WRITER);
+    share(team, WRITER);
+    write(bob, team + "/own", 0644);
+    bob.createDirectory(team + "/directory", 0777);
+    FileWriter open = bob.create(team + "/own", CreateOptions.defaults().appending());
+    open.write(new byte[1]);
+
+    share(team, READER);
+
+    denied(open::close);
+    denied(() -> edit(bob, team + "/own"));
+    denied(() -> bob.access(team + "/own", WRITE));
+    denied(() -> bob.setMode(team + "/own", 0777));
+    denied(() -> bob.truncate(InodePath.of(team, bob.stat(team + "/own").inode()), 0));
+    denied(() -> write(bob, team + "/directory/new", 0644));
+    denied(() -> bob.rename(team + "/own", root + "/inbox/own", false));
+    bob.cloneFile(team + "/plan", root + "/inbox/copy", 0644);
+    assertEquals(team + "/plan", read(alice, root + "/inbox/copy"));
+  }
+
+  @Test
+  void removalEndsAccessToOwnFilesHistoryAndTrash() throws IOException {
+    alice.createDirectory(root + "/inbox", 0755);
+    share(root + "/inbox", WRITER);
+    share(team, WRITER);
+    write(bob, team + "/own", 0644);
+    edit(bob, team + "/own");
+    write(bob, team + "/deleted", 0644);
+    bob.delete(team + "/deleted");
+    alice.snapshots().create(namespace, "s");
+    String version = bob.versions().list(team + "/own").getLast().status().path();
+    String byInode = InodePath.of(team, bob.stat(team + "/own").inode());
+    TrashedFile trashed = bob.trash().list(root).iterator().next();
+    assertEquals(team + "/own", read(bob, version));
+
+    cli.succeed("share", "remove", team, "user:bob");
+
+    assertEquals(List.of("inbox"), names(bob, root));
+    for (String path : List.of(team + "/own", byInode, version, inSnapshot(team + "/own"))) {
+      denied(() -> read(bob, path));
+    }
+    assertFalse(bob.trash().list(root).iterator().hasNext());
+    assertThrows(SkerryException.class, () -> bob.trash().restore(trashed, root + "/inbox/back"));
+    edit(alice, team + "/own");
+    assertFalse(alice.stat(team).hasAcl() || alice.stat(team + "/plan").hasAcl());
+    assertEquals(
+        List.of(0755, 0644), List.of(alice.stat(team).mode(), alice.stat(team + "/plan").mode()));
+    assertEquals(
+        List.of(Optional.of(root + "/inbox")),
+        alice.shares().list(root).stream().map(ShareStatus::path).toList());
+  }
+
+  private String inSnapshot(String path) {
+    return root + "/.snapshots/s" + path.substring(root.length());
+  }
+
+  @Test
+  void membersSeeHistoryTrashAndChangesOfTheShareOnly() throws Exception {
+    share(team, WRITER);
+    edit(alice, parent + "/sibling");
+    String hidden = alice.versions().list(parent + "/sibling").getLast().status().path();
+    alice.snapshots().create(namespace, "s");
+    try (ChangeFeed all = bob.watch(root);
+        ChangeFeed shared = bob.watch(team)) {
+      alice.delete(root + "/sibling");
+      alice.rename(parent + "/sibling", team + "/moved", false);
+      assertEquals(
+          "moved", shared.next(Duration.ofSeconds(30)).getFirst().path().replace(team + "/", ""));
+      assertTrue(
+          all.next(Duration.ofSeconds(30)).stream()
+              .noneMatch(it -> it.toString().contains("sibling")));
+    }
+    edit(alice, team + "/plan");
+    alice.delete(team + "/plan");
+
+    assertEquals(List.of("s"), names(bob, root + "/.snapshots"));
+    assertEquals(List.of("team"), names(bob, inSnapshot(parent)));
+    assertEquals(team + "/plan", read(bob, inSnapshot(team + "/plan")));
+    denied(() -> read(bob, inSnapshot(parent + "/sibling")));
+    denied(() -> read(bob, hidden));
+    List<TrashedFile> trash = new ArrayList<>();
+    bob.trash().list(root).forEach(trash::add);
+    assertEquals(List.of(team + "/plan"), trash.stream().map(TrashedFile::path).toList());
+    bob.trash().restore(trash.getFirst());
+    bob.versions().restore(team + "/plan", bob.versions().list(team + "/plan").getLast().id());
+    assertEquals(team + "/plan", read(alice, team + "/plan"));
+  }
+
+  @Test
+  void movesFollowTheShareAndTheShareFollowsItsDirectory() throws IOException {
+    share(team, WRITER);
+    alice.createDirectory(root + "/draft", 0700);
+    write(alice, root + "/draft/text", 0600);
+
+    assertTrue(cli.run(List.of("mv", root + "/draft", team)).err().contains("was private"));
+    edit(bob, team + "/draft/text");
+    write(bob, team + "/draft/new", 0600);
+    alice.rename(team + "/draft", root + "/draft", false);
+    assertEquals(0600, alice.stat(root + "/draft/text").mode());
+    assertFalse(alice.stat(root + "/draft").hasAcl());
+    edit(alice, root + "/draft/new");
+
+    alice.rename(team, root + "/renamed", false);
+    edit(bob, root + "/renamed/plan");
+    assertEquals(List.of("renamed"), names(bob, root));
+  }
+
+  @Test
+  void restrictedFilesStayRestricted() throws IOException {
+    share(team, READER);
+    write(alice, team + "/diary", 0644);
+    alice.setMode(team + "/diary", 0600);
+    cli.succeed("setfacl", "-m", "user:bob:---", team + "/plan");
+    write(alice, team + "/diary.tmp", 0600);
+    alice.rename(team + "/diary.tmp", team + "/diary", true);
+
+    assertEquals(2, share(team, WRITER).restricted());
+    cli.succeed("setfacl", "-m", "user:admin:r", team + "/diary");
+
+    denied(() -> read(bob, team + "/diary"));
+    denied(() -> read(bob, team + "/plan"));
+  }
+
+  @Test
+  void sharingPassesOnOnlyWhatTheGrantorHas() throws IOException {
+    cli.succeed("namespace", "grant", namespace, "user:bob", "writer");
+    alice.createDirectory(root + "/public", 0777);
+    String box = root + "/public/box";
+    bob.createDirectory(box, 0777);
+    write(alice, box + "/secret", 0600);
+    write(alice, root + "/public/secret", 0600);
+    administrator.cluster().createUser(namespace, 0, List.of());
+
+    assertEquals(1, bob.shares().add(box, "user:bob", WRITER, _ -> {}).restricted());
+    bob.rename(root + "/public/secret", box + "/moved", false);
+
+    denied(() -> read(bob, box + "/secret"));
+    denied(() -> read(bob, box + "/moved"));
+    for (List<String> refused :
+        List.of(List.of(box, "user:" + namespace), List.of(root + "/public", "user:bob"))) {
+      Executable add =
+          () -> bob.shares().add(refused.getFirst(), refused.getLast(), READER, _ -> {});
+      assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(SkerryException.class, add).errorCode());
+    }
+    alice.setMode(root + "/public", 0700);
+    denied(() -> names(bob, box));
+    admin.shares().add(box, "user:bob", READER, _ -> {});
+    assertEquals(List.of("moved", "secret"), names(bob, box));
+    cli.succeed("namespace", "grant", namespace, "user:bob", "none");
+    administrator.cluster().deleteUser(namespace);
+  }
+
+  @Test
+  void restoredFilesHaveThePresentMembers() throws IOException {
+    cli.succeed("namespace", "grant", namespace, "user:bob", "writer");
+    String open = root + "/open";
+    alice.createDirectory(open, 0755);
+    share(open, WRITER);
+    write(alice, open + "/file", 0644);
+    alice.delete(open + "/file");
+    cli.succeed("share", "remove", open, "user:bob");
+
+    cli.succeed("trash", "restore", open + "/file");
+
+    denied(() -> edit(bob, open + "/file"));
+  }
+
+  @Test
+  void largeTreeIsSharedInStepsAndGroupsFollowTheirAccounts() throws IOException {
+    alice.createDirectory(team + "/0", 0755);
+    for (int i = 0; i < 35; i++) {
+      write(alice, team + "/0/" + i, 0644);
+    }
+    for (int i = 1; i < 60; i++) {
+      alice.cloneTree(team + "/0", team + "/" + i, false);
+    }
+    administrator.cluster().createGroup(namespace, 0);
+    alice.shares().add(team, "group:" + namespace, READER, _ -> {});
+
+    assertEquals(60 * 36 + 2, share(team, WRITER).changed());
+    assertEquals(0, share(team, WRITER).changed());
+    edit(bob, team + "/9/9");
+    alice.createDirectory(root + "/inbox", 0755);
+    alice.shares().add(root + "/inbox", "user:admin", READER, _ -> {});
+    Executable move = () -> alice.rename(team, root + "/inbox/team", false);
+    assertEquals(ErrorCode.CROSS_NAMESPACE, assertThrows(SkerryException.class, move).errorCode());
+    cli.succeed("--as", "admin", "group", "delete", "--yes", namespace);
+    assertEquals(
+        List.of("user:bob"), bob.shares().list(root).stream().map(ShareStatus::grantee).toList());
+  }
+
+  @Test
+  void denialsNameTheirCauseAndCommandThatWorks() throws Throwable {
+    assertEquals(
+        ("%s/plan: Permission denied: the reader role in %s is required, but bob has the "
+                + "role none; the namespace's owner, alice, can run: skerry share add %s user:bob "
+                + "--read")
+            .formatted(team, root, team),
+        denied(() -> read(bob, team + "/plan")));
+    followAdvice(() -> read(bob, team + "/plan"));
+    followAdvice(() -> bob.createDirectory(team + "/directory", 0755));
+
+    alice.setMode(team + "/plan", 0644);
+    assertTrue(
+        denied(() -> edit(bob, team + "/plan"))
+            .contains("mask::r-- (mode 0644) limits user:bob:rw-"));
+    followAdvice(() -> edit(bob, team + "/plan"));
+    cli.succeed("setfacl", "-m", "user:bob:---", team + "/plan");
+    assertTrue(denied(() -> read(bob, team + "/plan")).contains("ACL entry user:bob:--- applies"));
+    followAdvice(() -> read(bob, team + "/plan"));
+
+    followAdvice(() -> bob.snapshots().list(namespace));
+    assertTrue(
+        denied(() -> read(bob, parent + "/sibling"))
+            .contains("on " + root + "/private, but its mode 0700 gives others ---"));
+    write(alice, root + "/it's", 0600);
+    assertTrue(denied(() -> read(bob, root + "/it's")).endsWith("'" + root + "/it'\\''s'"));
+  }
+}
