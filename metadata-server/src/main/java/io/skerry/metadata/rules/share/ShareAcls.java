@@ -127,7 +127,7 @@ public final class ShareAcls {
     update.grantees().forEach(it -> wanted.put(it, bits(update.coverage().role(it))));
     for (int owner : update.coverage().owners()) {
       Share.Grantee user = Share.Grantee.user(owner);
-      if (wanted.containsKey(user) || find(acl, user).isEmpty()) {
+      if (!update.keepMask() || wanted.containsKey(user) || find(acl, user).isEmpty()) {
         wanted.put(user, Permissions.ALL);
       }
     }
