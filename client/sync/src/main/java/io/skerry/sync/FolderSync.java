@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 /// var settings = FolderSettings.of(Path.of("notes"), "/demo/notes", "laptop");
 /// var user = ProcessEnvironment.ofProcess();
 /// try (var sync = FolderSync.open(client, settings, Set.of(), SyncListener.NONE, user)) {
-///   boolean agreed = sync.sync(SyncPair.Scan.RETRY).isComplete();
+///   boolean agreed = sync.syncOnce(SyncPair.MassDeletion.HOLD).isComplete();
 /// }
 /// ```
 ///
@@ -211,7 +211,7 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     SyncState state = SyncState.open(directory.resolve(DATABASE), RecordCipher.NONE);
     resources.push(state);
     if (state.wasDamaged()) {
-      listener.notice("the sync state was damaged; combining both sides without deleting anything");
+      listener.notice("the sync state was damaged");
     }
     Endpoint remote = cluster == null ? new OfflineEndpoint() : cluster;
     return new SyncPair(local, remote, state, settings.options(), listener);
@@ -349,12 +349,17 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     return online(pair::dryRun);
   }
 
-  /// Runs a pass that carries out a mass deletion.
-  public SyncReport confirmDeletions() throws IOException {
-    return online(writablePair()::confirmDeletions);
+  /// See [SyncPair#syncOnce].
+  public SyncReport syncOnce(SyncPair.MassDeletion decision) throws IOException {
+    return online(() -> writablePair().syncOnce(decision));
   }
 
-  /// Runs a pass that undoes a mass deletion by copying the files back.
+  /// See [SyncPair#confirm].
+  public SyncReport confirm() throws IOException {
+    return online(writablePair()::confirm);
+  }
+
+  /// See [SyncPair#restoreDeletions].
   public SyncReport restoreDeletions() throws IOException {
     return online(writablePair()::restoreDeletions);
   }

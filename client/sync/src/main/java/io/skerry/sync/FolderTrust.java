@@ -69,10 +69,16 @@ record FolderTrust(Path folder, ProcessEnvironment environment) {
   IOException refusal() {
     return new IOException(
         ("%s was not written by this user's sync and may have come with a download; move it out"
-                + " of the folder, and the next sync combines both sides without deleting anything."
+                + " of the folder, and the next sync combines both sides without deleting anything"
+                + " and without the rules of skerry sync ignore."
                 + " If you brought the folder from another machine or home directory, copy the"
                 + " files in %s from there instead")
             .formatted(folder.resolve(TreePath.STATE_DIRECTORY), store().directory()));
+  }
+
+  /// Returns whether the state directory exists and is this user's.
+  boolean isClaimed() throws IOException {
+    return key().isPresent();
   }
 
   /// Marks a new state directory as this user's. The caller holds the folder's lock.

@@ -2,7 +2,6 @@ package io.skerry.transfer;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.eclipse.jgit.ignore.FastIgnoreRule;
 
 /// Selects entries by patterns in the syntax of `gitignore(5)`. Immutable.
 ///
@@ -13,8 +12,8 @@ public final class PathFilter {
   /// Selects everything.
   public static final PathFilter ALL = new PathFilter(List.of(), List.of());
 
-  private final List<FastIgnoreRule> excludes;
-  private final List<FastIgnoreRule> includes;
+  private final List<IgnorePattern> excludes;
+  private final List<IgnorePattern> includes;
 
   /// Creates a filter.
   ///
@@ -24,16 +23,14 @@ public final class PathFilter {
     this.includes = parse(includes);
   }
 
-  private static List<FastIgnoreRule> parse(List<String> patterns) {
-    List<FastIgnoreRule> rules = new ArrayList<>();
+  private static List<IgnorePattern> parse(List<String> patterns) {
+    List<IgnorePattern> rules = new ArrayList<>();
     for (String pattern : patterns) {
       // A pattern on its own is never meant as a comment, and "./a" is meant as "/a".
-      FastIgnoreRule rule =
-          new FastIgnoreRule(pattern.replaceFirst("^#", "[#]").replaceFirst("^\\./", "/"));
-      if (pattern.isBlank() || rule.isEmpty()) {
-        throw new IllegalArgumentException("invalid pattern '" + pattern + "'");
-      }
-      rules.add(rule);
+      rules.add(
+          IgnorePattern.parse(pattern.replaceFirst("^#", "[#]").replaceFirst("^\\./", "/"))
+              .orElseThrow(
+                  () -> new IllegalArgumentException("invalid pattern '" + pattern + "'")));
     }
     return rules;
   }
@@ -55,10 +52,16 @@ public final class PathFilter {
 
   /// @param exact false to also match the directories that contain `path`
   private static boolean matches(
-      List<FastIgnoreRule> rules, String path, boolean directory, boolean exact) {
+      List<IgnorePattern> rules, String path, boolean directory, boolean exact) {
+    List<IgnorePattern.Candidate> candidates = new ArrayList<>();
+    candidates.add(new IgnorePattern.Candidate(path, directory));
+    for (int end = path.indexOf('/'); !exact && end > 0; end = path.indexOf('/', end + 1)) {
+      candidates.add(new IgnorePattern.Candidate(path.substring(0, end), true));
+    }
     for (int i = rules.size() - 1; i >= 0; i--) {
-      if (rules.get(i).isMatch(path, directory, exact)) {
-        return rules.get(i).getResult();
+      IgnorePattern rule = rules.get(i);
+      if (candidates.stream().anyMatch(candidate -> rule.matches(candidate, 0))) {
+        return !rule.isNegated();
       }
     }
     return false;

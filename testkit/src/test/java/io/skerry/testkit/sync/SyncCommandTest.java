@@ -238,6 +238,43 @@ class SyncCommandTest {
   }
 
   @Test
+  void aReplacedClusterDirectoryStopsTheSync() throws IOException {
+    write("a/f", "1");
+    run("sync a @/one");
+    run("mv @/one @/original");
+    run("mkdir @/one");
+    fails(1, "sync a @/one", "was replaced by another directory");
+    assertEquals("", run("ls @/one"));
+    run("mv @/one @/other");
+    run("mv @/original @/one");
+    assertEquals("up to date", run("sync a @/one"));
+    Files.delete(home.resolve("a/.skerry-sync/state.db"));
+    fails(0, "sync a @/one", "files that only one side has deleted return");
+  }
+
+  @Test
+  void ignoredFilesStayPrivateWhateverOthersDo() throws IOException {
+    write("a/.env", "secret");
+    write("a/d/key", "secret");
+    write("a/d/.skerryignore", "key");
+    fails(2, "sync ignore a [", "not a gitignore pattern");
+    assertEquals(".env", run("sync ignore a .env"));
+    assertContains("(1 path ignored)", run("sync a @"));
+    fails(2, "sync ignore a/d x", "is inside");
+    run("sync b @");
+    write("b/.skerryignore", "!.env");
+    write("b/d/.skerryignore", "#");
+    run("sync b @");
+    assertFalse(fails(1, "sync a @", "d/key: no longer ignored").err().contains(".env"));
+    run("sync confirm a");
+    assertEquals("secret", run("cat @/d/key"));
+    fails(1, "cat @/.env", "No such file");
+    assertEquals("[]", run("sync ignore --json --remove a .env"));
+    run("sync a @");
+    assertEquals("secret", run("cat @/.env"));
+  }
+
+  @Test
   void commandsReachARunningSyncInADeepFolder() throws Exception {
     String deep = "x".repeat(120);
     write("a/f", "first");

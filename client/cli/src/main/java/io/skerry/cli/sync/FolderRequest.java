@@ -52,7 +52,7 @@ record FolderRequest(Action action, String path, boolean json) {
       case KEEP_REMOTE -> resolve(folder, Conflict.Choice.REMOTE, terminal);
       case KEEP_BOTH -> resolve(folder, Conflict.Choice.BOTH, terminal);
 
-      case CONFIRM -> printer.finish(folder.confirmDeletions());
+      case CONFIRM -> printer.finish(folder.confirm());
       case RESTORE -> printer.finish(folder.restoreDeletions());
     };
   }

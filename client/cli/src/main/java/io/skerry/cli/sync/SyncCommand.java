@@ -43,12 +43,18 @@ import picocli.CommandLine.Spec;
       "",
       "Copies changes, renames and deletions in both directions. The first run creates a missing"
           + " side and deletes nothing. If both sides have changed a file, both versions are kept."
-          + " Patterns in LOCAL_DIR/.skerryignore exclude files.",
+          + " Patterns in .skerryignore files exclude files on all devices.",
       "",
       "Exits with 0 only if both sides agree durably. Write ./NAME for a folder that is named like"
           + " a command."
     },
-    subcommands = {SyncConflicts.class, SyncResolve.class, SyncConfirm.class, SyncVerify.class},
+    subcommands = {
+      SyncConflicts.class,
+      SyncResolve.class,
+      SyncConfirm.class,
+      SyncIgnore.class,
+      SyncVerify.class
+    },
     footer = {
       "  skerry sync notes /demo/notes              run one pass",
       "  skerry sync --watch notes /demo/notes      keep running, also while offline",
@@ -70,12 +76,14 @@ public final class SyncCommand extends Subcommand {
       description = "Print what would be done and change nothing.")
   private boolean dryRun;
 
-  @Option(names = "--confirm-deletions", description = "Carry out a mass deletion.")
+  @Option(
+      names = "--confirm-deletions",
+      description = "Carry out the mass deletion that was reported or, if none was, a new one.")
   private boolean confirm;
 
   @Option(
       names = "--restore-deleted",
-      description = "Undo a mass deletion by copying the files back.")
+      description = "Like --confirm-deletions, but copy the files back.")
   private boolean restore;
 
   @Option(
@@ -168,9 +176,9 @@ public final class SyncCommand extends Subcommand {
       return sync.dryRun();
     }
     if (confirm) {
-      return sync.confirmDeletions();
+      return sync.syncOnce(SyncPair.MassDeletion.CONFIRM);
     }
-    return restore ? sync.restoreDeletions() : sync.sync(SyncPair.Scan.RETRY);
+    return sync.syncOnce(restore ? SyncPair.MassDeletion.RESTORE : SyncPair.MassDeletion.HOLD);
   }
 
   private void warnOfMissingSubtrees(FolderSettings settings) {

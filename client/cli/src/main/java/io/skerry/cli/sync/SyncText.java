@@ -3,6 +3,7 @@ package io.skerry.cli.sync;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.sync.endpoint.Entry;
+import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.engine.Conflict;
 import io.skerry.sync.engine.SyncListener;
 import io.skerry.sync.engine.SyncReport;
@@ -10,9 +11,12 @@ import io.skerry.sync.plan.Problem;
 import io.skerry.sync.plan.Side;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.StringJoiner;
 
 /// Formats the events and results of a sync.
@@ -38,7 +42,8 @@ public final class SyncText {
     add(line, report.conflicts(), count(report.conflicts(), "conflict"));
     int left = report.problems().size();
     add(line, left, count(left, "path") + " not synchronized");
-    return line.toString();
+    return line
+        + (report.ignored() > 0 ? " (" + count(report.ignored(), "path") + " ignored)" : "");
   }
 
   private static String totals(SyncReport.Totals totals) {
@@ -96,16 +101,45 @@ public final class SyncText {
     List<String> lines = new ArrayList<>();
     for (Problem.Kind kind : Problem.Kind.values()) {
       List<Problem> group = problems.stream().filter(it -> it.kind() == kind).toList();
-      boolean collective = kind == Problem.Kind.DELETION || kind == Problem.Kind.OTHER_DIRECTION;
+      if (kind == Problem.Kind.DELETION || kind == Problem.Kind.QUEUED) {
+        lines.addAll(heldTrees(group, folder));
+        continue;
+      }
+      boolean collective = kind == Problem.Kind.OTHER_DIRECTION;
+      int total = collective ? group.size() : 1;
       group.stream()
           .limit(collective ? 1 : MAX_LINES_PER_KIND)
-          .forEach(it -> lines.add(advice(it, group.size(), folder)));
+          .forEach(it -> lines.add(advice(it, total, folder)));
       if (!collective && group.size() > MAX_LINES_PER_KIND) {
         lines.add(
             "and "
                 + (group.size() - MAX_LINES_PER_KIND)
                 + " more; skerry sync --json lists them all");
       }
+    }
+    return lines;
+  }
+
+  /// Returns one line for each top-level directory and cause, so that a confirmation covers nothing
+  /// that the user has not been shown.
+  private static List<String> heldTrees(List<Problem> problems, Path folder) {
+    Set<String> directories = new HashSet<>();
+    problems.forEach(it -> TreePath.addWithAncestors(TreePath.parent(it.path()), directories));
+    Map<List<String>, List<Problem>> trees = new LinkedHashMap<>();
+    for (Problem problem : problems) {
+      String top = problem.path().split("/", 2)[0];
+      List<String> key = List.of(directories.contains(top) ? top : "", problem.message());
+      trees.computeIfAbsent(key, _ -> new ArrayList<>()).add(problem);
+    }
+    List<String> lines = new ArrayList<>();
+    trees.values().stream()
+        .limit(MAX_LINES_PER_KIND)
+        .forEach(tree -> lines.add(advice(tree.get(0), tree.size(), folder)));
+    if (trees.size() > MAX_LINES_PER_KIND) {
+      lines.add(
+          "and more in "
+              + (trees.size() - MAX_LINES_PER_KIND)
+              + " directories; skerry sync --json lists them all");
     }
     return lines;
   }
@@ -121,6 +155,10 @@ public final class SyncText {
       case DELETION ->
           "%s: %s; run: skerry sync confirm %s (--restore gets the files back)"
               .formatted(paths, problem.message(), quote(folder));
+      case EXPOSED ->
+          "%s; to upload it, run: skerry sync confirm %s (skerry sync ignore keeps it private)"
+              .formatted(describe(problem), quote(folder));
+      case QUEUED -> paths + ": " + problem.message() + " after the earlier changes are decided";
       case OTHER_DIRECTION ->
           paths + ": changed on the receiving side; left alone because of --direction";
     };
@@ -139,6 +177,7 @@ public final class SyncText {
         "bytesDownloaded", report.downloaded().bytes(),
         "conflicts", report.conflicts(),
         "merged", report.merged(),
+        "ignored", report.ignored(),
         "uploaded", json(report.uploaded()),
         "downloaded", json(report.downloaded()),
         "problems", report.problems().stream().map(SyncText::json).toList());

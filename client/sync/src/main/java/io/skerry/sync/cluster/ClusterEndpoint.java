@@ -202,14 +202,22 @@ public final class ClusterEndpoint implements Endpoint {
     return readsAsEmpty() ? clusterId() : FeedHints.identity(bind().identity());
   }
 
-  /// A namespace that reuses a name may belong to other users.
+  /// A namespace or directory that reuses a name may belong to other users, or lack files on
+  /// purpose. A restored cluster is the only replacement that is accepted.
   @Override
   public void checkReplacement(String earlier, String current) throws IOException {
     if (!FeedHints.namespace(earlier).equals(FeedHints.namespace(current))) {
       throw new IOException(
           root
               + " is now in a different namespace with the same name; to upload the local files"
-              + " to it, use sync --reset or a new offline replica");
+              + " to it, use sync --reset or OfflineReplica.reset");
+    }
+    if (FeedHints.incarnation(earlier).equals(FeedHints.incarnation(current))
+        && !earlier.equals(current)) {
+      throw new IOException(
+          root
+              + " was replaced by another directory; move the original back, or use sync --reset"
+              + " or OfflineReplica.reset to combine the new one with the local files");
     }
   }
 

@@ -36,6 +36,11 @@ final class FeedHints {
     return identity.split("/", -1)[2];
   }
 
+  /// Returns the incarnation of the cluster in a result of [#identity].
+  static String incarnation(String identity) {
+    return identity.split("/", -1)[1];
+  }
+
   private static String user(PosixUser user) {
     return user.uid() + ":" + user.gid() + ":" + user.groups();
   }

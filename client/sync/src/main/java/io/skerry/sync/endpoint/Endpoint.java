@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /// A tree that can be synchronized. Thread-safe. Paths are as in [TreePath], names are compared
 /// exactly, and symbolic links below the root are never followed, in any component.
@@ -19,8 +20,18 @@ public interface Endpoint extends Closeable {
   /// @param cursor the argument for the next call of [Endpoint#changes], possibly after a restart
   record Hints(Set<String> paths, String cursor) {}
 
+  /// Selects the directories to watch.
+  interface WatchFilter {
+    /// Returns whether a change of this file may change which directories below its own are
+    /// skipped.
+    boolean holdsRules(String path);
+
+    /// Returns a test for the directories that need no watch under the present rules.
+    Predicate<String> skipped();
+  }
+
   /// Checks that the root is still in place and returns its identity. The identity changes when the
-  /// root is replaced or restored from a backup, which makes the engine discard the base.
+  /// root is replaced or restored from a backup, or copied together with the base.
   ///
   /// @throws IOException if the root is missing or inaccessible
   String identity() throws IOException;
@@ -51,6 +62,21 @@ public interface Endpoint extends Closeable {
   /// Starts calling `onChange`, on any thread and until the endpoint is closed, when [#changes] has
   /// something new or the endpoint's availability changes. Works while offline.
   void watch(Runnable onChange);
+
+  /// Like [#watch(Runnable)], but may leave out the hints for skipped directories.
+  default void watch(Runnable onChange, WatchFilter filter) {
+    watch(onChange);
+  }
+
+  /// Returns the ignore rules that are stored outside the tree, where other writers cannot reach.
+  default String deviceRules() throws IOException {
+    return "";
+  }
+
+  /// Returns whether a file is known to be open for writing and to have changed very recently.
+  default boolean isBeingWritten(String path) {
+    return false;
+  }
 
   /// Returns an entry below the root; ABSENT also if an ancestor is missing or not a directory.
   Entry stat(String path) throws IOException;

@@ -42,6 +42,15 @@ public final class TreePath {
     return trees.contains("");
   }
 
+  /// Adds `path` and its ancestors below the root to a set that contains the ancestors of each
+  /// element.
+  public static void addWithAncestors(String path, Set<String> paths) {
+    String at = path;
+    while (!at.isEmpty() && paths.add(at)) {
+      at = parent(at);
+    }
+  }
+
   /// Returns whether `name` is a single component that stays inside its directory.
   public static boolean isValidName(String name) {
     return !name.isEmpty()

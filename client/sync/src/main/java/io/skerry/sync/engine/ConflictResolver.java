@@ -160,6 +160,7 @@ final class ConflictResolver {
     Entry remote = step.source();
     Optional<byte[]> base = state.content(path).text();
     if (base.isEmpty()
+        || !step.item().hasBase()
         || !local.isFile()
         || !remote.isFile()
         || local.attributes().differsInAccess(remote.attributes())

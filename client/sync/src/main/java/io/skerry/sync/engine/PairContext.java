@@ -21,6 +21,7 @@ record PairContext(
     SyncState state,
     SyncOptions options,
     Workers workers,
+    OpenFiles openFiles,
     List<RollbackGuard> guards) {
   /// Concurrent requests that hide the latency of a network.
   static final int NETWORK_THREADS = 16;
@@ -33,6 +34,7 @@ record PairContext(
         state,
         options,
         workers,
+        new OpenFiles(local, System::nanoTime),
         List.of(
             new RollbackGuard(Side.LOCAL, local, state),
             new RollbackGuard(Side.REMOTE, remote, state)));

@@ -33,14 +33,36 @@ final class Pass {
   private final AccessPolicy access;
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
+  private final Holds holds;
   private final DeletionGuard guard;
+  private final ExposureGuard exposure;
   private final Set<String> rejectedMoves = new HashSet<>();
 
   enum Mode {
-    NORMAL,
+    /// A pass whose report the user may not see.
+    UNATTENDED,
+    /// A pass whose report the user sees.
+    ATTENDED,
     DRY_RUN,
-    CONFIRM_DELETIONS,
-    RESTORE_DELETIONS
+    /// Carries out the reported deletions and uploads the reported exposed files.
+    CONFIRM,
+    /// Undoes the reported deletions.
+    RESTORE,
+    /// Carries out the reported deletions or, if there are none, those that the pass finds.
+    CONFIRM_IN_ADVANCE,
+    RESTORE_IN_ADVANCE;
+
+    boolean decides() {
+      return this == CONFIRM || this == RESTORE || decidesInAdvance();
+    }
+
+    boolean decidesInAdvance() {
+      return this == CONFIRM_IN_ADVANCE || this == RESTORE_IN_ADVANCE;
+    }
+
+    boolean restores() {
+      return this == RESTORE || this == RESTORE_IN_ADVANCE;
+    }
   }
 
   /// @param beforeChanges runs between a scan and the changes based on it; throws to discard the
@@ -56,50 +78,40 @@ final class Pass {
     access = new AccessPolicy(pair, tracker);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader);
-    guard = new DeletionGuard(pair.state());
-  }
-
-  /// Returns the selection, after downloading a new ignore file so that it applies to this pass.
-  Selection select(boolean mayHaveChanged) throws IOException {
-    String name = pair.options().ignoreFile();
-    if (name.isEmpty() || !mayHaveChanged) {
-      return Selection.read(pair, Side.LOCAL);
-    }
-    if (planDownloads(Set.of(name)).isEmpty()) {
-      return Selection.read(pair, Side.LOCAL);
-    }
-    if (mode == Mode.DRY_RUN) {
-      return Selection.read(pair, Side.REMOTE);
-    }
-    Set<String> copies = new HashSet<>(pair.remote().list("").keySet());
-    copies.removeIf(path -> path.equals(name) || !Selection.isIgnoreFile(pair.options(), path));
-    execute(planDownloads(copies));
-    execute(planDownloads(Set.of(name)));
-    return Selection.read(pair, Side.LOCAL);
-  }
-
-  private List<Step> planDownloads(Set<String> paths) throws IOException {
-    ItemTree tree = reader.withDigests(scan(new Selection(pair, List.of()), side -> paths));
-    return plan(tree).steps().stream()
-        .filter(
-            step ->
-                step.kind() == Step.Kind.COPY
-                    && step.target() == Side.LOCAL
-                    && paths.contains(step.path()))
-        .toList();
+    holds = new Holds(pair);
+    guard = new DeletionGuard(pair, tracker, mode, holds);
+    exposure = new ExposureGuard(pair, tracker, mode, holds);
   }
 
   /// @param dirty subtrees to scan on both sides
   /// @param whole sides to scan completely; `dirty` must then include all stored problems
-  SyncReport run(Selection selection, Set<String> dirty, Set<Side> whole) throws IOException {
+  SyncReport run(Set<String> dirty, Set<Side> whole) throws IOException {
     Set<String> scope = new HashSet<>(dirty);
     if (!scope.isEmpty()) {
-      scope.addAll(guard.held());
+      scope.addAll(holds.byPath().keySet());
     }
+    runRounds(scope, whole);
+    Set<String> open = pair.openFiles().retain(tracker.problemPaths());
+    if (!open.isEmpty() && (mode == Mode.ATTENDED || mode.decidesInAdvance())) {
+      tracker.notice(open.iterator().next() + ": is still being written; waiting for it");
+      pair.openFiles().await(open);
+      runRounds(tracker.problemPaths(), Set.of());
+      pair.openFiles().retain(tracker.problemPaths());
+    }
+    tracker.expect(0, 0);
+    SyncReport report = tracker.report();
+    exposure.finish(report.problems());
+    return mode == Mode.UNATTENDED
+        ? report.withProblems(holds.queueNew(report.problems()))
+        : report;
+  }
+
+  private void runRounds(Set<String> first, Set<Side> whole) throws IOException {
+    Set<String> scope = first;
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      runRound(selection, scope, round == 0 ? whole : Set.of());
+      runRound(scope, round == 0 ? whole : Set.of());
       if (mode == Mode.DRY_RUN) {
-        return tracker.report();
+        return;
       }
       scope = tracker.followUp().isEmpty() ? conflicts.applyDecisions() : tracker.followUp();
       if (scope.isEmpty()) {
@@ -110,15 +122,32 @@ final class Pass {
         path ->
             tracker.problem(
                 new Problem(path, Problem.Kind.BUSY, "changed during synchronization", 0)));
-    tracker.expect(0, 0);
-    return tracker.report();
   }
 
-  private void runRound(Selection selection, Set<String> scope, Set<Side> whole)
-      throws IOException {
+  /// Scans again if the first scan shows that ignore rules have changed.
+  private ItemTree scanRound(Set<String> dirty, Set<Side> whole) throws IOException {
+    Set<String> scope = new HashSet<>(dirty);
+    scope.addAll(Selection.directoriesOfIgnoreFiles(pair.options(), dirty));
     tracker.startRound(scope);
-    ItemTree scanned = scan(selection, side -> whole.contains(side) ? Set.of("") : scope);
-    ItemTree tree = reader.withDigests(applyMoves(selection, scanned));
+    ItemTree scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
+    Set<String> changed = exposure.readChanges(scanned, scope);
+    if (changed.isEmpty()) {
+      return scanned;
+    }
+    scope.addAll(changed);
+    tracker.startRound(scope);
+    return scan(side -> whole.contains(side) ? Set.of("") : scope);
+  }
+
+  private void runRound(Set<String> scope, Set<Side> whole) throws IOException {
+    ItemTree hashed = reader.withDigests(applyMoves(scanRound(scope, whole)));
+    IgnoredRemnants remnants =
+        new IgnoredRemnants(
+            pair,
+            tracker,
+            exposure.withhold(CopiedRoot.verify(hashed)),
+            exposure.selection().and(exposure.formerSelection()));
+    ItemTree tree = remnants.tree();
     Planner.Plan plan = plan(tree);
     Set<String> manual = new HashSet<>();
     for (Problem problem : plan.problems()) {
@@ -134,16 +163,24 @@ final class Pass {
         conflicts.leaveToUser(item);
       }
     }
-    execute(guardDeletions(plan.steps()));
+    List<Step> steps = guard.filter(remnants.spare(plan.steps()));
+    if (mode == Mode.DRY_RUN) {
+      steps.forEach(this::preview);
+    } else if (!steps.isEmpty()) {
+      beforeChanges.run();
+      exposure.beforeExecution(steps);
+      remnants.prepare(steps);
+      executor.execute(steps, conflicts);
+    }
+    exposure.afterExecution(steps);
     reader.clearCache();
   }
 
-  private ItemTree scan(Selection selection, Function<Side, Set<String>> scopes)
-      throws IOException {
+  private ItemTree scan(Function<Side, Set<String>> scopes) throws IOException {
     if (mode != Mode.DRY_RUN) {
       journal.recover(reader);
     }
-    ItemTree tree = Scanner.scanBoth(pair, selection, tracker, scopes);
+    ItemTree tree = Scanner.scanBoth(pair, exposure.selection(), tracker, scopes);
     access.startRound(tree);
     return tree;
   }
@@ -158,21 +195,14 @@ final class Pass {
         tracker.notice(item.path() + ": " + item.on(side).detail());
       }
     }
-    if (item.on(Side.LOCAL).isFile()
-        && item.changed(Side.LOCAL)
-        && item.path().endsWith("/" + pair.options().ignoreFile())) {
-      tracker.notice(
-          item.path() + ": has no effect; only the ignore file in the root of the folder is used");
-    }
   }
 
   /// Repeats renames on the other side and returns the differences that remain.
-  private ItemTree applyMoves(Selection selection, ItemTree scanned) throws IOException {
+  private ItemTree applyMoves(ItemTree scanned) throws IOException {
     ItemTree tree = scanned;
     for (int round = 0; round < MAX_MOVE_ROUNDS; round++) {
       List<Move> planned = MovePlanner.plan(tree, pair.options().direction(), rejectedMoves);
-      List<Move> moves =
-          planned.isEmpty() ? breakCycles(selection, tree) : confirmed(selection, planned);
+      List<Move> moves = planned.isEmpty() ? breakCycles(tree) : confirmed(planned);
       if (planned.isEmpty() && moves.isEmpty()) {
         break;
       }
@@ -189,19 +219,19 @@ final class Pass {
             .filter(item -> !item.current().equals(item.base()))
             .forEach(item -> scope.add(item.path()));
         tracker.startRound(scope);
-        tree = scan(selection, side -> scope);
+        tree = scan(side -> scope);
       }
     }
     return tree;
   }
 
-  private List<Move> confirmed(Selection selection, List<Move> planned) throws IOException {
+  private List<Move> confirmed(List<Move> planned) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (Move move : planned) {
       boolean settled =
           tracker.unsettled().keySet().stream()
               .noneMatch(path -> TreePath.isWithin(path, move.from().path()));
-      if (settled && reader.confirms(move) && !needsCopy(selection, move)) {
+      if (settled && reader.confirms(move) && !needsCopy(move)) {
         moves.add(move);
       } else {
         rejectedMoves.add(move.to().path());
@@ -212,83 +242,26 @@ final class Pass {
 
   /// A rename does not apply a default ACL. Another device's rename must not carry a local file out
   /// of the reach of its ignore rule.
-  private boolean needsCopy(Selection selection, Move move) throws IOException {
+  private boolean needsCopy(Move move) throws IOException {
     try {
-      return access.adoptsDefaults(move)
-          || (move.target() == Side.LOCAL
-              && !move.isDone()
-              && move.from().on(Side.LOCAL).isDirectory()
-              && selection.isExposedByMove(pair.local(), move.from().path(), move.to().path()));
+      return access.adoptsDefaults(move) || exposure.forbids(move);
     } catch (IOException e) {
       pair.describe(move.from().path(), e);
       return true;
     }
   }
 
-  private List<Move> breakCycles(Selection selection, ItemTree tree) throws IOException {
+  private List<Move> breakCycles(ItemTree tree) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
       Move aside = MovePlanner.aside(cycle.get(0));
       if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
-          && !selection.excludes(aside.to().path(), aside.from().on(aside.target()))
-          && confirmed(selection, cycle).size() == cycle.size()) {
+          && !exposure.selection().excludes(aside.to().path(), aside.from().on(aside.target()))
+          && confirmed(cycle).size() == cycle.size()) {
         moves.add(aside);
       }
     }
     return moves;
-  }
-
-  private List<Step> guardDeletions(List<Step> steps) throws IOException {
-    List<Step> destructive = steps.stream().filter(DeletionGuard::isDestructive).toList();
-    if (destructive.isEmpty()) {
-      return steps;
-    }
-    if (mode == Mode.CONFIRM_DELETIONS) {
-      guard.reset();
-      return steps;
-    }
-    if (!guard.holds(destructive)) {
-      if (mode != Mode.DRY_RUN) {
-        guard.admit(destructive);
-      }
-      return steps;
-    }
-    List<Step> allowed = new ArrayList<>(steps);
-    allowed.removeIf(DeletionGuard::isDestructive);
-    if (mode == Mode.RESTORE_DELETIONS) {
-      guard.reset();
-      destructive.forEach(step -> allowed.add(undo(step)));
-      return allowed;
-    }
-    for (Step step : destructive) {
-      String message =
-          (step.kind() == Step.Kind.DELETE ? "deleted" : "emptied")
-              + (step.target() == Side.LOCAL ? " remotely" : " locally");
-      tracker.problem(
-          new Problem(
-              step.path(), Problem.Kind.DELETION, message + "; waiting for confirmation", 0));
-    }
-    return allowed;
-  }
-
-  private Step undo(Step step) {
-    Side emptied = step.target().other();
-    if (step.kind() == Step.Kind.COPY
-        && step.source().isFile()
-        && pair.options().direction().modifies(emptied)) {
-      return new Step(Step.Kind.COPY, emptied, step.item());
-    }
-    tracker.revisit(step.path());
-    return new Step(Step.Kind.FORGET, emptied, step.item());
-  }
-
-  private void execute(List<Step> steps) throws IOException {
-    if (mode == Mode.DRY_RUN) {
-      steps.forEach(this::preview);
-    } else if (!steps.isEmpty()) {
-      beforeChanges.run();
-      executor.execute(steps, conflicts);
-    }
   }
 
   private void preview(Step step) {

@@ -29,6 +29,7 @@ final class PassTracker {
   private final Counts uploaded = new Counts();
   private final Counts downloaded = new Counts();
   private final Set<Conflict> conflicts = new HashSet<>();
+  private final Set<String> ignored = new HashSet<>();
   private volatile Map<String, Entry> unsettled = Map.of();
   private long merged;
   private long entries;
@@ -85,10 +86,21 @@ final class PassTracker {
     problems.put(problem.path(), problem);
   }
 
+  synchronized Set<String> problemPaths() {
+    return new HashSet<>(problems.keySet());
+  }
+
+  /// Counts a local entry that an ignore file excludes.
+  synchronized void ignored(String path) {
+    ignored.add(path);
+  }
+
   /// Records a failed step. Throws `failure` if it ends the pass.
   synchronized void fail(Item item, IOException failure) throws IOException {
     Problem.Kind kind =
-        failure instanceof StaleEntryException ? Problem.Kind.BUSY : Problem.Kind.ERROR;
+        failure instanceof StaleEntryException || failure instanceof OpenFiles.StillWrittenException
+            ? Problem.Kind.BUSY
+            : Problem.Kind.ERROR;
     problem(item.problem(kind, unreadable(item.path(), failure).detail()));
     Entry local = item.on(Side.LOCAL);
     Entry remote = item.on(Side.REMOTE);
@@ -223,6 +235,7 @@ final class PassTracker {
         downloaded.totals(),
         conflicts.size(),
         merged,
+        ignored.size(),
         List.copyOf(problems.values()));
   }
 }

@@ -123,13 +123,13 @@ final class Scanner {
     Map<String, Entries> bases = pair.state().children(directory.path());
     bases.keySet().forEach(path -> entries.putIfAbsent(path, Entry.ABSENT));
     List<Visit> next = new ArrayList<>();
-    entries.forEach(
-        (path, entry) -> {
-          if (directory.whole() || hinted.contains(path)) {
-            compare(path, bases.getOrDefault(path, Entries.ABSENT), entry, directory.whole())
-                .ifPresent(next::add);
-          }
-        });
+    for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+      String path = entry.getKey();
+      if (directory.whole() || hinted.contains(path)) {
+        compare(path, bases.getOrDefault(path, Entries.ABSENT), entry.getValue(), directory.whole())
+            .ifPresent(next::add);
+      }
+    }
     return next;
   }
 
@@ -152,12 +152,20 @@ final class Scanner {
     return entries;
   }
 
-  private Optional<Visit> compare(String path, Entries base, Entry observed, boolean whole) {
+  private Entry select(String path, Entry observed, Entry agreed) throws IOException {
+    try {
+      return selection.excludes(path, observed.isAbsent() ? agreed : observed)
+          ? Entry.ignored("")
+          : tracker.unsettled().getOrDefault(path, observed);
+    } catch (IOException e) {
+      return tracker.unreadable(path, e);
+    }
+  }
+
+  private Optional<Visit> compare(String path, Entries base, Entry observed, boolean whole)
+      throws IOException {
     Entry agreed = base.on(side);
-    Entry entry =
-        selection.excludes(path, observed.isAbsent() ? agreed : observed)
-            ? Entry.ignored("")
-            : tracker.unsettled().getOrDefault(path, observed);
+    Entry entry = select(path, observed, agreed);
     if (!entry.matches(agreed)) {
       differences.put(path, new Item(path, base, base.with(side, entry)));
     }

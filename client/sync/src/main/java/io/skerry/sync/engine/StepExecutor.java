@@ -238,6 +238,9 @@ final class StepExecutor {
   private Optional<FileCopier.Ready> prepare(Step step) throws IOException {
     try {
       if (step.kind() == Step.Kind.COPY && step.source().isFile()) {
+        if (step.target() == Side.REMOTE) {
+          pair.openFiles().requireQuiet(step.path());
+        }
         return copier.prepareOrCopy(step);
       }
       Operation.Action action =

@@ -11,7 +11,8 @@ import java.util.function.Function;
 /// @param direction which changes are propagated
 /// @param conflicts the policy for each path
 /// @param subtrees relative paths to synchronize; empty for everything
-/// @param ignoreFile name of a file in the root with `gitignore(5)` patterns; empty for none
+/// @param ignoreFile name of the files, in any directory, with `gitignore(5)` patterns; empty for
+///   none
 /// @param bytesPerSecond limit on file content in both directions together; 0 for none
 /// @param localName labels conflict copies of local versions
 /// @param remoteName labels conflict copies of remote versions

@@ -25,6 +25,9 @@ public final class SyncPair implements SyncLoop.Target {
   private static final String ROOTS = "roots";
   private static final String SELECTION = "selection";
   private static final String UNFINISHED = "unfinished";
+  private static final String UNION =
+      "combining both sides without deleting anything, so files that only one side has deleted"
+          + " return";
   private static final int MAX_HINTS = 20_000;
 
   private final PairContext pair;
@@ -46,6 +49,14 @@ public final class SyncPair implements SyncLoop.Target {
     FULL
   }
 
+  /// What a single pass does with a mass deletion. CONFIRM and RESTORE apply to the deletions that
+  /// have been reported or, if there are none, to those that the pass finds.
+  public enum MassDeletion {
+    HOLD,
+    CONFIRM,
+    RESTORE
+  }
+
   /// Local changes that have not been sent: the number of entries, and their size in bytes.
   public record Backlog(long files, long bytes) {}
 
@@ -64,20 +75,40 @@ public final class SyncPair implements SyncLoop.Target {
     this.listener = listener;
   }
 
-  /// Runs one pass. Failures of single paths are in the report.
+  /// Runs one of a series of passes. Failures of single paths are in the report. While some changes
+  /// await confirmation, further ones are [queued][Problem.Kind#QUEUED].
   @Override
   public SyncReport sync(Scan scan) throws IOException {
-    return run(scan, Pass.Mode.NORMAL);
+    return run(scan, Pass.Mode.UNATTENDED);
   }
 
-  /// Runs a pass that also carries out a mass deletion.
-  public SyncReport confirmDeletions() throws IOException {
-    return run(Scan.RETRY, Pass.Mode.CONFIRM_DELETIONS);
+  /// Runs a single pass whose report the caller shows to the user. It queues nothing, and waits up
+  /// to 30 seconds for files that are still being written.
+  public SyncReport syncOnce(MassDeletion decision) throws IOException {
+    return run(
+        Scan.RETRY,
+        switch (decision) {
+          case HOLD -> Pass.Mode.ATTENDED;
+          case CONFIRM -> Pass.Mode.CONFIRM_IN_ADVANCE;
+          case RESTORE -> Pass.Mode.RESTORE_IN_ADVANCE;
+        });
   }
 
-  /// Runs a pass that undoes a mass deletion by copying the files back from the other side.
+  /// Runs a pass that carries out the changes that the last pass reported as DELETION or EXPOSED,
+  /// and no others that need confirmation.
+  public SyncReport confirm() throws IOException {
+    return run(Scan.RETRY, Pass.Mode.CONFIRM);
+  }
+
+  /// Runs a pass that undoes the deletions that the last pass reported, by copying the files back
+  /// from the other side.
   public SyncReport restoreDeletions() throws IOException {
-    return run(Scan.RETRY, Pass.Mode.RESTORE_DELETIONS);
+    return run(Scan.RETRY, Pass.Mode.RESTORE);
+  }
+
+  /// Returns the problems of the last pass. Works offline.
+  public synchronized List<Problem> problems() throws IOException {
+    return List.copyOf(state.problems().values());
   }
 
   /// Reports what a pass would do, without changing the endpoints or the state.
@@ -88,15 +119,16 @@ public final class SyncPair implements SyncLoop.Target {
               try (SyncState empty = SyncState.inMemory()) {
                 String roots = roots();
                 checkReplacement(roots);
-                boolean known =
-                    roots.equals(state.properties(GROUP).get(ROOTS)) && !pair.isRolledBack();
+                String known = state.properties(GROUP).getOrDefault(ROOTS, "");
+                boolean usable =
+                    (roots.equals(known) || isCopy(known, roots)) && !pair.isRolledBack();
                 Pass pass =
                     new Pass(
-                        known ? pair : pair.withState(empty),
+                        usable ? pair : pair.withState(empty),
                         listener,
                         Pass.Mode.DRY_RUN,
                         () -> {});
-                return pass.run(pass.select(true), Set.of(""), Set.of());
+                return pass.run(Set.of(""), Set.of());
               }
             });
   }
@@ -126,7 +158,7 @@ public final class SyncPair implements SyncLoop.Target {
         new Scanner(
             pair,
             Side.LOCAL,
-            Selection.read(pair, Side.LOCAL),
+            Selection.read(pair),
             new PassTracker(pair, SyncListener.NONE),
             scope);
     List<Entry> changed =
@@ -156,13 +188,13 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Discards the base. The next pass forms the union of both sides and deletes nothing.
   public synchronized void reset() throws IOException {
-    state.clear();
+    ExposureGuard.clearBase(state);
   }
 
   /// Calls `onChange`, on any thread, whenever an endpoint may have changed.
   @Override
   public void watch(Runnable onChange) {
-    pair.local().watch(onChange);
+    pair.local().watch(onChange, Selection.watchFilter(pair));
     pair.remote().watch(onChange);
   }
 
@@ -179,8 +211,7 @@ public final class SyncPair implements SyncLoop.Target {
               try {
                 return runPass(scan, mode);
               } catch (Database.CorruptException e) {
-                listener.notice(
-                    "the sync state is damaged; combining both sides without deleting anything");
+                listener.notice("the sync state is damaged");
                 state.replaceDamaged();
                 return runPass(scan, mode);
               }
@@ -192,7 +223,10 @@ public final class SyncPair implements SyncLoop.Target {
     collectHints(Side.LOCAL);
     collectHints(Side.REMOTE);
     Map<String, String> stored = adopt(roots);
-    if (scan == Scan.FULL || stored.containsKey(UNFINISHED) || !stored.containsKey(SELECTION)) {
+    String selection = Selection.read(pair).fingerprint();
+    if (scan == Scan.FULL
+        || stored.containsKey(UNFINISHED)
+        || !selection.equals(stored.get(SELECTION))) {
       dirty.add("");
     }
     if (scan != Scan.CHANGES || !whole.isEmpty()) {
@@ -210,48 +244,49 @@ public final class SyncPair implements SyncLoop.Target {
               // base.
               store(stored, UNFINISHED, "");
             });
-    Selection selection =
-        pass.select(
-            whole.contains(Side.REMOTE)
-                || TreePath.isWithinAny(pair.options().ignoreFile(), dirty));
-    if (!selection.fingerprint().equals(stored.get(SELECTION))) {
-      dirty.add("");
-    }
-    SyncReport report = pass.run(selection, dirty, whole);
-    Selection latest = Selection.read(pair, Side.LOCAL);
-    if (!latest.fingerprint().equals(selection.fingerprint())) {
-      report = pass.run(latest, Set.of(""), Set.of());
-    }
-    finish(stored, latest, report);
+    SyncReport report = pass.run(dirty, whole);
+    finish(stored, selection, report);
     return report;
   }
 
-  /// Discards a base that describes other roots, and returns the pair's properties.
+  /// Adapts or discards a base that describes other roots, and returns the pair's properties.
   private Map<String, String> adopt(String roots) throws IOException {
     checkReplacement(roots);
-    String known = state.properties(GROUP).get(ROOTS);
-    if (!roots.equals(known) || pair.isRolledBack()) {
-      if (known != null) {
-        boolean sameLocal = roots.lines().findFirst().equals(known.lines().findFirst());
-        listener.notice(
-            (sameLocal ? "the remote" : "the local")
-                + " side was replaced or restored; combining both without deleting anything");
+    String known = state.properties(GROUP).getOrDefault(ROOTS, "");
+    if (!(roots.equals(known) || isCopy(known, roots)) || pair.isRolledBack()) {
+      if (!known.isEmpty()) {
+        listener.notice("one side was replaced or restored from a backup; " + UNION);
+      } else if (!pair.local().list("").isEmpty() && !pair.remote().list("").isEmpty()) {
+        listener.notice("there is no record of an earlier sync; " + UNION);
       }
       state.update(
           () -> {
-            state.clear();
+            ExposureGuard.clearBase(state);
+            state.setProperty(GROUP, ROOTS, roots);
+          });
+    } else if (!roots.equals(known)) {
+      listener.notice("the folder was copied or restored; comparing its files with the last sync");
+      state.update(
+          () -> {
+            CopiedRoot.markUnverified(state, "");
+            state.setProperty(GROUP, UNFINISHED, "");
             state.setProperty(GROUP, ROOTS, roots);
           });
     }
     return state.properties(GROUP);
   }
 
-  private void finish(Map<String, String> stored, Selection selection, SyncReport report)
+  /// Returns whether only the local root differs, and is one that carries the base with it.
+  private boolean isCopy(String known, String roots) {
+    return pair.local().isHashing() && remoteRoot(known).equals(remoteRoot(roots));
+  }
+
+  private void finish(Map<String, String> stored, String selection, SyncReport report)
       throws IOException {
     state.update(
         () -> {
           state.setProblems(report.problems());
-          store(stored, SELECTION, selection.fingerprint());
+          store(stored, SELECTION, selection);
           for (Map.Entry<Side, String> cursor : cursors.entrySet()) {
             store(stored, cursor.getKey().name(), cursor.getValue());
           }

@@ -9,9 +9,15 @@ import java.util.List;
 /// @param downloaded changes made to the local side
 /// @param conflicts number of conflicts that this pass found and did not merge
 /// @param merged number of files merged
+/// @param ignored number of local entries that this pass skipped because of a shared ignore file
 /// @param problems every path on which the sides still differ, including those of earlier passes
 public record SyncReport(
-    Totals uploaded, Totals downloaded, long conflicts, long merged, List<Problem> problems) {
+    Totals uploaded,
+    Totals downloaded,
+    long conflicts,
+    long merged,
+    long ignored,
+    List<Problem> problems) {
   /// The changes to one side.
   ///
   /// @param files files and links written
@@ -31,5 +37,9 @@ public record SyncReport(
   /// Returns whether both sides agree durably, apart from changes that the direction excludes.
   public boolean isComplete() {
     return problems.stream().allMatch(problem -> problem.kind() == Problem.Kind.OTHER_DIRECTION);
+  }
+
+  SyncReport withProblems(List<Problem> value) {
+    return new SyncReport(uploaded, downloaded, conflicts, merged, ignored, value);
   }
 }

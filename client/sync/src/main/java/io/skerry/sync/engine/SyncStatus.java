@@ -61,6 +61,7 @@ public record SyncStatus(
         report.problems().stream().filter(p -> p.kind() != Problem.Kind.OTHER_DIRECTION).toList();
     Optional<Problem> reason =
         first(pending, Problem.Kind.DELETION)
+            .or(() -> first(pending, Problem.Kind.EXPOSED))
             .or(() -> first(pending, Problem.Kind.ERROR))
             .or(() -> first(pending, Problem.Kind.CONFLICT));
     return new SyncStatus(

@@ -20,8 +20,7 @@ final class Verifier {
   /// @param pair must have an empty state
   static SyncPair.Verification verify(PairContext pair, SyncListener listener) throws IOException {
     PassTracker tracker = new PassTracker(pair, listener);
-    ItemTree scanned =
-        Scanner.scanBoth(pair, Selection.read(pair, Side.LOCAL), tracker, side -> Set.of(""));
+    ItemTree scanned = Scanner.scanBoth(pair, Selection.read(pair), tracker, side -> Set.of(""));
     List<Problem> differences = new ArrayList<>();
     Set<String> reported = new HashSet<>();
     long files = 0;
@@ -30,7 +29,9 @@ final class Verifier {
       Optional<String> difference = difference(item.on(Side.LOCAL), item.on(Side.REMOTE));
       if (difference.isPresent() && !TreePath.isWithinAny(item.path(), reported)) {
         reported.add(item.path());
-        differences.add(item.problem(Problem.Kind.ERROR, difference.get()));
+        if (!IgnoredRemnants.holdsOnlyRemnants(pair.options(), scanned, item)) {
+          differences.add(item.problem(Problem.Kind.ERROR, difference.get()));
+        }
       }
       if (item.current().anyIs(Entry.Type.FILE)) {
         files++;

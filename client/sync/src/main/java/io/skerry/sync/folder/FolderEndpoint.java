@@ -16,13 +16,17 @@ import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,27 @@ import org.jspecify.annotations.Nullable;
 /// that is written during or after its replacement returns to the folder as a conflict copy.
 public final class FolderEndpoint implements Endpoint {
   private static final int UMASK = readUmask();
+
+  /// The file in the state directory that holds the device's own ignore rules.
+  public static final String RULES_FILE = "ignore";
+
+  private static final int MAX_RULE_BYTES = 128 << 10;
+
+  /// A file that is open for writing is quiet when it has not changed for this long.
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
+
+  private static final WatchFilter EVERYTHING =
+      new WatchFilter() {
+        @Override
+        public boolean holdsRules(String path) {
+          return false;
+        }
+
+        @Override
+        public Predicate<String> skipped() {
+          return path -> false;
+        }
+      };
 
   private final Path root;
   private final Consumer<String> notices;
@@ -104,7 +129,7 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   /// Returns the private directory for the folder's state. The endpoint uses the names `lock`,
-  /// `staging`, `partial` and `kept` in it.
+  /// `staging`, `partial`, `kept` and `ignore` in it.
   public Path stateDirectory() {
     return root.resolve(STATE_DIRECTORY);
   }
@@ -147,14 +172,49 @@ public final class FolderEndpoint implements Endpoint {
   }
 
   @Override
-  public synchronized void watch(Runnable onChange) {
+  public void watch(Runnable onChange) {
+    watch(onChange, EVERYTHING);
+  }
+
+  @Override
+  public synchronized void watch(Runnable onChange, WatchFilter filter) {
     if (watcher != null) {
       watcher.close();
     }
     if (tree != null) {
-      FolderWatcher started = new FolderWatcher(tree, notices, onChange);
+      FolderWatcher started = new FolderWatcher(tree, notices, onChange, filter);
       started.start();
       watcher = started;
+    }
+  }
+
+  @Override
+  public String deviceRules() throws IOException {
+    return readRules(root);
+  }
+
+  /// Returns the text of a folder's [#RULES_FILE]; empty if there is none.
+  public static String readRules(Path root) throws IOException {
+    Path file = root.resolve(STATE_DIRECTORY).resolve(RULES_FILE);
+    if (Files.notExists(file)) {
+      return "";
+    }
+    if (!Files.isRegularFile(file) || Files.size(file) > MAX_RULE_BYTES) {
+      throw new IOException(file + ": must be a readable regular file of at most 128 KiB");
+    }
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean isBeingWritten(String path) {
+    try (Descriptor parent = tree(path).openParent(path)) {
+      FileStatus status = parent.status(TreePath.name(path));
+      long age = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(status.ctime());
+      return status.isFile()
+          && Math.abs(age) < QUIET_PERIOD.toMillis()
+          && parent.hasWriter(TreePath.name(path));
+    } catch (IOException e) {
+      return false; // Reading the file reports the error.
     }
   }
 

@@ -21,6 +21,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /// Turns inotify events into hints. If a directory cannot be watched, it requests periodic full
@@ -56,6 +57,7 @@ final class FolderWatcher implements AutoCloseable {
   private final FolderTree tree;
   private final Consumer<String> notices;
   private final Runnable onChange;
+  private final Endpoint.WatchFilter filter;
   private final String cursorPrefix = UUID.randomUUID() + ":";
   private final byte[] buffer = new byte[8192];
   private final Map<Integer, String> paths = new HashMap<>();
@@ -69,12 +71,15 @@ final class FolderWatcher implements AutoCloseable {
 
   private long generation = 1;
   private long acknowledged = 1;
+  private int stateWatch = -1;
   private boolean hasNews;
   private boolean closed;
   private @Nullable Descriptor inotify;
   private @Nullable Descriptor stopSignal;
 
-  FolderWatcher(FolderTree tree, Consumer<String> notices, Runnable onChange) {
+  FolderWatcher(
+      FolderTree tree, Consumer<String> notices, Runnable onChange, Endpoint.WatchFilter filter) {
+    this.filter = filter;
     this.tree = tree;
     this.notices = notices;
     this.onChange = onChange;
@@ -89,10 +94,24 @@ final class FolderWatcher implements AutoCloseable {
     }
     Descriptor events = inotify;
     Descriptor stop = stopSignal;
+    watchDeviceRules();
     addWatches();
     Thread thread = new Thread(() -> run(events, stop), "skerry-sync-folder-watch");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  private void watchDeviceRules() {
+    try (Descriptor state = tree.root().openDirectory(STATE_DIRECTORY)) {
+      if (inotify != null) {
+        int events = IN_CLOSE_WRITE | IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE;
+        stateWatch =
+            Libc.inotify_add_watch(
+                inotify.number(), cString("/proc/self/fd/" + state.number()), events);
+      }
+    } catch (IOException e) {
+      // A folder that is open for reading may have no state directory.
+    }
   }
 
   /// Owns both descriptors, so that they are never closed during a `poll`.
@@ -180,7 +199,8 @@ final class FolderWatcher implements AutoCloseable {
 
   private void handle(int watch, int mask, Optional<String> decoded) {
     String directory = paths.get(watch);
-    if ((mask & IN_Q_OVERFLOW) != 0) {
+    if ((mask & IN_Q_OVERFLOW) != 0
+        || (watch == stateWatch && decoded.equals(Optional.of(FolderEndpoint.RULES_FILE)))) {
       hint("", true);
     }
     if (directory == null) {
@@ -207,6 +227,9 @@ final class FolderWatcher implements AutoCloseable {
         removeWatches(path);
       }
       hint(path, isDirectory);
+      if (filter.holdsRules(path)) {
+        hint(directory, true);
+      }
     }
   }
 
@@ -241,8 +264,13 @@ final class FolderWatcher implements AutoCloseable {
     queue.removeIf(
         path -> !path.isEmpty() && TreePath.isWithinAny(TreePath.parent(path), unwatched));
     unwatched.clear();
+    Predicate<String> skipped = queue.isEmpty() ? path -> false : filter.skipped();
     while (inotify != null && !queue.isEmpty()) {
       String path = queue.pop();
+      if (!path.isEmpty() && skipped.test(path)) {
+        removeWatches(path);
+        continue;
+      }
       int events = inotify.number();
       try (Descriptor directory = tree.openDirectory(path)) {
         int watch =

@@ -140,9 +140,14 @@ final class Rounds implements Closeable {
   }
 
   static String describe(List<Problem> problems) {
-    if (problems.stream().anyMatch(it -> it.kind() == Problem.Kind.DELETION)) {
-      return "a mass deletion is held back; carry it out with skerry mirror confirm, or undo it"
-          + " with skerry mirror confirm --restore";
+    List<Problem> held =
+        problems.stream().filter(it -> it.kind() == Problem.Kind.DELETION).toList();
+    if (!held.isEmpty()) {
+      return "a mass deletion is held back ("
+          + held.get(0).path()
+          + (held.size() > 1 ? " and " + (held.size() - 1) + " more" : "")
+          + "); carry it out with skerry mirror confirm, or undo it with skerry mirror confirm"
+          + " --restore";
     }
     return problems.isEmpty()
         ? ""
@@ -193,13 +198,17 @@ final class Rounds implements Closeable {
     }
   }
 
-  /// Carries out or undoes a mass deletion, and returns a message for the user.
+  /// Carries out or undoes the reported deletions, and returns a message for the user.
   String confirmDeletions(boolean restore) throws IOException {
-    if (merge(true).problems().stream().noneMatch(it -> it.kind() == Problem.Kind.DELETION)) {
+    if (openTwoWay().problems().stream().noneMatch(it -> it.kind() == Problem.Kind.DELETION)) {
+      requireNone(
+          failures(merge(true)).stream().filter(it -> it.kind().awaitsConfirmation()).toList());
       return "no deletion is waiting for confirmation";
     }
     SyncReport report = restore ? openTwoWay().restoreDeletions() : openTwoWay().confirmDeletions();
-    requireNone(failures(report));
+    if (!failures(report).isEmpty()) {
+      throw new IOException("the decision was applied, but " + describe(failures(report)));
+    }
     return restore
         ? "restored the files whose deletion was held back; recover any that were deleted before"
             + " the hold with skerry versions, trash or snapshot"

@@ -41,11 +41,13 @@ public final class ItemTree {
     return children.getOrDefault(path, List.of());
   }
 
-  Collection<Item> descendants(String path) {
+  /// Returns the items below a path.
+  public Collection<Item> descendants(String path) {
     return items.subMap(path + '/', path + (char) ('/' + 1)).values();
   }
 
-  List<Item> ancestors(String path) {
+  /// Returns the items above a path, the nearest first.
+  public List<Item> ancestors(String path) {
     List<Item> ancestors = new ArrayList<>();
     for (String at = TreePath.parent(path); !at.isEmpty(); at = TreePath.parent(at)) {
       ancestors.add(requireNonNull(items.get(at)));

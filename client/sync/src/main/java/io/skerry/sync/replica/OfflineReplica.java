@@ -332,20 +332,36 @@ public final class OfflineReplica implements Closeable {
     return store.call(() -> ReplicaEntry.list(tree, ReplicaEndpoint.MERGE_INPUTS));
   }
 
-  /// Runs a pass that carries out a held mass deletion, whichever side it came from.
+  /// Runs a pass that carries out the deletions that were last reported as `Problem.Kind.DELETION`,
+  /// whichever side they came from. A later mass deletion remains held, and is in the report.
   ///
   /// @throws IOException if the cluster is unreachable; the deletion then remains held
   public SyncReport confirmDeletions() throws IOException {
-    SyncReport report = sync.pass(SyncPair::confirmDeletions);
+    SyncReport report = sync.pass(SyncPair::confirm);
     sync.loop().wake();
     return report;
   }
 
-  /// Runs a pass that undoes a held mass deletion by copying the files back from the other side.
+  /// Runs a pass that undoes the reported deletions by copying the files back from the other side.
   ///
   /// @throws IOException if the cluster is unreachable; the deletion then remains held
   public SyncReport restoreDeletions() throws IOException {
     SyncReport report = sync.pass(SyncPair::restoreDeletions);
+    sync.loop().wake();
+    return report;
+  }
+
+  /// Starts over after the remote directory was replaced by another one. The next pass combines
+  /// both sides and deletes nothing, so files that only one side has deleted return.
+  ///
+  /// @throws IOException if the cluster is unreachable
+  public SyncReport reset() throws IOException {
+    SyncReport report =
+        sync.pass(
+            pair -> {
+              pair.reset();
+              return pair.sync(SyncPair.Scan.FULL);
+            });
     sync.loop().wake();
     return report;
   }

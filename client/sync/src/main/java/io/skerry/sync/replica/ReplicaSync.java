@@ -134,7 +134,7 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
 
   @Override
   public void notice(String message) {
-    LOG.log(System.Logger.Level.INFO, message);
+    LOG.log(System.Logger.Level.WARNING, message);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.plan.ConflictName;
 import io.skerry.sync.plan.Entries;
 import io.skerry.sync.plan.Problem;
+import io.skerry.sync.plan.RepositoryLayout;
 import io.skerry.sync.plan.Side;
 import java.io.Closeable;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -100,13 +102,15 @@ public final class SyncState implements Closeable {
     database.transaction(work);
   }
 
-  /// Removes everything.
-  public void clear() throws IOException {
+  /// Removes everything but the properties of the given groups.
+  public void clear(String... keptGroups) throws IOException {
+    String kept = String.join(", ", Collections.nCopies(keptGroups.length, "?"));
     update(
         () -> {
-          for (String table : List.of(BASE, CONTENT, "record")) {
-            database.execute("DELETE FROM " + table);
-          }
+          database.execute("DELETE FROM " + BASE);
+          database.execute("DELETE FROM " + CONTENT);
+          database.execute(
+              "DELETE FROM record WHERE kind NOT IN (" + kept + ")", (Object[]) keptGroups);
         });
   }
 
@@ -126,7 +130,7 @@ public final class SyncState implements Closeable {
     return selectBase("conflict = 1").keySet();
   }
 
-  /// Returns the number of files and links in the base.
+  /// Returns the number of files and links in the base, without the metadata of repositories.
   public long fileCount() throws IOException {
     return database.number("SELECT count(*) FROM base WHERE file = 1");
   }
@@ -165,7 +169,7 @@ public final class SyncState implements Closeable {
                 "INSERT OR REPLACE INTO base VALUES (?, ?, ?, ?, ?)",
                 key(TreePath.parent(path)),
                 nameKey(path),
-                !entries.local().isDirectory(),
+                !entries.local().isDirectory() && !RepositoryLayout.isMetadata(path),
                 ConflictName.original(path).isPresent(),
                 encrypt(
                     BASE,

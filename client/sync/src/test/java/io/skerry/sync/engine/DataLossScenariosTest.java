@@ -23,7 +23,7 @@ class DataLossScenariosTest extends TwoClientFixture {
   void scenario01DriveDisconnectsDuringOrBeforeScan() throws IOException {
     laptop.local.interceptor = (call, path) -> laptop.disk.mounted &= !path.equals("d");
     assertThrows(IOException.class, () -> laptop.pair.sync(SyncPair.Scan.FULL));
-    assertThrows(IOException.class, laptop.pair::confirmDeletions);
+    assertThrows(IOException.class, laptop.pair::confirm);
     laptop.local.interceptor = Interceptor.NONE;
     laptop.disk.mounted = true;
     assertEquals(INITIAL, converge());
@@ -33,6 +33,8 @@ class DataLossScenariosTest extends TwoClientFixture {
   void scenario02OtherContentsAppearAtTheRoot() throws IOException {
     laptop.disk.restore(Map.of());
     laptop.disk.write("f", "unrelated");
+    assertEquals(List.of("DELETION d", "DELETION d/g"), problems(laptop.trySync()));
+    laptop.pair.restoreDeletions();
     assertTrue(converge().entrySet().containsAll(INITIAL.entrySet()));
     assertEquals(List.of("unrelated"), copiesOf("f"));
   }

@@ -19,7 +19,12 @@ final class PassSchedulerTest {
   static SyncReport report(Problem.Kind... kinds) {
     SyncReport.Totals none = new SyncReport.Totals(0, 0, 0, 0, 0, 0);
     return new SyncReport(
-        none, none, 0, 0, Arrays.stream(kinds).map(k -> new Problem("a", k, "why", 10)).toList());
+        none,
+        none,
+        0,
+        0,
+        0,
+        Arrays.stream(kinds).map(k -> new Problem("a", k, "why", 10)).toList());
   }
 
   private Scan start() {

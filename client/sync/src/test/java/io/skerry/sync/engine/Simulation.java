@@ -9,7 +9,6 @@ import io.skerry.sync.engine.MemoryTree.Node;
 import io.skerry.sync.engine.SimulatedClient.Crash;
 import io.skerry.sync.plan.ConflictPolicy;
 import io.skerry.sync.plan.Direction;
-import io.skerry.sync.plan.Problem;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -209,8 +208,8 @@ final class Simulation implements AutoCloseable {
   private static SyncReport syncAndConfirm(SimulatedClient client, SyncPair.Scan scan)
       throws IOException {
     SyncReport report = client.pair.sync(scan);
-    boolean held = report.problems().stream().anyMatch(p -> p.kind() == Problem.Kind.DELETION);
-    return held ? client.pair.confirmDeletions() : report;
+    boolean held = report.problems().stream().anyMatch(p -> p.kind().awaitsConfirmation());
+    return held ? client.pair.confirm() : report;
   }
 
   private void intercept(SimulatedClient client, boolean remote, String call, String path)

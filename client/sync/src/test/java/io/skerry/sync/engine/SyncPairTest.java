@@ -83,7 +83,7 @@ class SyncPairTest extends TwoClientFixture {
       assertEquals(Problem.Kind.DELETION, laptop.pair.sync(scan).problems().get(0).kind());
       assertEquals(before, target.contents());
     }
-    SyncReport report = confirm ? laptop.pair.confirmDeletions() : laptop.pair.restoreDeletions();
+    SyncReport report = confirm ? laptop.pair.confirm() : laptop.pair.restoreDeletions();
     assertEquals(List.of(), report.problems());
     assertEquals(confirm ? after : before, origin.contents());
     assertEquals(origin.contents(), target.contents());

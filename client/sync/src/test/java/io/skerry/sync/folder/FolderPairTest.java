@@ -1,22 +1,29 @@
 package io.skerry.sync.folder;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.sync.engine.SyncListener;
 import io.skerry.sync.engine.SyncOptions;
 import io.skerry.sync.engine.SyncPair;
 import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.plan.Problem;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The engine between two real folders.
 class FolderPairTest {
@@ -53,13 +60,99 @@ class FolderPairTest {
     assertEquals("one", remote.read("d/f"));
   }
 
-  @Test
-  void scenario2ReplacedRootDoesNotUseTheOldBase() throws Exception {
-    TestFolder.shell(temp, "mv local old; cp -a old local; rm -r local/d");
+  private void switchToCopy(String command) throws Exception {
+    TestFolder.shell(temp, "mv local old; " + command);
     assertThrows(IOException.class, this::sync);
     local.reopen();
+  }
+
+  @Test
+  void scenario2AnIncompleteCopyDeletesAndRevertsNothing() throws Exception {
+    local.write("h", "new");
     sync();
+    switchToCopy("cp -a old local; cd local; rm -r d; echo old >h; touch -d 2020-01-01 h");
+    for (int pass = 0; pass < 2; pass++) {
+      assertEquals(Problem.Kind.DELETION, sync().problems().get(0).kind());
+    }
+    assertEquals("new", remote.read("h"));
+    assertEquals(List.of("old\n"), remote.conflictCopies("h"));
+    assertTrue(local.pairWith(remote, state).restoreDeletions().isComplete());
     assertEquals("one", local.read("d/f"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"cp -a old local", "cp -r old local; chmod -R 777 local/d"})
+  void aCopyCatchesUp(String command) throws Exception {
+    local.shell("echo 1 >edited; echo 1 >mine; chmod 600 d/f");
+    sync();
+    switchToCopy(command);
+    remote.shell("rm g; echo 2 >edited");
+    local.shell("echo 3 >mine");
+    assertEquals(List.of(), sync().problems());
+    for (TestFolder folder : List.of(local, remote)) {
+      assertEquals("d edited mine 2 3", folder.shell("echo * $(cat edited mine)"));
+    }
+    assertEquals("600", remote.shell("stat -c %a d/f"));
+    local.shell("rm d/f");
+    assertEquals(List.of(), sync().problems());
+  }
+
+  @Test
+  void aFileWaitsWhileItIsBeingWritten() throws Exception {
+    List<String> notices = new ArrayList<>();
+    try (OutputStream out = Files.newOutputStream(local.root.resolve("open"))) {
+      out.write('a');
+      local.write("closed", "x");
+      assertEquals(
+          List.of(Problem.Kind.BUSY), sync().problems().stream().map(Problem::kind).toList());
+      assertEquals("closed d g", remote.shell("echo *"));
+      out.write('b');
+      SyncListener closer =
+          new SyncListener() {
+            @Override
+            public void notice(String message) {
+              notices.add(message);
+              assertDoesNotThrow(out::close);
+            }
+          };
+      SyncPair pair =
+          new SyncPair(local.endpoint, remote.endpoint, state, SyncOptions.defaults("pc"), closer);
+      assertTrue(pair.syncOnce(SyncPair.MassDeletion.HOLD).isComplete());
+    }
+    assertEquals(1, notices.size());
+    assertEquals("ab", remote.read("open"));
+  }
+
+  @Test
+  void watchesFollowTheRules() throws Exception {
+    local.shell("mkdir -p d/cache/x private; echo cache/ >d/.skerryignore");
+    local.shell("echo /private >.skerry-sync/ignore; echo '!private' >.skerryignore");
+    SyncPair pair = local.pairWith(remote, state);
+    pair.watch(() -> {});
+    assertEquals(List.of(), pair.sync(SyncPair.Scan.CHANGES).problems());
+    assertEquals(List.of("d"), watched("d", "d/cache", "d/cache/x", "private"));
+    assertEquals("d g", remote.shell("echo *"));
+    local.shell(": >d/.skerryignore; : >.skerry-sync/ignore");
+    pair.sync(SyncPair.Scan.CHANGES);
+    assertEquals(List.of("d/cache/x", "private"), watched("d/cache/x", "private"));
+    assertEquals("d/cache/x private", remote.shell("echo d/cache/* p*"));
+    remote.shell("echo d/ >.skerryignore");
+    pair.sync(SyncPair.Scan.CHANGES);
+    pair.sync(SyncPair.Scan.CHANGES);
+    assertEquals(List.of("private"), watched("d", "d/cache/x", "private"));
+  }
+
+  /// Returns those of the local directories that this process has an inotify watch on.
+  private List<String> watched(String... directories) throws Exception {
+    String watches = local.shell("cat /proc/$PPID/fdinfo/* 2>/dev/null | grep ^inotify");
+    List<String> found = new ArrayList<>();
+    for (String directory : directories) {
+      Object inode = Files.getAttribute(local.root.resolve(directory), "unix:ino");
+      if (watches.contains(" ino:%x ".formatted((Long) inode))) {
+        found.add(directory);
+      }
+    }
+    return found;
   }
 
   @Test

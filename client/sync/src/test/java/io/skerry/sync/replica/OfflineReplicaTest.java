@@ -393,6 +393,7 @@ class OfflineReplicaTest {
     replica.restoreDeletions();
     assertEquals(25, replica.list("dir").size());
     replica.deleteTree("dir");
+    assertThrows(NotSyncedException.class, () -> replica.awaitSynced(TIMEOUT));
     replica.confirmDeletions();
     assertEquals(Map.of(), remote().list(""));
   }

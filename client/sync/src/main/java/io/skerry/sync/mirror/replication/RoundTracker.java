@@ -77,6 +77,7 @@ final class RoundTracker {
         new SyncReport.Totals(0, 0, 0, 0, 0, 0),
         0,
         0,
+        0,
         List.copyOf(problems.values()));
   }
 

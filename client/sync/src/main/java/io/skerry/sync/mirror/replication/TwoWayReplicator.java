@@ -8,6 +8,7 @@ import io.skerry.sync.engine.SyncOptions;
 import io.skerry.sync.engine.SyncPair;
 import io.skerry.sync.engine.SyncReport;
 import io.skerry.sync.plan.Direction;
+import io.skerry.sync.plan.Problem;
 import io.skerry.sync.state.RecordCipher;
 import io.skerry.sync.state.SyncState;
 import java.io.Closeable;
@@ -90,14 +91,19 @@ public final class TwoWayReplicator implements SyncLoop.Target, Closeable {
     return run(() -> pair.sync(scan));
   }
 
-  /// Runs a pass that carries out a mass deletion.
+  /// Runs a pass that carries out the deletions that the last pass reported.
   public SyncReport confirmDeletions() throws IOException {
-    return run(pair::confirmDeletions);
+    return run(pair::confirm);
   }
 
-  /// Runs a pass that undoes a mass deletion by copying the files back.
+  /// Runs a pass that undoes the deletions that the last pass reported, by copying the files back.
   public SyncReport restoreDeletions() throws IOException {
     return run(pair::restoreDeletions);
+  }
+
+  /// Returns the problems of the last pass, without contacting a cluster.
+  public List<Problem> problems() throws IOException {
+    return pair.problems();
   }
 
   /// Like [TreeComparison#compare], and then runs a pass, so that changes that were only waiting
