@@ -86,7 +86,7 @@ class DistributionTest {
         ./skerry ls /demo/cut # fails with "No such file"
         ./skerry quickstart >again && grep 'all equal' again && grep existing again
         cat again # prints "Permission denied"
-        grep plan.conflict-desktop again # prints "Meet on Friday"
+        grep plan.conflict-bob again # prints "Meet on Friday"
         ./skerry cat /demo/quickstart/notes/plan.txt # prints "Meet on Monday"
         ./skerry dev status # prints "(standalone)"
         ./skerry mkdir /demo/$'e\\e[2J' && touch .hotspotrc .hotspot_compiler

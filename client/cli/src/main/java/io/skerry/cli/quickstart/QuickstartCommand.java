@@ -73,7 +73,10 @@ public final class QuickstartCommand extends Subcommand {
       terminal().step("   " + clients.run("bob", "get", "-r", TARGET, scratch.toString()).orFail());
       compare(tree, scratch.resolve("quickstart"));
       showPermissions(clients, tree);
-      showSync(new SyncDemo(clients, scratch, SYNCED), existing);
+      // The records of temporary folders should not stay in the user's state directory.
+      CommandContext temporary =
+          context().withVariable("XDG_STATE_HOME", scratch.resolve("state").toString());
+      showSync(new SyncDemo(new Clients(temporary, dir, runner), scratch, SYNCED), existing);
     } finally {
       SampleTree.delete(scratch);
     }
@@ -126,9 +129,9 @@ public final class QuickstartCommand extends Subcommand {
   }
 
   private void showSync(SyncDemo demo, boolean existingCluster) throws IOException {
-    step("Synchronizing two temporary folders, laptop and desktop, with " + SYNCED);
+    step("Sharing " + SYNCED + ", which alice and bob synchronize with temporary folders");
     demo.propagateEdit();
-    step("Editing the file in both folders: the conflict keeps both edits");
+    step("Editing the file as both users: the conflict keeps both edits");
     demo.keepConflict();
     step("Restoring the first version");
     if (!demo.restoreVersion()) {
@@ -150,6 +153,7 @@ public final class QuickstartCommand extends Subcommand {
     suggest("--as admin console", "open the web console");
     suggest("ls -l " + TARGET, "list files as alice");
     suggest("sync --help", "keep your own folders in sync");
+    suggest("user invite --help", "invite a colleague");
     suggest("health", "check the cluster");
     if (cluster.layout().readOrFail().standalone()) {
       suggest("dev start --metadata 3 --storage 4 --sites 2", "grow into a replicated cluster");

@@ -8,19 +8,19 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 
-/// Synchronizes two folders through the cluster, and checks each result on disk. The steps build on
-/// each other in the order of their declaration.
+/// Synchronizes the folders of two users through a share, and checks each result on disk. The steps
+/// build on each other in the order of their declaration.
 final class SyncDemo {
   private static final String FILE = "plan.txt";
   private static final String ORIGINAL = "Meet on Monday";
-  private static final String LAPTOP_EDIT = "Meet on Tuesday";
-  private static final String DESKTOP_EDIT = "Meet on Friday";
+  private static final String ALICE_EDIT = "Meet on Tuesday";
+  private static final String BOB_EDIT = "Meet on Friday";
 
   private final Clients clients;
   private final Path scratch;
   private final String remote;
-  private final Path laptop;
-  private final Path desktop;
+  private final Path alice;
+  private final Path bob;
 
   /// @param scratch the local directory in which to create the folders
   /// @param remote a cluster directory that does not exist yet
@@ -28,31 +28,33 @@ final class SyncDemo {
     this.clients = clients;
     this.scratch = scratch;
     this.remote = remote;
-    this.laptop = scratch.resolve("laptop");
-    this.desktop = scratch.resolve("desktop");
+    this.alice = scratch.resolve("alice");
+    this.bob = scratch.resolve("bob");
   }
 
   void propagateEdit() throws IOException {
-    Files.createDirectory(laptop);
-    write(laptop, ORIGINAL);
-    sync(laptop);
-    sync(desktop);
-    expect(desktop.resolve(FILE), ORIGINAL);
+    Files.createDirectory(alice);
+    write(alice, ORIGINAL);
+    sync(alice);
+    print(
+        "share add", clients.run("alice", "share", "add", remote, "user:bob", "--write").orFail());
+    sync(bob);
+    expect(bob.resolve(FILE), ORIGINAL);
   }
 
   void keepConflict() throws IOException {
-    write(laptop, LAPTOP_EDIT);
-    write(desktop, DESKTOP_EDIT);
-    sync(laptop);
-    sync(desktop);
-    sync(laptop);
-    expect(desktop.resolve(FILE), LAPTOP_EDIT);
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(laptop, "*.conflict-*")) {
+    write(alice, ALICE_EDIT);
+    write(bob, BOB_EDIT);
+    sync(alice);
+    sync(bob);
+    sync(alice);
+    expect(bob.resolve(FILE), ALICE_EDIT);
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(alice, "*.conflict-*")) {
       Iterator<Path> copies = entries.iterator();
       if (!copies.hasNext()) {
-        throw CommandException.of(laptop + ": the conflict copy is missing");
+        throw CommandException.of(alice + ": the conflict copy is missing");
       }
-      expect(copies.next(), DESKTOP_EDIT);
+      expect(copies.next(), BOB_EDIT);
     }
   }
 
@@ -65,8 +67,8 @@ final class SyncDemo {
     }
     String id = table.get(2).split(" ", 2)[0];
     print("version restore", clients.run("alice", "version", "restore", path, id).orFail());
-    sync(laptop);
-    expect(laptop.resolve(FILE), ORIGINAL);
+    sync(alice);
+    expect(alice.resolve(FILE), ORIGINAL);
     return true;
   }
 
@@ -76,10 +78,10 @@ final class SyncDemo {
   }
 
   private void sync(Path folder) {
-    String device = scratch.relativize(folder).toString();
+    String user = scratch.relativize(folder).toString();
     print(
-        "sync " + device,
-        clients.run("alice", "sync", "--device", device, folder.toString(), remote).orFail());
+        "sync as " + user,
+        clients.run(user, "sync", "--device", user, folder.toString(), remote).orFail());
   }
 
   private void expect(Path file, String expected) throws IOException {
