@@ -39,6 +39,7 @@ class DistributionTest {
     commands.addAll(tour.subList(0, tour.size() - 1));
     commands.addAll(
         """
+        env -u SKERRY_DIR ./skerry ls /demo # prints "quickstart"
         ./skerry dev kill s3 --no-wait
         ./skerry dev kill s3 # fails with "not running"
         ./skerry dev kill all # prints "killed s4"
