@@ -82,7 +82,7 @@ class BackgroundMountTest extends MountFixture {
     String error =
         shell(
             directory,
-            "ln -s mnt link; XDG_CACHE_HOME=link/new bin/skerry mount " + remote + " mnt");
+            "ln -s mnt link; XDG_CACHE_HOME=$PWD/link/new bin/skerry mount " + remote + " mnt");
     assertTrue(error.contains("mounting here would hide"), error);
     assertFalse(isMounted());
   }
