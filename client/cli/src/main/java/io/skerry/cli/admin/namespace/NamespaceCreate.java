@@ -132,17 +132,19 @@ public final class NamespaceCreate extends Subcommand {
                   + ", owner "
                   + created.owner()
                   + (single ? ", with one replica because the cluster has one storage node" : "");
-          printLine(json ? Json.text(NamespaceList.json(created)) : message + accessHint(created));
+          String text =
+              json ? Json.text(NamespaceList.json(created)) : message + accessHint(created);
+          text.lines().forEach(this::printLine);
         });
   }
 
   private static String accessHint(NamespaceStatus created) {
     return """
 
-        It is private to its owner. To give others access to a directory or to all of it:
-          skerry share add /%1$s/DIRECTORY user:NAME --write
-          skerry namespace grant %1$s user:NAME writer\
-        """
+    It is private to its owner. To give others access to a directory or to all of it:
+      skerry share add /%1$s/DIRECTORY user:NAME --write
+      skerry namespace grant %1$s user:NAME writer\
+    """
         .formatted(created.name());
   }
 
