@@ -285,6 +285,8 @@ class MirrorServiceTest extends TwoNamespaces {
     for (String name : all) {
       files.delete(a + name);
     }
+    assertRefused("skerry mirror confirm", () -> at(second).confirmDeletions(false));
+    assertEquals(all, names(b), "nobody had seen the deletion");
     assertRefused("skerry mirror confirm", this::runOnce);
     at(second).confirmDeletions(true);
     at(second).delete(false);

@@ -89,6 +89,11 @@ class OfflineReplicaClusterTest {
       await().atMost(TIMEOUT).until(() -> replica.status().state() == SyncStatus.State.FAILED);
       assertFalse(alice.files().exists(root));
       assertArrayEquals(large, replica.read("dir/large"));
+      alice.files().createDirectory(root, 0700);
+      await().atMost(TIMEOUT).until(() -> replica.status().message().contains("was replaced"));
+      assertFalse(alice.files().exists(root + "/dir"));
+      replica.reset();
+      assertArrayEquals(large, remote("dir/large"));
     }
   }
 

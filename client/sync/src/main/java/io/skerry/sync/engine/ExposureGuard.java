@@ -32,6 +32,9 @@ final class ExposureGuard {
   /// Properties whose names are the exposed paths.
   private static final String EXPOSED = "exposed";
 
+  /// Properties whose names are the ignored paths that someone else has made deletable.
+  private static final String RETAINED = "retained";
+
   /// Properties whose names are the paths that have lost their base by being excluded.
   private static final String SUSPENDED = "suspended";
 
@@ -61,7 +64,7 @@ final class ExposureGuard {
 
   /// Clears the state, except for the records that keep files private.
   static void clearBase(SyncState state) throws IOException {
-    state.clear(FORMER, EXPOSED);
+    state.clear(FORMER, EXPOSED, RETAINED);
   }
 
   /// Returns the selection for a scan.
@@ -74,8 +77,18 @@ final class ExposureGuard {
   }
 
   /// Returns the selection before the changes of others.
-  Selection formerSelection() throws IOException {
+  private Selection formerSelection() throws IOException {
     return Selection.read(pair).replacing(former);
+  }
+
+  /// Returns a judge of ignored entries under which nobody else can make an existing one deletable.
+  IgnoredRemnants.Rules remnantRules() throws IOException {
+    Selection rules = selection().and(formerSelection());
+    Set<String> retained = state.properties(RETAINED).keySet();
+    return (path, entry) ->
+        retained.contains(path) && rules.isExcludedBySharedRule(path, entry)
+            ? IgnoreRules.Verdict.IGNORED
+            : rules.verdict(path, entry);
   }
 
   /// Reads the ignore files that have changed remotely, so that they apply before they are
@@ -149,6 +162,7 @@ final class ExposureGuard {
       return tree;
     }
     Selection before = formerSelection();
+    Selection current = Selection.read(pair);
     Set<String> excluded = new HashSet<>(exposed);
     Set<String> withheld = new HashSet<>();
     List<Item> items = new ArrayList<>();
@@ -158,7 +172,7 @@ final class ExposureGuard {
       if (local.isPresent() && wasExcluded(before, item)) {
         excluded.add(path);
       } else if (local.equals(Entry.ignored(""))) {
-        noteIgnored(before, path);
+        noteIgnored(before, current, path);
       }
       if (TreePath.isWithinAny(path, withheld)) {
         continue;
@@ -203,13 +217,19 @@ final class ExposureGuard {
     }
   }
 
-  private void noteIgnored(Selection before, String path) throws IOException {
+  private void noteIgnored(Selection before, Selection current, String path) throws IOException {
     try {
       Entry entry = pair.local().stat(path);
       if (entry.isPresent() && before.isExcludedBySharedRule(path, entry)) {
         tracker.ignored(path);
         if (!(incoming.isEmpty() && former.isEmpty()) && !before.excludes(path, entry)) {
           hidden.add(path);
+        }
+        if (mode != Pass.Mode.DRY_RUN
+            && !former.isEmpty()
+            && current.verdict(path, entry) == IgnoreRules.Verdict.DELETABLE
+            && before.verdict(path, entry) == IgnoreRules.Verdict.IGNORED) {
+          state.setProperty(RETAINED, path, "");
         }
       }
     } catch (IOException e) {

@@ -34,8 +34,12 @@ final class IgnoredRemnants {
   /// The deletions that each directory needs before it can be removed.
   private final Map<String, List<Operation>> disposable = new HashMap<>();
 
-  /// @param rules decides which entries are deletable
-  IgnoredRemnants(PairContext pair, PassTracker tracker, ItemTree scanned, Selection rules)
+  /// Decides which entries are deletable.
+  interface Rules {
+    Verdict verdict(String path, Entry entry) throws IOException;
+  }
+
+  IgnoredRemnants(PairContext pair, PassTracker tracker, ItemTree scanned, Rules rules)
       throws IOException {
     this.pair = pair;
     this.tracker = tracker;
@@ -93,7 +97,7 @@ final class IgnoredRemnants {
                         || Selection.isIgnoreFile(options, it.path()));
   }
 
-  private void classify(String path, Side side, Selection rules) throws IOException {
+  private void classify(String path, Side side, Rules rules) throws IOException {
     List<Operation> deletions = new ArrayList<>();
     try {
       if (side == Side.LOCAL && collect(path, pair.local().stat(path), false, rules, deletions)) {
@@ -110,7 +114,7 @@ final class IgnoredRemnants {
 
   /// Lists the deletions of a subtree, and returns whether all of it is deletable.
   private boolean collect(
-      String path, Entry entry, boolean inherited, Selection rules, List<Operation> deletions)
+      String path, Entry entry, boolean inherited, Rules rules, List<Operation> deletions)
       throws IOException {
     if (!entry.isPresent()) {
       return entry.isAbsent();

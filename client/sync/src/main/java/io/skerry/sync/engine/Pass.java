@@ -143,10 +143,7 @@ final class Pass {
     ItemTree hashed = reader.withDigests(applyMoves(scanRound(scope, whole)));
     IgnoredRemnants remnants =
         new IgnoredRemnants(
-            pair,
-            tracker,
-            exposure.withhold(CopiedRoot.verify(hashed)),
-            exposure.selection().and(exposure.formerSelection()));
+            pair, tracker, exposure.withhold(CopiedRoot.verify(hashed)), exposure.remnantRules());
     ItemTree tree = remnants.tree();
     Planner.Plan plan = plan(tree);
     Set<String> manual = new HashSet<>();

@@ -265,7 +265,9 @@ public final class SyncPair implements SyncLoop.Target {
             state.setProperty(GROUP, ROOTS, roots);
           });
     } else if (!roots.equals(known)) {
-      listener.notice("the folder was copied or restored; comparing its files with the last sync");
+      listener.notice(
+          "the folder was copied or restored; comparing its files with the last sync,"
+              + " and uploading any that it does not know");
       state.update(
           () -> {
             CopiedRoot.markUnverified(state, "");

@@ -221,6 +221,20 @@ class IgnoreRulesTest extends TwoClientFixture {
     assertEquals(Set.of(RULES, "f"), cluster.contents().keySet());
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void othersCannotMakeAnIgnoredFileDeletable(boolean inTwoPasses) throws IOException {
+    protectSecret(RULES, ".env\n");
+    cluster.write(RULES, "(?d).env\n");
+    if (inTwoPasses) {
+      laptop.sync();
+    }
+    cluster.delete("d");
+    laptop.sync();
+    laptop.pair.sync(SyncPair.Scan.FULL);
+    assertPrivate();
+  }
+
   @Test
   void hostilePatternsDoNotStallAPass() {
     String pattern = "*a".repeat(40) + "*b";
