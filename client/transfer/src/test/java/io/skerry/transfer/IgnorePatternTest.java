@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -65,7 +66,7 @@ class IgnorePatternTest {
         Path parent = Files.createDirectory(directory.resolve(name));
         Files.writeString(parent.resolve(".gitignore"), pattern + "\n");
         patterns.add(pattern);
-        paths.add(random.ints(20).mapToObj(unused -> join(random, NAMES, 4, "/")).toList());
+        paths.add(Stream.generate(() -> join(random, NAMES, 4, "/")).limit(20).toList());
         paths.get(paths.size() - 1).forEach(path -> queries.add(name + "/" + path));
       }
     }
