@@ -16,6 +16,7 @@ import io.skerry.sync.engine.Conflict;
 import io.skerry.sync.engine.SyncListener;
 import io.skerry.sync.engine.SyncPair;
 import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -315,5 +317,72 @@ class SharedFolderSyncTest {
     assertHiddenFromBob("private/diary");
     assertHiddenFromBob("private/sub/later");
     assertEquals(0700, alice.mode("private"));
+  }
+
+  @Test
+  void refusedMoveDeletesNothing() throws IOException {
+    alice.mkdir("inbox", 0777);
+    alice.mkdir("final", 0755);
+    alice.save("inbox/report", "report", 0644);
+    alice.sync();
+    bob.sync();
+    bob.move("inbox/report", "final/report");
+    assertEquals(2, bob.attempt().problems().size());
+    bob.save("final/report", "rewritten", 0644);
+    assertEquals(2, bob.attempt().problems().size());
+    alice.sync();
+    assertEquals("report", alice.read("inbox/report"));
+
+    alice.chmod("final", 0777);
+    alice.sync();
+    converge();
+    assertEquals("rewritten", alice.read("final/report"));
+    assertFalse(files.exists(root + "/inbox/report"));
+  }
+
+  @Test
+  void movedAndEditedFileDoesNotEscapeItsAcl() throws IOException {
+    alice.save("pay", "one\ntwo\n", 0644);
+    alice.save("notes", "notes", 0644);
+    alice.sync();
+    files.attributes().setAcl(root + "/pay", acl(0, 4));
+    files.attributes().setAcl(root + "/notes", acl(0, 4));
+    alice.sync();
+    alice.move("pay", "salaries");
+    alice.save("salaries", "one\ntwo\nthree\n", 0644);
+    alice.move("notes", "minutes");
+    Files.writeString(alice.folder.resolve("minutes"), "rewritten in place");
+    alice.sync();
+    assertHiddenFromBob("salaries");
+    assertHiddenFromBob("minutes");
+    alice.assertWarned("salaries");
+  }
+
+  @Test
+  void directoryIsReplacedByAFileInBothDirections() throws IOException {
+    share(root, 7, 0);
+    alice.mkdir("d", 0755);
+    alice.sync();
+    bob.sync();
+    Files.delete(bob.folder.resolve("d"));
+    bob.save("d", "x".repeat(300_000), 0644);
+    converge();
+    assertEquals(bob.read("d"), alice.read("d"));
+    assertEquals(1, files.list(root).toList().size());
+  }
+
+  @Test
+  void replicaWritesFilesThatMembersCanEdit(@TempDir Path store) throws Exception {
+    share(root, 7, 0);
+    try (OfflineReplica replica =
+        OfflineReplica.open(
+            store.resolve("replica"), bob.client, root, OfflineReplica.generateKey())) {
+      replica.write("doc", new byte[1]);
+      replica.awaitSynced(Duration.ofMinutes(1));
+    }
+    alice.sync();
+    alice.save("doc", "alice", 0644);
+    alice.sync();
+    assertEquals(0660, clusterMode("doc"));
   }
 }

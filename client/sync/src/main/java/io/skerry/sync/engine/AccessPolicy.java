@@ -14,12 +14,14 @@ import io.skerry.sync.plan.Move;
 import io.skerry.sync.plan.Side;
 import io.skerry.sync.plan.Step;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /// Decides the permissions that a step gives its target if the endpoints do not carry ACLs. A
 /// default ACL in the cluster takes precedence over local modes. Otherwise an entry gets no wider
@@ -27,9 +29,12 @@ import java.util.concurrent.ConcurrentHashMap;
 /// the user is warned. Thread-safe between calls of [#startRound].
 final class AccessPolicy {
   private static final int READ = 044;
+  private static final int OTHERS_READ = 4;
+  private static final int SETGID_AND_STICKY = 03000;
 
   private final PairContext pair;
   private final PassTracker tracker;
+  private final ContentReader reader;
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
   private final Map<Location, Integer> hidden = new ConcurrentHashMap<>();
@@ -37,13 +42,17 @@ final class AccessPolicy {
   /// The items whose base has an inode that is no longer there.
   private final Map<Inode, Item> departed = new HashMap<>();
 
+  /// By the path of a new local file, the restricted files that it may replace. Computed on demand.
+  private @Nullable Map<String, List<Item>> lookalikes;
+
   private ItemTree tree = new ItemTree(List.of());
 
   private record Location(Side side, String path) {}
 
   private record Inode(Side side, long id) {}
 
-  AccessPolicy(PairContext pair, PassTracker tracker) {
+  AccessPolicy(PairContext pair, PassTracker tracker, ContentReader reader) {
+    this.reader = reader;
     this.pair = pair;
     this.tracker = tracker;
   }
@@ -53,6 +62,7 @@ final class AccessPolicy {
     defaults.clear();
     hidden.clear();
     departed.clear();
+    lookalikes = null;
     for (Item item : scanned.all()) {
       for (Side side : Side.values()) {
         long id = item.base().on(side).id();
@@ -71,13 +81,19 @@ final class AccessPolicy {
     }
     if (step.expected().type() == step.source().type()) {
       warnIfReplacedByRestricted(step);
-      return wanted.withMode(updatedMode(step, wanted.mode()));
+      int mode = updatedMode(step, wanted.mode());
+      warnIfMoreOpen(step, mode);
+      return wanted.withMode(mode);
     }
     if (step.item().base().on(step.target()).type() == step.source().type()) {
-      return wanted.withMode(recreatedMode(step, wanted.mode()) & ~hidden(step));
+      return wanted.withMode(
+          recreatedMode(step, withinSource(step, wanted.mode())) & ~hidden(step));
     }
     Optional<Attributes> derived = derived(step);
     Attributes result = derived.isPresent() ? derived.get() : wanted.withMode(newMode(step));
+    if (derived.isEmpty() && step.target() == Side.REMOTE && resemblesRestricted(step)) {
+      return wanted.withMode(result.mode() & Modes.OWNER);
+    }
     return result.withMode(result.mode() & ~hidden(step)).withMtime(wanted.mtime());
   }
 
@@ -135,45 +151,57 @@ final class AccessPolicy {
 
   /// Returns the permissions of a new entry that is a conflict copy, or was moved without a rename.
   private Optional<Attributes> derived(Step step) throws IOException {
-    Optional<Item> moved = origin(step);
     Optional<String> contested = ConflictName.original(step.path());
-    if (moved.isEmpty() && contested.isEmpty()) {
-      return Optional.empty();
-    }
-    String path =
-        moved.isPresent()
-            ? moved.get().path()
-            : pair.state()
-                .properties(ConflictRegistry.LOCAL_COPIES)
-                .getOrDefault(step.path(), contested.orElseThrow());
-    Entry model = pair.on(step.target()).stat(path);
-    if (model.type() != step.source().type()) {
-      if (step.target() == Side.REMOTE && moved.isEmpty() && path.equals(contested.orElseThrow())) {
+    if (contested.isPresent()) {
+      String path =
+          pair.state()
+              .properties(ConflictRegistry.LOCAL_COPIES)
+              .getOrDefault(step.path(), contested.get());
+      Entry model = pair.on(step.target()).stat(path);
+      if (model.type() == step.source().type()) {
+        return Optional.of(
+            like(step, path, model, Modes.common(model.attributes().mode(), step.source())));
+      } else if (step.target() == Side.REMOTE && model.isAbsent() && origin(step).isEmpty()) {
         warn(step.path(), "is created without the group and ACL that " + path + " may have had");
       }
+    }
+    Item moved = origin(step).orElse(null);
+    if (moved == null || step.target() == Side.LOCAL) {
       return Optional.empty();
     }
-    if (step.target() == Side.LOCAL) {
-      int limit = plainMode(Side.LOCAL, path, model) | Modes.OWNER;
-      boolean opened =
-          moved.isPresent()
-              && !Modes.restricts(moved.get().base().remote().attributes().mode(), limit);
-      return Optional.of(Attributes.NONE.withMode(newMode(step) & (opened ? 0777 : limit)));
-    }
-    if (moved.isPresent() && adoptsDefaults(path, model, step.path())) {
+    Entry model = pair.remote().stat(moved.path());
+    if (model.type() != step.source().type() || adoptsDefaults(moved.path(), model, step.path())) {
       return Optional.empty();
     }
-    int own = model.attributes().mode();
     int mode =
-        moved.isPresent()
-            ? Modes.changed(own, moved.get().base().local().attributes().mode(), step.source())
-            : Modes.common(own, step.source());
+        Modes.changed(
+            model.attributes().mode(), moved.base().local().attributes().mode(), step.source());
+    return Optional.of(like(step, moved.path(), model, withinSource(step, mode)));
+  }
+
+  /// Returns the group and ACL of another entry of the target with a mode.
+  private Attributes like(Step step, String path, Entry model, int mode) throws IOException {
+    if (step.target() == Side.LOCAL) {
+      return Attributes.NONE.withMode(
+          newMode(step) & (plainMode(Side.LOCAL, path, model) | Modes.OWNER));
+    }
+    int bits = mode;
     if (!defaults(TreePath.parent(step.path())).isEmpty()) {
-      mode = model.isFile() ? Modes.withExecutable(own, Modes.isExecutable(mode)) : own;
+      int own = model.attributes().mode();
+      bits = model.isFile() ? Modes.withExecutable(own, Modes.isExecutable(mode)) : own;
     }
     Attributes all = pair.remote().permissions(path).orElse(model.attributes());
-    int special = model.isDirectory() ? all.mode() & 03000 : 0;
-    return Optional.of(all.withMode(special | (mode & 0777)));
+    int special = model.isDirectory() ? all.mode() & SETGID_AND_STICKY : 0;
+    return all.withMode(special | (bits & 0777));
+  }
+
+  /// Limits a mode to what the source grants, unless an ACL explains the difference.
+  private int withinSource(Step step, int mode) throws IOException {
+    int source = step.source().attributes().mode();
+    return ((source | mode) & Attributes.ACL) != 0
+            || !defaults(TreePath.parent(step.path())).isEmpty()
+        ? mode
+        : mode & (source | Modes.OWNER);
   }
 
   /// Returns the item at which the source of a step was last synchronized, if it has moved.
@@ -209,21 +237,101 @@ final class AccessPolicy {
     if (previous.equals(next) || !entry.attributes().hasAcl()) {
       return !previous.equals(next);
     }
-    return !previous.isEmpty()
-        && !Modes.restricts(modeOf(previous) & 0666, entry.attributes().mode())
-        && previous.containsAll(acl(from).stream().filter(it -> it.tag().isNamed()).toList());
+    return onlyInherits(from, entry);
+  }
+
+  /// Returns whether an entry in the cluster has just the permissions that a default ACL gave it.
+  private boolean onlyInherits(String path, Entry entry) throws IOException {
+    List<AclEntry> inherited = defaults(TreePath.parent(path));
+    return !inherited.isEmpty()
+        && !Modes.restricts(modeOf(inherited) & 0666, entry.attributes().mode())
+        && namedEntries(acl(path)).equals(namedEntries(inherited));
+  }
+
+  /// Returns who is named in an ACL, and whether they may read and write.
+  private static List<AclEntry> namedEntries(List<AclEntry> acl) {
+    return acl.stream()
+        .filter(entry -> entry.tag().isNamed())
+        .map(entry -> new AclEntry(entry.tag(), entry.name(), entry.permissions() & 6))
+        .toList();
+  }
+
+  /// Returns whether a new file may be a moved and edited file that has restrictions in the
+  /// cluster. That file's ACL is not copied, because it may also grant access and the match is
+  /// uncertain.
+  private boolean resemblesRestricted(Step step) throws IOException {
+    for (Item old : lookalikes().getOrDefault(step.path(), List.of())) {
+      if (!onlyInherits(old.path(), old.on(Side.REMOTE))) {
+        warn(
+            step.path(),
+            "is created for you only, because it resembles %s, which had its own permissions in the cluster"
+                .formatted(old.path()));
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private synchronized Map<String, List<Item>> lookalikes() throws IOException {
+    if (lookalikes == null) {
+      Map<String, List<Item>> found = new HashMap<>();
+      List<Item> created =
+          tree.all().stream()
+              .filter(item -> item.on(Side.LOCAL).id() != item.base().local().id())
+              .toList();
+      Destinations destinations =
+          new Destinations(pair, reader, Side.LOCAL, created, item -> false);
+      for (Item old : departed.values()) {
+        Attributes remote = old.on(Side.REMOTE).attributes();
+        if (old.on(Side.REMOTE).isFile()
+            && !old.on(Side.LOCAL).isFile()
+            && (remote.hasAcl()
+                || Modes.restricts(old.base().local().attributes().mode(), remote.mode()))) {
+          for (Item item : destinations.similarTo(old)) {
+            found.computeIfAbsent(item.path(), key -> new ArrayList<>()).add(old);
+          }
+        }
+      }
+      lookalikes = found;
+    }
+    return lookalikes;
+  }
+
+  /// The sides of a file keep different modes if they met without a base, or a chmod was refused.
+  private void warnIfMoreOpen(Step step, int mode) throws IOException {
+    int source = step.source().attributes().mode();
+    // A local copy of a file with an ACL is often more private, and the mask is not a grant.
+    int compared =
+        (mode & Attributes.ACL) != 0 ? 0 : step.source().attributes().hasAcl() ? OTHERS_READ : READ;
+    if (step.kind() == Step.Kind.COPY
+        && Modes.restricts(mode & compared, source & ~hidden(step))
+        && !isShared(step.item())) {
+      boolean up = step.target() == Side.REMOTE;
+      warn(
+          step.path(),
+          "has mode %03o here and %03o in the cluster, so more users can read its new content %s"
+              .formatted(up ? source : mode, (up ? mode : source) & 0777, up ? "there" : "here"));
+    }
   }
 
   /// A file that is moved over another takes on that file's group and ACL in the cluster.
   private void warnIfReplacedByRestricted(Step step) throws IOException {
-    Optional<Item> moved = origin(step);
-    if (moved.isEmpty()
-        || step.target() == Side.LOCAL
-        || ConflictName.original(moved.get().path()).isPresent()) {
+    if (step.target() == Side.LOCAL || step.kind() != Step.Kind.COPY) {
+      return;
+    }
+    Optional<Item> moved = origin(step).filter(item -> !item.path().equals(step.path()));
+    if (moved.isEmpty()) {
+      moved = lookalikes().getOrDefault(step.path(), List.of()).stream().findFirst();
+    }
+    if (moved.isEmpty()) {
       return;
     }
     Attributes old = moved.get().base().remote().attributes();
     Attributes own = step.expected().attributes();
+    if (ConflictName.original(moved.get().path()).equals(Optional.of(step.path()))
+        && (own.hasAcl() || !old.hasAcl())) {
+      return; // The copy derives its permissions from this file.
+    }
     if (Modes.restricts(step.attributes().mode() & READ, old.mode())
         || ((old.hasAcl() || own.hasAcl())
             && moved.get().on(Side.REMOTE).isPresent()

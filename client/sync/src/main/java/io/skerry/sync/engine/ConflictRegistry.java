@@ -1,5 +1,8 @@
 package io.skerry.sync.engine;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skerry.sync.endpoint.Digest;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.plan.ConflictName;
@@ -118,20 +121,44 @@ final class ConflictRegistry {
           throw new IOException(
               copy + " and " + destination + " have different owners; keep both, or delete one");
         }
-        discard(destination);
+        replace(destination, copy, entry);
+      } else {
+        pair.apply(Side.LOCAL, copy, entry, new Operation.Move(destination));
       }
-      pair.apply(Side.LOCAL, copy, entry, new Operation.Move(destination));
     }
     state.removeProperty(LOCAL_COPIES, copy);
     return Set.of(copy, destination);
   }
 
-  private void discard(String path) throws IOException {
+  /// The discarded version is deleted only once the chosen one has its name.
+  private void replace(String path, String copy, Entry chosen) throws IOException {
+    Entry old = requireRemovable(path);
+    String aside = ConflictName.of(path, "discarded", Digest.of(copy.getBytes(UTF_8)));
+    if (!old.isAbsent()) {
+      pair.apply(Side.LOCAL, path, old, new Operation.Move(aside));
+    }
+    try {
+      pair.apply(Side.LOCAL, copy, chosen, new Operation.Move(path));
+    } catch (IOException e) {
+      if (!old.isAbsent() && pair.local().stat(path).isAbsent()) {
+        pair.apply(Side.LOCAL, aside, pair.local().stat(aside), new Operation.Move(path));
+      }
+      throw e;
+    }
+    discard(aside);
+  }
+
+  private Entry requireRemovable(String path) throws IOException {
     Entry entry = pair.local().stat(path);
     if (entry.isDirectory() && !pair.local().list(path).isEmpty()) {
       throw new IOException(
           path + " is a directory with entries; move or delete it first, or keep both versions");
     }
+    return entry;
+  }
+
+  private void discard(String path) throws IOException {
+    Entry entry = requireRemovable(path);
     if (!entry.isAbsent()) {
       pair.apply(Side.LOCAL, path, entry, new Operation.Delete());
     }

@@ -128,6 +128,7 @@ final class ConflictResolver {
       state.setProperty(ConflictRegistry.LOCAL_COPIES, copy, step.path());
     }
     tracker.revisit(copy);
+    warnIfAccessIsLost(step.item(), side == Side.LOCAL ? copy : step.path());
     if (!inPlace) {
       state.remove(step.path());
       pair.apply(side, step.path(), loser, new Operation.Move(copy));
@@ -140,6 +141,23 @@ final class ConflictResolver {
         .ifPresentOrElse(
             choice -> decidedCopies.put(conflict, choice), () -> tracker.conflict(conflict));
     return inPlace ? Optional.of(new Step(Step.Kind.COPY, side, step.item())) : Optional.empty();
+  }
+
+  /// The local version cannot take over the permissions of an entry that the cluster has replaced.
+  ///
+  /// @param path where the local version is kept
+  private void warnIfAccessIsLost(Item item, String path) {
+    Entry agreed = item.base().remote();
+    Entry remote = item.on(Side.REMOTE);
+    if (!agreed.attributes().hasOwner()
+        && (agreed.isFile() || agreed.isDirectory())
+        && agreed.type() == item.on(Side.LOCAL).type()
+        && (agreed.type() != remote.type()
+            || (agreed.attributes().hasAcl() && !remote.attributes().hasAcl()))) {
+      tracker.notice(
+          "%s: does not get the group and ACL that %s had before it was replaced in the cluster"
+              .formatted(path, item.path()));
+    }
   }
 
   /// Recognizes the copy that an interrupted attempt has made.

@@ -34,6 +34,7 @@ final class DeletionGuard {
   private final Holds holds;
   private final RepositoryWork repositories;
   private final Set<String> held;
+  private final Set<String> withoutAcl = new HashSet<>();
 
   /// The recent deletions.
   ///
@@ -219,6 +220,15 @@ final class DeletionGuard {
 
   private Step undo(Step step) {
     Side emptied = step.target().other();
+    if (step.item().base().on(emptied).attributes().hasAcl()
+        && step.source().isAbsent()
+        && !TreePath.isWithinAny(step.path(), withoutAcl)
+        && withoutAcl.add(step.path())) {
+      tracker.notice(
+          step.path()
+              + ": is restored without the ACL that it had; a default ACL applies, if there is"
+              + " one");
+    }
     boolean copies =
         step.kind() == Step.Kind.COPY
             && step.source().isFile()

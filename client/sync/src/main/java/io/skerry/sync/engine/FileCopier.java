@@ -11,6 +11,8 @@ import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.plan.Delta;
+import io.skerry.sync.plan.Move;
+import io.skerry.sync.plan.MovePlanner;
 import io.skerry.sync.plan.Side;
 import io.skerry.sync.plan.Step;
 import io.skerry.sync.state.AgreedContent;
@@ -83,6 +85,28 @@ final class FileCopier {
           new Ready(
               new Journal.Prepared(step, digest, content),
               new Operation.Write(ByteBuffer.wrap(bytes), access.attributes(step))));
+    }
+  }
+
+  /// Writes the source of a step to its target without giving it a name. A directory must be
+  /// removed before a file can take its place, so this is the only way to learn that the file will
+  /// fit.
+  void checkStorable(Step step) throws IOException {
+    String scratch =
+        MovePlanner.aside(new Move(step.target(), step.item(), step.item())).to().path();
+    try (Source source = pair.on(step.target().other()).open(step.path(), step.source());
+        Sink sink = pair.on(step.target()).create(scratch, Entry.ABSENT, step.attributes(), "")) {
+      reader.stream(
+          source,
+          step.path(),
+          0,
+          step.source().size(),
+          (bytes, count) -> {
+            tracker.transfer(step.target(), count);
+            sink.write(bytes, 0, count);
+          });
+      sink.finish();
+      sink.layout();
     }
   }
 

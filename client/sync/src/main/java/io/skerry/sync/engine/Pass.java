@@ -13,8 +13,11 @@ import io.skerry.sync.plan.Step;
 import io.skerry.sync.state.Database;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -37,6 +40,9 @@ final class Pass {
   private final DeletionGuard guard;
   private final ExposureGuard exposure;
   private final Set<String> rejectedMoves = new HashSet<>();
+
+  /// Why [#makeRoom] could not rename an entry, by the new path.
+  private final Map<String, String> unmovable = new HashMap<>();
 
   enum Mode {
     /// A pass whose report the user may not see.
@@ -75,7 +81,7 @@ final class Pass {
     tracker = new PassTracker(pair, listener);
     reader = new ContentReader(pair, tracker);
     journal = new Journal(pair, tracker);
-    access = new AccessPolicy(pair, tracker);
+    access = new AccessPolicy(pair, tracker, reader);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
     conflicts = new ConflictResolver(pair, tracker, reader);
     holds = new Holds(pair);
@@ -124,12 +130,20 @@ final class Pass {
                 new Problem(path, Problem.Kind.BUSY, "changed during synchronization", 0)));
   }
 
-  /// Scans again if the first scan shows that ignore rules have changed.
+  /// Scans again if the first scan shows that ignore rules have changed, or that an entry has left
+  /// its path and may thus have moved to one with a problem.
   private ItemTree scanRound(Set<String> dirty, Set<Side> whole) throws IOException {
     Set<String> scope = new HashSet<>(dirty);
     scope.addAll(Selection.directoriesOfIgnoreFiles(pair.options(), dirty));
+    if (!scope.isEmpty()) {
+      scope.addAll(pair.state().properties(MoveGuard.HELD).keySet());
+    }
     tracker.startRound(scope);
     ItemTree scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
+    if (MoveGuard.hasDepartures(scanned) && scope.addAll(tracker.problemPaths())) {
+      tracker.startRound(scope);
+      scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
+    }
     Set<String> changed = exposure.readChanges(scanned, scope);
     if (changed.isEmpty()) {
       return scanned;
@@ -140,7 +154,8 @@ final class Pass {
   }
 
   private void runRound(Set<String> scope, Set<Side> whole) throws IOException {
-    ItemTree hashed = reader.withDigests(applyMoves(scanRound(scope, whole)));
+    ItemTree listed = applyMoves(scanRound(scope, whole));
+    ItemTree hashed = reader.withDigests(listed);
     IgnoredRemnants remnants =
         new IgnoredRemnants(
             pair, tracker, exposure.withhold(CopiedRoot.verify(hashed)), exposure.remnantRules());
@@ -160,17 +175,77 @@ final class Pass {
         conflicts.leaveToUser(item);
       }
     }
-    List<Step> steps = guard.filter(remnants.spare(plan.steps()));
+    Map<Side, MoveGuard> moves = new EnumMap<>(Side.class);
+    if (MoveGuard.hasDepartures(listed)) {
+      for (Side side : Side.values()) {
+        moves.put(
+            side, new MoveGuard(pair, tracker, reader, side, new MoveGuard.Scan(listed, tree)));
+      }
+    }
+    List<Step> steps = guardDeletions(remnants.spare(plan.steps()), moves);
     if (mode == Mode.DRY_RUN) {
       steps.forEach(this::preview);
     } else if (!steps.isEmpty()) {
       beforeChanges.run();
       exposure.beforeExecution(steps);
       remnants.prepare(steps);
-      executor.execute(steps, conflicts);
+      executor.execute(steps, conflicts, moves);
     }
     exposure.afterExecution(steps);
+    for (MoveGuard side : moves.values()) {
+      makeRoom(side.obstructions());
+    }
+    if (mode != Mode.DRY_RUN) {
+      MoveGuard.forgetCompleted(pair.state(), tracker);
+    }
     reader.clearCache();
+  }
+
+  /// A rename that must be repeated as copies and deletions is not a mass deletion.
+  private List<Step> guardDeletions(List<Step> planned, Map<Side, MoveGuard> moves)
+      throws IOException {
+    List<Step> moved = new ArrayList<>();
+    List<Step> others = new ArrayList<>();
+    for (Step step : planned) {
+      MoveGuard side = moves.get(step.target());
+      (side != null && side.completesMove(step) ? moved : others).add(step);
+    }
+    List<Step> steps = new ArrayList<>(guard.filter(others));
+    steps.addAll(moved);
+    return steps;
+  }
+
+  /// Renames entries that cannot be removed before their content has arrived under their own name.
+  /// Each gets one attempt per pass.
+  private void makeRoom(List<Move> wanted) throws IOException {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    journal.recover(reader); // Settles failed attempts to create the destinations.
+    List<Move> moves = new ArrayList<>();
+    for (Move move : wanted) {
+      String to = move.to().path();
+      if (exposure.selection().excludes(to, move.from().on(move.target())) || needsCopy(move)) {
+        unmovable.put(to, "that would change which files are ignored");
+      } else if (isSettled(move) && !unmovable.containsKey(to)) {
+        moves.add(move);
+        tracker.revisit(move.from().path()); // Even a rename that fails may have taken effect.
+        tracker.revisit(to);
+      }
+    }
+    if (!moves.isEmpty()) {
+      beforeChanges.run();
+      executor.move(moves).forEach((move, reason) -> unmovable.put(move.to().path(), reason));
+    }
+    for (Move move : wanted) {
+      String reason = unmovable.get(move.to().path());
+      if (reason != null) {
+        String message =
+            "cannot be renamed to %s to make room for a move: %s"
+                .formatted(move.to().path(), reason);
+        tracker.problem(move.from().problem(Problem.Kind.ERROR, message));
+      }
+    }
   }
 
   private ItemTree scan(Function<Side, Set<String>> scopes) throws IOException {
@@ -208,8 +283,8 @@ final class Pass {
         tree = tree.after(moves);
       } else if (!moves.isEmpty()) {
         beforeChanges.run();
-        executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts);
-        executor.move(moves).forEach(failed -> rejectedMoves.add(failed.to().path()));
+        executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts, Map.of());
+        executor.move(moves).keySet().forEach(failed -> rejectedMoves.add(failed.to().path()));
         Set<String> scope = tracker.followUp();
         moves.forEach(move -> scope.add(move.to().path()));
         tree.all().stream()
@@ -225,16 +300,19 @@ final class Pass {
   private List<Move> confirmed(List<Move> planned) throws IOException {
     List<Move> moves = new ArrayList<>();
     for (Move move : planned) {
-      boolean settled =
-          tracker.unsettled().keySet().stream()
-              .noneMatch(path -> TreePath.isWithin(path, move.from().path()));
-      if (settled && reader.confirms(move) && !needsCopy(move)) {
+      if (isSettled(move) && reader.confirms(move) && !needsCopy(move)) {
         moves.add(move);
       } else {
         rejectedMoves.add(move.to().path());
       }
     }
     return moves;
+  }
+
+  private boolean isSettled(Move move) {
+    return tracker.unsettled().keySet().stream()
+        .noneMatch(
+            path -> TreePath.isWithin(path, move.from().path()) || path.equals(move.to().path()));
   }
 
   /// A rename does not apply a default ACL. Another device's rename must not carry a local file out

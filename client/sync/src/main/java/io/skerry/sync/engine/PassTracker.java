@@ -1,5 +1,7 @@
 package io.skerry.sync.engine;
 
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /// Collects the results of a pass, informs the listener and limits the bandwidth. Thread-safe.
 final class PassTracker {
@@ -25,6 +28,9 @@ final class PassTracker {
   private final BandwidthLimiter limiter;
   private final NavigableMap<String, Problem> problems;
   private final Set<String> failed = new HashSet<>();
+  private final Set<String> earlierProblems;
+  private final Set<String> denied = ConcurrentHashMap.newKeySet();
+  private final Set<Applied> applied = ConcurrentHashMap.newKeySet();
   private final Set<String> followUp = new HashSet<>();
   private final Counts uploaded = new Counts();
   private final Counts downloaded = new Counts();
@@ -36,6 +42,8 @@ final class PassTracker {
   private long totalEntries;
   private long bytes;
   private long totalBytes;
+
+  private record Applied(Step.Kind kind, Side target, String path) {}
 
   private static final class Counts {
     long files;
@@ -55,12 +63,14 @@ final class PassTracker {
     this.listener = listener;
     this.limiter = new BandwidthLimiter(pair.options().bytesPerSecond());
     this.problems = pair.state().problems();
+    earlierProblems = Set.copyOf(problems.keySet());
   }
 
   /// Drops the problems that a scan of `scope` on both sides will find again if they persist.
   synchronized void startRound(Set<String> scope) {
     problems.keySet().removeIf(path -> TreePath.isWithinAny(path, scope));
     failed.clear();
+    applied.clear();
     followUp.clear();
   }
 
@@ -95,6 +105,28 @@ final class PassTracker {
     ignored.add(path);
   }
 
+  /// Returns whether an earlier pass has reported a problem at a path.
+  boolean hadProblem(String path) {
+    return earlierProblems.contains(path);
+  }
+
+  /// Returns whether a cluster has refused the user access to a path.
+  boolean isDenied(String path) {
+    return denied.contains(path);
+  }
+
+  /// Returns whether a path and its ancestors have no problem that needs the user's attention.
+  synchronized boolean isTransient(String path) {
+    Problem problem = problems.get(path);
+    return (problem == null || problem.kind() == Problem.Kind.BUSY)
+        && (path.isEmpty() || isTransient(TreePath.parent(path)));
+  }
+
+  /// Returns whether this round has carried out a step.
+  boolean isApplied(Step.Kind kind, Side target, String path) {
+    return applied.contains(new Applied(kind, target, path));
+  }
+
   /// Records a failed step. Throws `failure` if it ends the pass.
   synchronized void fail(Item item, IOException failure) throws IOException {
     Problem.Kind kind =
@@ -120,6 +152,9 @@ final class PassTracker {
   Entry unreadable(String path, IOException failure) throws IOException {
     if (failure instanceof StaleEntryException) {
       revisit(path);
+    } else if (failure.getCause() instanceof SkerryException e
+        && e.errorCode() == ErrorCode.PERMISSION_DENIED) {
+      denied.add(path);
     }
     return Entry.unknown(pair.describe(path, failure));
   }
@@ -129,15 +164,18 @@ final class PassTracker {
     return !failed.isEmpty() && TreePath.isWithinAny(path, failed);
   }
 
-  /// Postpones the removal of a directory if an entry in it has a problem.
-  synchronized boolean postponeRemoval(Item item) {
+  /// Postpones a change of a directory if an entry in it has a problem.
+  ///
+  /// @param change a past participle, for the message
+  synchronized boolean postpone(Item item, String change) {
     Map.Entry<String, Problem> below = problems.ceilingEntry(item.path() + '/');
     if (below == null || !TreePath.isWithin(below.getKey(), item.path())) {
       return false;
     }
     problem(
         item.problem(
-            below.getValue().kind(), "not removed, because an entry in it is not synchronized"));
+            below.getValue().kind(),
+            "not " + change + ", because an entry in it is not synchronized"));
     if (followUp.contains(below.getKey())) {
       revisit(item.path());
     }
@@ -145,6 +183,7 @@ final class PassTracker {
   }
 
   void changed(Step step) {
+    applied.add(new Applied(step.kind(), step.target(), step.path()));
     SyncListener.Action action =
         switch (step.kind()) {
           case DELETE -> SyncListener.Action.DELETE;

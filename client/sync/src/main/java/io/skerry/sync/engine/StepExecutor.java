@@ -7,6 +7,8 @@ import io.skerry.sync.endpoint.StaleEntryException;
 import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.plan.AttributeMerge;
 import io.skerry.sync.plan.Entries;
+import io.skerry.sync.plan.Item;
+import io.skerry.sync.plan.Modes;
 import io.skerry.sync.plan.Move;
 import io.skerry.sync.plan.Side;
 import io.skerry.sync.plan.Step;
@@ -15,8 +17,10 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -51,7 +55,9 @@ final class StepExecutor {
     this.copier = new FileCopier(pair, tracker, reader, journal, access);
   }
 
-  void execute(List<Step> steps, ConflictResolver conflicts) throws IOException {
+  /// @param guards by target; steps towards a side without one cannot belong to a move
+  void execute(List<Step> steps, ConflictResolver conflicts, Map<Side, MoveGuard> guards)
+      throws IOException {
     List<Step> contested = select(steps, Step.Kind.CONFLICT, Step.Kind.MERGE);
     List<Step> recorded = select(steps, Step.Kind.FORGET, Step.Kind.AGREE);
     List<Step> copies = new ArrayList<>(select(steps, Step.Kind.COPY));
@@ -73,6 +79,27 @@ final class StepExecutor {
     pair.workers()
         .map(contested, CONCURRENT_BATCHES, conflicts::handle)
         .forEach(copy -> copy.ifPresent(copies::add));
+    for (Side side : Side.values()) {
+      copy(towards(side, copies), Optional.ofNullable(guards.get(side)));
+    }
+    List<Step> deletions = new ArrayList<>();
+    for (Side side : Side.values()) {
+      List<Step> planned = towards(side, select(steps, Step.Kind.DELETE));
+      MoveGuard guard = guards.get(side);
+      deletions.addAll(guard == null ? planned : guard.release(planned));
+      if (guard != null) {
+        guard.store();
+      }
+    }
+    delete(deletions);
+    open(steps);
+  }
+
+  private static List<Step> towards(Side side, List<Step> steps) {
+    return steps.stream().filter(step -> step.target() == side).toList();
+  }
+
+  private void copy(List<Step> copies, Optional<MoveGuard> guard) throws IOException {
     // A large new file may be a duplicate of one that is about to be replaced.
     Set<Long> newSizes = new HashSet<>();
     copies.stream()
@@ -80,33 +107,94 @@ final class StepExecutor {
         .forEach(step -> newSizes.add(step.source().size()));
     Predicate<Step> replacesBasis =
         step -> step.expected().isFile() && newSizes.contains(step.expected().size());
-    run(copies.stream().filter(replacesBasis.negate()).toList());
-    run(copies.stream().filter(replacesBasis).toList());
-    for (List<Step> level :
-        byDepth(stillDeleted(select(steps, Step.Kind.DELETE))).descendingMap().values()) {
-      run(level.stream().filter(step -> !tracker.postponeRemoval(step.item())).toList());
+    Predicate<Step> mayWait = step -> guard.isPresent() && guard.get().mayHold(step);
+    run(copies.stream().filter(mayWait.or(replacesBasis).negate()).toList());
+    run(copies.stream().filter(replacesBasis.and(mayWait.negate())).toList());
+    if (guard.isPresent()) {
+      overwrite(copies.stream().filter(mayWait).toList(), guard.get());
     }
-    run(attributes.stream().filter(StepExecutor::opensDirectory).toList());
+  }
+
+  /// Works through chains of moves from their ends.
+  private void overwrite(List<Step> copies, MoveGuard guard) throws IOException {
+    Map<Step, List<Item>> waiting = guard.dependencies(copies);
+    List<Step> ready;
+    do {
+      ready =
+          waiting.entrySet().stream()
+              .filter(step -> step.getValue().stream().allMatch(guard::isSettled))
+              .map(Map.Entry::getKey)
+              .toList();
+      ready.forEach(waiting::remove);
+      run(ready);
+    } while (!ready.isEmpty());
+    waiting.forEach(guard::hold);
+  }
+
+  private void delete(List<Step> deletions) throws IOException {
+    for (Step step : deletions) {
+      if (step.expected().isDirectory()
+          && step.source().isFile()
+          && !tracker.postpone(step.item(), "removed")) {
+        try {
+          copier.checkStorable(step);
+        } catch (IOException e) {
+          tracker.fail(step.item(), e);
+        }
+      }
+    }
+    for (List<Step> level : byDepth(stillDeleted(deletions)).descendingMap().values()) {
+      run(level.stream().filter(step -> !tracker.postpone(step.item(), "removed")).toList());
+    }
+  }
+
+  /// Opens the directories in which no entry is left that should have been removed or changed.
+  private void open(List<Step> steps) throws IOException {
+    List<Step> opening = new ArrayList<>();
+    for (Side side : Side.values()) {
+      List<Step> own =
+          towards(side, select(steps, Step.Kind.ATTRIBUTES, Step.Kind.COPY, Step.Kind.DELETE));
+      Set<String> unfinished = new HashSet<>();
+      for (Step step : own) {
+        if (step.expected().isPresent()
+            && !opensDirectory(step)
+            && !tracker.isApplied(step.kind(), side, step.path())) {
+          for (String at = step.path(); !at.isEmpty(); at = TreePath.parent(at)) {
+            unfinished.add(at);
+          }
+        }
+      }
+      own.stream()
+          .filter(StepExecutor::opensDirectory)
+          .filter(
+              step -> !unfinished.contains(step.path()) || !tracker.postpone(step.item(), "opened"))
+          .forEach(opening::add);
+    }
+    run(opening);
   }
 
   /// Such a step comes last: the owner may have removed or protected entries before it.
   private static boolean opensDirectory(Step step) {
     Attributes old = step.expected().attributes();
-    return step.expected().isDirectory()
-        && (step.attributes().differsInAccess(old) || step.attributes().mode() != old.mode())
+    return step.kind() == Step.Kind.ATTRIBUTES
+        && step.expected().isDirectory()
+        && (step.attributes().differsInAccess(old)
+            || Modes.restricts(step.attributes().mode(), old.mode()))
         && !AttributeMerge.restricts(old, step.attributes());
   }
 
-  /// Repeats renames and returns those that failed.
-  List<Move> move(List<Move> moves) throws IOException {
+  /// Repeats renames and returns those that failed, with the reasons.
+  Map<Move, String> move(List<Move> moves) throws IOException {
     List<Move> done = new ArrayList<>();
-    List<Move> failed = new ArrayList<>();
+    Map<Move, String> failed = new HashMap<>();
     journal.beginMoves(moves.stream().filter(move -> !move.isDone()).toList());
     for (Side side : Side.values()) {
       List<Move> open = new ArrayList<>();
       for (Move move : moves) {
-        if (move.target() == side) {
-          (tracker.isBlocked(move.to().path()) ? failed : move.isDone() ? done : open).add(move);
+        if (move.target() == side && tracker.isBlocked(TreePath.parent(move.to().path()))) {
+          failed.put(move, "its directory is not synchronized");
+        } else if (move.target() == side) {
+          (move.isDone() ? done : open).add(move);
         }
       }
       List<Outcome> outcomes =
@@ -124,8 +212,7 @@ final class StepExecutor {
                           .toList());
       for (int i = 0; i < open.size(); i++) {
         if (outcomes.get(i) instanceof Outcome.Failed failure) {
-          pair.describe(open.get(i).from().path(), failure.cause());
-          failed.add(open.get(i));
+          failed.put(open.get(i), pair.describe(open.get(i).from().path(), failure.cause()));
         } else {
           done.add(open.get(i));
         }

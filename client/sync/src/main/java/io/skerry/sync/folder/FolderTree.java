@@ -16,6 +16,7 @@ import java.util.Map;
 
 /// Resolves and observes paths without leaving the folder. Thread-safe.
 final class FolderTree {
+  private static final String NOT_UTF8 = "the name is not valid UTF-8";
   private static final String RESERVED = "the name is reserved for the state of a synced folder";
 
   private final Descriptor root;
@@ -98,7 +99,14 @@ final class FolderTree {
 
   Entry stat(String path) throws IOException {
     try (Descriptor parent = openParent(path)) {
-      return stat(parent, TreePath.name(path));
+      String name = TreePath.name(path);
+      Entry entry = stat(parent, name);
+      // A pass looks up the escaped names that it has reported.
+      boolean invalid =
+          entry.isAbsent()
+              && name.contains("\\x")
+              && parent.children().stream().anyMatch(it -> !it.valid() && it.name().equals(name));
+      return invalid ? Entry.unknown(NOT_UTF8) : entry;
     } catch (StaleEntryException e) {
       return Entry.ABSENT;
     } catch (FileSystemException e) {
@@ -126,7 +134,7 @@ final class FolderTree {
       for (Descriptor.Child child : children) {
         String name = child.name();
         if (!child.valid()) {
-          entries.put(name, Entry.unknown("the name is not valid UTF-8"));
+          entries.put(name, Entry.unknown(NOT_UTF8));
         } else if (!name.equals(STATE_DIRECTORY) && !entries.containsKey(name)) {
           Entry entry = describeListed(directory, name);
           if (!entry.isAbsent()) {

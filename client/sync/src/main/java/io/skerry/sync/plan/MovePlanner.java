@@ -182,8 +182,14 @@ public final class MovePlanner {
     Side source = move.target().other();
     Attributes before = move.from().base().on(source).attributes();
     Attributes after = move.to().on(source).attributes();
+    Attributes own = move.from().on(move.target()).attributes();
+    boolean moreOpen =
+        !own.hasOwner()
+            && !own.hasAcl()
+            && !after.hasAcl()
+            && Modes.restricts(own.mode() & 044, after.mode());
     return !move.isDone()
-        && AttributeMerge.restricts(before, after)
+        && (moreOpen || AttributeMerge.restricts(before, after))
         && !TreePath.parent(move.from().path()).equals(TreePath.parent(move.to().path()));
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.AclEntry;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Chunker;
 import io.skerry.sync.endpoint.Digest;
@@ -12,6 +13,7 @@ import io.skerry.sync.endpoint.Entry;
 import io.skerry.sync.endpoint.Layout;
 import io.skerry.sync.endpoint.Operation;
 import io.skerry.sync.endpoint.Outcome;
+import io.skerry.sync.endpoint.PosixMetadata;
 import io.skerry.sync.endpoint.Sink;
 import io.skerry.sync.endpoint.Source;
 import io.skerry.sync.endpoint.StaleEntryException;
@@ -47,6 +49,9 @@ final class MemoryEndpoint implements Endpoint {
 
   /// File content read and written, in bytes.
   long traffic;
+
+  /// Whether the ACLs in the tree deny this endpoint's user all access.
+  boolean excluded;
 
   private final MemoryTree tree;
   private final Map<List<String>, Staged> staging = new HashMap<>();
@@ -127,7 +132,37 @@ final class MemoryEndpoint implements Endpoint {
     enter("open", path);
     require(expected.isFile() && tree.entry(path).sameVersion(expected), path);
     checkAccess(path);
+    if (excluded && tree.entry(path).attributes().hasAcl()) {
+      throw new IOException("denied by the ACL");
+    }
     return new MemorySource(path);
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path) throws IOException {
+    enter("permissions", path);
+    Attributes attributes = tree.entry(path).attributes();
+    List<AclEntry> acl =
+        List.of(
+            new AclEntry(AclEntry.Tag.USER, "excluded", 0),
+            new AclEntry(AclEntry.Tag.OWNING_GROUP, "", 7));
+    String metadata = new PosixMetadata("", "", acl, List.of(), Map.of()).encode();
+    return Optional.of(new Attributes(attributes.mode() & 0777, 0, metadata))
+        .filter(key -> attributes.hasAcl());
+  }
+
+  @Override
+  public int umask() {
+    return tree.umask;
+  }
+
+  /// Returns what a tree stores for requested attributes. An entry keeps its ACL.
+  private Attributes stored(String path, Attributes wanted) {
+    if (wanted.hasOwner() && !wanted.metadata().owner().isEmpty()) {
+      return wanted;
+    }
+    boolean acl = wanted.hasOwner() || tree.entry(path).attributes().hasAcl();
+    return new Attributes((wanted.mode() & 0777) | (acl ? Attributes.ACL : 0), wanted.mtime(), "");
   }
 
   @Override
@@ -146,6 +181,9 @@ final class MemoryEndpoint implements Endpoint {
       Operation operation = operations.get(index);
       try {
         enter(operation.action().getClass().getSimpleName(), operation.path());
+        if (operation.action() instanceof Operation.Move move) {
+          enter("MoveTo", move.to());
+        }
         checkCondition(operation.path(), operation.expected());
         outcomes[index] = respond(operation.path(), execute(operation));
       } catch (IOException e) {
@@ -164,7 +202,7 @@ final class MemoryEndpoint implements Endpoint {
       String content = new String(write.content().array(), ISO_8859_1);
       traffic += content.length();
       Layout layout = tree.chunk(content.length());
-      return tree.putFile(path, content, write.attributes(), layout, !tree.isDisk);
+      return tree.putFile(path, content, stored(path, write.attributes()), layout, !tree.isDisk);
     }
     if (action instanceof Operation.Link link) {
       checkReplaceable(path, operation.expected());
@@ -172,14 +210,15 @@ final class MemoryEndpoint implements Endpoint {
     }
     if (action instanceof Operation.MakeDirectory make) {
       assertTrue(old.entry().isAbsent(), path);
-      return tree.putDirectory(path, make.attributes());
+      return tree.putDirectory(path, stored(path, make.attributes()));
     }
     assertTrue(old.entry().isPresent(), path);
     if (action instanceof Operation.SetAttributes set) {
-      return tree.setAttributes(path, set.attributes());
+      return tree.setAttributes(path, stored(path, set.attributes()));
     }
     if (action instanceof Operation.Move move) {
       assertFalse(TreePath.isWithin(move.to(), path), "move into itself");
+
       if (!tree.ignoresCase || !move.to().equalsIgnoreCase(path)) {
         checkCondition(move.to(), Entry.ABSENT);
       }
@@ -303,6 +342,9 @@ final class MemoryEndpoint implements Endpoint {
       staged =
           staging.computeIfAbsent(
               key, absent -> new Staged(new StringBuilder(), new ArrayList<>()));
+      if (tag.isEmpty()) {
+        staging.remove(key);
+      }
     }
 
     @Override
@@ -364,7 +406,8 @@ final class MemoryEndpoint implements Endpoint {
       staging.remove(key);
       Layout layout = new Layout(staged.segments());
       String content = staged.content().toString();
-      return respond(path, tree.putFile(path, content, attributes, layout, !tree.isDisk));
+      return respond(
+          path, tree.putFile(path, content, stored(path, attributes), layout, !tree.isDisk));
     }
 
     @Override

@@ -41,6 +41,8 @@ final class MemoryTree {
   /// The user who creates entries; empty if the tree has no owners.
   String user = "";
 
+  int umask = 022;
+
   private TreeMap<String, Node> nodes = new TreeMap<>();
   private final Set<Long> unreadable = new HashSet<>();
   private final List<TreeMap<String, Node>> unflushed = new ArrayList<>();
@@ -119,19 +121,27 @@ final class MemoryTree {
   /// Writes a file in place, creating it and its parents if necessary.
   void write(String path, String content) {
     makeDirectories(TreePath.parent(path));
-    Attributes attributes = entry(path).isFile() ? entry(path).attributes() : created(0644);
+    Attributes attributes =
+        entry(path).isFile() ? entry(path).attributes() : created(0666 & ~umask);
     putFile(path, content, attributes.withMtime(++clock), chunk(content.length()), true);
   }
 
   void makeDirectories(String path) {
     if (!isDirectory(path)) {
       makeDirectories(TreePath.parent(path));
-      putDirectory(path, created(0755));
+      putDirectory(path, created(0777 & ~umask));
     }
   }
 
   void chmod(String path, int mode) {
-    setAttributes(path, entry(path).attributes().withMode(mode));
+    Attributes old = entry(path).attributes();
+    setAttributes(path, old.withMode(mode | (old.mode() & Attributes.ACL)));
+  }
+
+  /// Gives a file an ACL that denies all access to [MemoryEndpoint#excluded] users.
+  void addAcl(String path) {
+    Attributes old = entry(path).attributes();
+    setAttributes(path, old.withMode(old.mode() | Attributes.ACL));
   }
 
   /// Returns the attributes of a new entry of [#user].

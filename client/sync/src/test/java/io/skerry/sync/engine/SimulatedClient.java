@@ -2,12 +2,14 @@ package io.skerry.sync.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 
 /// A device with a simulated disk that runs the real engine against a simulated cluster.
-final class SimulatedClient implements AutoCloseable {
+final class SimulatedClient implements SyncListener, AutoCloseable {
   /// Ends a pass as the death of the process does.
   static final class Crash extends Error {
     private static final long serialVersionUID = 1L;
@@ -16,6 +18,7 @@ final class SimulatedClient implements AutoCloseable {
   final MemoryTree disk;
   final MemoryEndpoint local;
   final MemoryEndpoint remote;
+  final List<String> notices = new ArrayList<>();
   SyncOptions options;
   SyncState state = SyncState.inMemory();
   SyncPair pair;
@@ -25,13 +28,27 @@ final class SimulatedClient implements AutoCloseable {
     local = new MemoryEndpoint(disk);
     remote = new MemoryEndpoint(cluster);
     options = SyncOptions.defaults(name).withConcurrent(false);
-    pair = new SyncPair(local, remote, state, options, SyncListener.NONE);
+    pair = new SyncPair(local, remote, state, options, this);
+  }
+
+  @Override
+  public void notice(String message) {
+    notices.add(message);
+  }
+
+  /// Returns whether a notice has named a path or one of its ancestors.
+  boolean wasWarned(String path) {
+    return notices.stream()
+        .anyMatch(
+            notice ->
+                notice.contains(": ")
+                    && TreePath.isWithin(path, notice.substring(0, notice.indexOf(": "))));
   }
 
   /// Discards everything that the engine holds in memory.
   void restart(SyncOptions newOptions) {
     options = newOptions;
-    pair = new SyncPair(local, remote, state, options, SyncListener.NONE);
+    pair = new SyncPair(local, remote, state, options, this);
   }
 
   void replaceState(SyncState newState) throws IOException {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Edits trees at random and records which content must survive.
 ///
@@ -18,6 +19,12 @@ final class SimulatedUser {
   private static final List<String> NAMES = List.of("a", "A", "a.txt", "b", "c");
   private static final List<String> FILLERS =
       List.of(filler(1, 2_000), filler(2, 300_000), filler(3, 400_000));
+
+  /// Whether this user never gives existing content or names more readers.
+  final boolean cautious;
+
+  /// The lines that were written to more than one file.
+  final Set<String> copied = new HashSet<>();
 
   private final Random random;
   private final List<String> history = new ArrayList<>();
@@ -29,6 +36,7 @@ final class SimulatedUser {
   SimulatedUser(Random random) {
     this.random = random;
     largeFiles = random.nextInt(16) == 0;
+    cautious = random.nextBoolean();
   }
 
   /// Returns a line of random text.
@@ -41,9 +49,12 @@ final class SimulatedUser {
   /// Returns the unique lines of all files and links at and below a path.
   static Set<String> lines(MemoryTree tree, String path) {
     return tree.subtree(path).values().stream()
-        .flatMap(node -> (node.content() + node.entry().detail()).lines())
-        .filter(line -> line.startsWith("#"))
+        .flatMap(SimulatedUser::lines)
         .collect(Collectors.toCollection(HashSet::new));
+  }
+
+  static Stream<String> lines(MemoryTree.Node node) {
+    return (node.content() + node.entry().detail()).lines().filter(line -> line.startsWith("#"));
   }
 
   /// Returns the lines that no user has replaced or deleted.
@@ -80,7 +91,11 @@ final class SimulatedUser {
     String description =
         switch (random.nextInt(exists ? 16 : 7)) {
           case 0, 1 -> write(tree, path, newContent());
-          case 2 -> write(tree, path, history.isEmpty() ? "" : pick(history));
+          case 2 -> {
+            String content = history.isEmpty() ? "" : pick(history);
+            content.lines().forEach(copied::add);
+            yield write(tree, path, content);
+          }
           case 3 -> {
             delete(tree, path);
             yield "link to " + tree.link(path, newLine()).entry().detail();
@@ -91,7 +106,8 @@ final class SimulatedUser {
             yield "mkdir";
           }
           case 7, 8 -> delete(tree, path);
-          case 9, 10, 11 -> rename(tree, path, newPath(tree));
+          case 9, 10, 11 ->
+              rename(tree, path, cautious ? childPath(tree, TreePath.parent(path)) : newPath(tree));
           case 12 -> chmod(tree, path);
           default -> modify(tree, tree.isDirectory(path) ? childPath(tree, path) : path);
         };
@@ -157,6 +173,9 @@ final class SimulatedUser {
     history.add(content);
     if (tree.entry(path).isFile() && random.nextInt(3) == 0) {
       tree.write("~", content);
+      if (cautious) {
+        tree.chmod("~", tree.entry(path).attributes().mode() & 0777);
+      }
       tree.rename("~", path);
     } else {
       if (tree.isDirectory(path)) {
@@ -192,7 +211,9 @@ final class SimulatedUser {
     if (!tree.entry(path).isFile() && !tree.isDirectory(path)) {
       return "unchanged";
     }
-    int mode = pick(List.of(0700, 0750, 0755));
+    int mode =
+        pick(List.of(0700, 0750, 0755))
+            & (cautious ? tree.entry(path).attributes().mode() | 0700 : 0777);
     tree.chmod(path, mode);
     return "chmod " + Integer.toOctalString(mode);
   }

@@ -5,13 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.OfflineException;
+import io.skerry.sync.endpoint.TreePath;
 import io.skerry.sync.engine.MemoryTree.Node;
 import io.skerry.sync.engine.SimulatedClient.Crash;
 import io.skerry.sync.plan.ConflictPolicy;
 import io.skerry.sync.plan.Direction;
 import io.skerry.sync.state.SyncState;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +26,7 @@ import java.util.TreeMap;
 
 /// One deterministic history of three clients and a cluster. In each epoch, faults, edits and the
 /// passes of other clients occur between any two endpoint calls. Then the faults stop, the clients
-/// synchronize, and the invariants are checked.
+/// synchronize, and the invariants are checked. Each pass is also subject to [PassInvariants].
 final class Simulation implements AutoCloseable {
   enum Workload {
     /// Users edit everywhere, settings change, state is lost and the cluster is restored.
@@ -38,7 +41,17 @@ final class Simulation implements AutoCloseable {
   private static final int MAX_CALLS = 100_000;
   private static final int MAX_ROUNDS = 8;
   private static final Set<String> READS =
-      Set.of("identity", "position", "changes", "stat", "list", "open", "read", "verify", "flush");
+      Set.of(
+          "identity",
+          "position",
+          "changes",
+          "stat",
+          "list",
+          "open",
+          "read",
+          "verify",
+          "flush",
+          "permissions");
 
   final List<String> trace = new ArrayList<>();
 
@@ -55,6 +68,12 @@ final class Simulation implements AutoCloseable {
   private final Map<String, MemoryTree> trees = new TreeMap<>(Map.of("cluster", cluster));
   private final Set<SimulatedClient> running = new HashSet<>();
   private final Set<SimulatedClient> offline = new HashSet<>();
+  private final Map<MemoryEndpoint, Refusal> refusals = new HashMap<>();
+  private final Set<String> duplicates = new HashSet<>();
+
+  /// Counts the edits and passes, to recognize a pass that ran alone.
+  private int events;
+
   private Map<String, Node> backup = Map.of();
   private String writer = "cluster";
   private Map<String, String> expected = Map.of();
@@ -74,6 +93,7 @@ final class Simulation implements AutoCloseable {
       client.local.interceptor = (call, path) -> intercept(client, false, call, path);
       client.remote.interceptor = (call, path) -> intercept(client, true, call, path);
       client.disk.givesHints = random.nextBoolean();
+      client.disk.umask = pick(List.of(022, 022, 077));
       client.disk.ignoresCase = !sites && random.nextInt(4) == 0;
       ConflictPolicy policy = pick(List.of(ConflictPolicy.values()));
       client.restart(client.options.withConflicts(path -> policy));
@@ -88,8 +108,9 @@ final class Simulation implements AutoCloseable {
       writer = pick(List.copyOf(trees.keySet()));
       faultRate = pick(List.of(0.005, 0.02, 0.06));
       for (int step = 0; step < STEPS; step++) {
-        switch (random.nextInt(10)) {
+        switch (random.nextInt(11)) {
           case 0 -> disturb(pick(clients));
+          case 5 -> restrict(pick(clients));
           case 1, 2, 3, 4 -> pass(pick(clients));
           default -> edit();
         }
@@ -102,6 +123,7 @@ final class Simulation implements AutoCloseable {
   }
 
   private void edit() {
+    events++;
     checkWriterUntouched();
     String name = concurrent ? pick(List.copyOf(trees.keySet())) : writer;
     checkOwners();
@@ -165,6 +187,22 @@ final class Simulation implements AutoCloseable {
     }
   }
 
+  /// Changes what a client's user may do on one side.
+  private void restrict(SimulatedClient client) {
+    boolean remote = random.nextBoolean();
+    String path = user.existingPath(remote ? cluster : client.disk);
+    if (concurrent && !sites && remote && cluster.entry(path).isFile() && random.nextBoolean()) {
+      log(client, "is excluded by an ACL on " + path);
+      cluster.addAcl(path);
+      client.remote.excluded = true;
+      return;
+    }
+    Refusal refusal =
+        new Refusal(pick(List.of(Refusal.Kind.values())), random.nextInt(3) == 0 ? "" : path);
+    log(client, (remote ? "remote " : "local ") + refusal);
+    refusals.put(remote ? client.remote : client.local, refusal);
+  }
+
   private void restoreCluster() {
     Set<String> onlyInCluster = SimulatedUser.lines(cluster, "");
     for (SimulatedClient client : clients) {
@@ -187,6 +225,10 @@ final class Simulation implements AutoCloseable {
     }
     SyncPair.Scan scan = pick(List.of(SyncPair.Scan.values()));
     log(client, "starts " + scan);
+    int start = ++events;
+    PassInvariants invariants = new PassInvariants(client, cluster);
+    invariants.collectDuplicates(duplicates);
+    Set<String> reported = reportedPaths(client);
     try {
       log(client, "ends " + syncAndConfirm(client, scan).problems());
     } catch (IOException e) {
@@ -194,6 +236,9 @@ final class Simulation implements AutoCloseable {
     } catch (Crash e) {
       client.disk.trimFeed();
       client.restart(client.options);
+    }
+    if (events == start) {
+      check(invariants, client, reported);
     }
     if (random.nextInt(6) == 0) {
       log(client, "loses power");
@@ -203,6 +248,38 @@ final class Simulation implements AutoCloseable {
     offline.remove(client);
     running.remove(client);
     checkWriterUntouched();
+  }
+
+  private static Set<String> reportedPaths(SimulatedClient client) {
+    try {
+      return client.state.problems().keySet();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /// @param reported the problems before the pass
+  private void check(PassInvariants invariants, SimulatedClient client, Set<String> reported) {
+
+    duplicates.addAll(user.copied);
+    boolean selectsAll =
+        client.options.subtrees().isEmpty()
+            && trees.values().stream()
+                .flatMap(tree -> tree.subtree("").keySet().stream())
+                .noneMatch(path -> path.startsWith(".skerryignore"));
+    try {
+      // Like an ignored directory, one that is known to be unreadable is outside the sync.
+      invariants.checkNothingHalfApplied(
+          duplicates, path -> selectsAll && !TreePath.isWithinAny(TreePath.parent(path), reported));
+      // One user may widen a mode or move an entry while another writes to it.
+      if (!concurrent || user.cautious) {
+        invariants.checkNoModeWidened(concurrent);
+      }
+      invariants.checkNoAclLost(duplicates);
+    } catch (AssertionError e) {
+      trace.add(invariants.toString());
+      throw e;
+    }
   }
 
   private static SyncReport syncAndConfirm(SimulatedClient client, SyncPair.Scan scan)
@@ -233,6 +310,10 @@ final class Simulation implements AutoCloseable {
     if (remote && offline.contains(client)) {
       throw new OfflineException("injected disconnection", null);
     }
+    Refusal refusal = refusals.get(remote ? client.remote : client.local);
+    if (refusal != null) {
+      refusal.intercept(call, path);
+    }
     if (modifies) {
       changes++;
       log(client, event);
@@ -242,6 +323,8 @@ final class Simulation implements AutoCloseable {
   private void heal() {
     trace.add("faults end");
     faultRate = 0;
+    refusals.clear();
+    clients.forEach(client -> client.remote.excluded = false);
     for (MemoryTree tree : trees.values()) {
       tree.allowAccess();
       tree.ignoresCase = false;
@@ -258,10 +341,14 @@ final class Simulation implements AutoCloseable {
 
   private void converge() throws IOException {
     for (int round = 0; round == 0 || changes > 0; round++) {
+
       assertTrue(round < MAX_ROUNDS, "the clients do not converge");
       changes = 0;
       for (SimulatedClient client : clients) {
+        PassInvariants invariants = new PassInvariants(client, cluster);
+        invariants.collectDuplicates(duplicates);
         log(client, "ends " + syncAndConfirm(client, SyncPair.Scan.RETRY).problems());
+        check(invariants, client, Set.of());
         checkWriterUntouched();
         for (Conflict conflict : client.pair.conflicts()) {
           assertTrue(concurrent, "conflict without concurrent edits");
@@ -286,6 +373,7 @@ final class Simulation implements AutoCloseable {
     for (SimulatedClient client : clients) {
       log(client, "is checked");
       client.disk.cutPower(0);
+
       assertEquals(describe(cluster), describe(client.disk), "the trees differ");
       long traffic = client.remote.traffic;
       assertEquals(List.of(), client.pair.sync(SyncPair.Scan.FULL).problems(), "problems remain");

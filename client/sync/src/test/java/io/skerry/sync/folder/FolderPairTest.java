@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.sync.engine.SyncListener;
 import io.skerry.sync.engine.SyncOptions;
@@ -197,5 +198,30 @@ class FolderPairTest {
       assertEquals(0, again.uploaded().changes() + again.downloaded().changes(), script);
     }
     assertEquals(List.of("mine\n"), remote.conflictCopies("h"));
+  }
+
+  @Test
+  void localAclsNeitherWidenNorAreWidened() throws Exception {
+    assumeTrue(!local.shell("command -v setfacl || true").isBlank(), "setfacl is not installed");
+    local.shell("echo x > masked; chmod 600 masked; setfacl -m u:4242:rw masked");
+    local.shell("setfacl -m d:u:4242:r,d:g::-,d:o::- d; setfacl -m u:4242:rw,m::r g");
+    remote.shell("umask 022; echo x > d/new; mkdir d/sub; chmod 664 g");
+    sync();
+    assertEquals("600", remote.shell("stat -c %a masked"));
+    assertEquals("640\n740\n644", local.shell("stat -c %a d/new d/sub g"));
+  }
+
+  @Test
+  void renameToAnInvalidNameDeletesNothing() throws Exception {
+    SyncPair pair = local.pairWith(remote, state);
+    pair.watch(() -> {});
+    local.shell("mv g \"$(printf 'g\\377')\"");
+    for (SyncPair.Scan scan :
+        List.of(SyncPair.Scan.FULL, SyncPair.Scan.RETRY, SyncPair.Scan.RETRY)) {
+      assertEquals(2, pair.sync(scan).problems().size());
+    }
+    assertEquals("two", remote.read("g"));
+    local.shell("rm g?");
+    assertEquals(1, pair.sync(SyncPair.Scan.FULL).uploaded().deleted());
   }
 }
