@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,7 +50,8 @@ class IgnorePatternTest {
       List.of("a", "a", "b", "b", "ab", "ba", "aab", "c", "*", "-", "]", "a ", "#");
 
   @Test
-  void agreesWithGit(@TempDir Path directory) throws Exception {
+@Tag("e2e")
+void agreesWithGit(@TempDir Path directory) throws Exception {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     List<String> patterns = new ArrayList<>();

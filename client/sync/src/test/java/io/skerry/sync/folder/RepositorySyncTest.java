@@ -16,12 +16,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// The deletion guard with a real Git repository.
+@Tag("e2e")
 class RepositorySyncTest {
   private static final String GIT =
       "export GIT_CONFIG_GLOBAL=/dev/null; "
