@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 /// need the cluster throw [OfflineException] while it is unreachable, and can be called again.
 public final class FolderSync implements SyncLoop.Target, Closeable {
   private static final String DATABASE = "state.db";
+  private static final String USES = "uses";
   private static final int SEARCH_BY_OTHERS = 011;
   private static final int WRITE_BY_OTHERS = 022;
 
@@ -214,7 +215,31 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
       listener.notice("the sync state was damaged");
     }
     Endpoint remote = cluster == null ? new OfflineEndpoint() : cluster;
-    return new SyncPair(local, remote, state, settings.options(), listener);
+    SyncPair opened = new SyncPair(local, remote, state, settings.options(), listener);
+    if (!fresh) {
+      countUse(local.identity(), state, opened);
+    }
+    return opened;
+  }
+
+  /// A backup that is restored over the folder keeps the root's inode. Its state then has a lower
+  /// count of uses than the record outside the folder.
+  private void countUse(String root, SyncState state, SyncPair opened) throws IOException {
+    long own = Long.parseLong(state.properties(USES).getOrDefault(USES, "0"));
+    long recorded = trust.uses(root);
+    if (own < recorded) {
+      opened.markRestored();
+    }
+    String next = Long.toString(Math.max(own, recorded) + 1);
+    resources.push(
+        () -> {
+          try {
+            state.update(() -> state.setProperty(USES, USES, next));
+            trust.recordUses(root, next);
+          } catch (IOException e) {
+            // A full or disconnected disk has already failed the pass; the old counts stay valid.
+          }
+        });
   }
 
   private SyncPair openReadOnly() throws IOException {

@@ -103,6 +103,19 @@ record FolderTrust(Path folder, ProcessEnvironment environment) {
     }
   }
 
+  /// Returns how often the state has been used in the directory with this identity.
+  long uses(String root) throws IOException {
+    return Long.parseLong(store().read(usesRecord(root)).orElse("0"));
+  }
+
+  void recordUses(String root, String count) throws IOException {
+    store().write(usesRecord(root), count);
+  }
+
+  private String usesRecord(String root) throws IOException {
+    return "uses-" + id().orElseThrow(this::refusal) + "-" + root;
+  }
+
   /// Returns the MAC of a text, in hexadecimal.
   String sign(String text) throws IOException {
     byte[] key = key().orElseThrow(this::refusal).getBytes(ISO_8859_1);

@@ -50,8 +50,8 @@ class IgnorePatternTest {
       List.of("a", "a", "b", "b", "ab", "ba", "aab", "c", "*", "-", "]", "a ", "#");
 
   @Test
-@Tag("e2e")
-void agreesWithGit(@TempDir Path directory) throws Exception {
+  @Tag("e2e")
+  void agreesWithGit(@TempDir Path directory) throws Exception {
     long seed = Long.getLong("seed", 1);
     Random random = new Random(seed);
     List<String> patterns = new ArrayList<>();

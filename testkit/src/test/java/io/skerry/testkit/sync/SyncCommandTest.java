@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.localcluster.proxy.Partitions;
 import io.skerry.proto.types.Macs;
+import io.skerry.testkit.cluster.Commands;
 import io.skerry.testkit.cluster.FreePorts;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -250,6 +251,20 @@ class SyncCommandTest {
     assertEquals("up to date", run("sync a @/one"));
     Files.delete(home.resolve("a/.skerry-sync/state.db"));
     fails(0, "sync a @/one", "files that only one side has deleted return");
+  }
+
+  @Test
+  void aBackupRestoredOverTheFolderIsNoticed() throws IOException {
+    write("a/f", "1");
+    run("sync a @");
+    Commands.run("cp", "-a", home + "/a", home + "/backup");
+    write("a/later", "1");
+    run("sync a @");
+    run("rm @/later");
+    Commands.run("cp", "-a", home + "/backup/.", home + "/a");
+
+    fails(0, "sync a @", "copied or restored");
+    assertEquals("", cli.run(List.of(words("sync a @"))).err());
   }
 
   @Test

@@ -186,6 +186,14 @@ public final class SyncPair implements SyncLoop.Target {
     dirty.addAll(new ConflictRegistry(pair).resolve(path, choice));
   }
 
+  /// Makes the next pass treat the local side as a copy, because an older state was restored in it.
+  public synchronized void markRestored() throws IOException {
+    String known = state.properties(GROUP).get(ROOTS);
+    if (known != null) {
+      state.update(() -> state.setProperty(GROUP, ROOTS, "restored\n" + remoteRoot(known)));
+    }
+  }
+
   /// Discards the base. The next pass forms the union of both sides and deletes nothing.
   public synchronized void reset() throws IOException {
     ExposureGuard.clearBase(state);
