@@ -50,6 +50,7 @@ final class FeedRows {
         .setLinks(r.links())
         .setUid(r.uid())
         .setRemovedNanos(r.removedNanos())
+        .setGeneration(r.generation())
         .build();
   }
 
@@ -62,7 +63,8 @@ final class FeedRows {
         new Name(r.getName()),
         r.getLinks(),
         r.getUid(),
-        r.getRemovedNanos());
+        r.getRemovedNanos(),
+        r.getGeneration());
   }
 
   static MessageLite message(FeedTimeline r) {

@@ -24,6 +24,7 @@ final class QuotaRows {
         .setMaxInodes(r.limits().inodes())
         .setBytes(r.bytes())
         .setInodes(r.inodes())
+        .setTrashCursor(r.trashCursor())
         .build();
   }
 
@@ -49,6 +50,7 @@ final class QuotaRows {
         r.getParentQuota(),
         new Namespace.Quota(r.getMaxBytes(), r.getMaxInodes()),
         r.getBytes(),
-        r.getInodes());
+        r.getInodes(),
+        r.getTrashCursor());
   }
 }

@@ -12,6 +12,7 @@ import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.maintenance.erasure.StripeMonitor;
 import io.skerry.metadata.maintenance.gc.FeedTrimmer;
+import io.skerry.metadata.maintenance.gc.HistoryEviction;
 import io.skerry.metadata.maintenance.gc.HistoryReclaimer;
 import io.skerry.metadata.maintenance.gc.InodePurger;
 import io.skerry.metadata.maintenance.gc.NamespacePurger;
@@ -212,6 +213,10 @@ public final class BackgroundTasks {
       HistoryReclaimer history = new HistoryReclaimer(replica, clock);
       runner.every(SECOND, "history" + name, unlessPaused(Job.GC, history::run));
       runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
+      runner.every(
+          SECOND,
+          "history eviction" + name,
+          unlessPaused(Job.GC, new HistoryEviction(replica, clock)::run));
       runner.every(SECOND, "snapshots" + name, new SnapshotScheduler(replica, clock)::run);
       runner.every(
           FIVE_SECONDS,

@@ -36,11 +36,11 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     TRASH(19),
     /// All trash entries up to this sequence number have been removed.
     TRASH_TRIMMED(20),
-    /// Bytes requested by the largest change that a quota rejected while the namespace's trash was
-    /// not empty.
-    BYTES_SHORTFALL(21),
-    /// Like {@link #BYTES_SHORTFALL}, for inodes.
-    INODES_SHORTFALL(28),
+    /// Sequence number of the detached inode at which a namespace's unfinished trash eviction
+    /// continues; 0 if there is none.
+    TRASH_EVICTION(21),
+    /// 1 while storage nodes may still be freeing the space of evicted history.
+    RECLAIMING_SPACE(28),
     /// ID up to which a namespace's file keys have been rewrapped after a rotation.
     KEYS_REWRAPPED(24),
     /// The oldest version of the namespace key that may still wrap a usable file key.

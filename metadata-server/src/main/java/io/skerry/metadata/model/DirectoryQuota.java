@@ -9,8 +9,15 @@ import io.skerry.proto.types.InodeId;
 /// @param limits the limits, where 0 means unlimited
 /// @param bytes logical data size, excluding holes
 /// @param inodes inodes of all types, including the directory itself
+/// @param trashCursor no trash entry up to this sequence number is charged to the quota
 public record DirectoryQuota(
-    int namespace, InodeId directory, long outer, Namespace.Quota limits, long bytes, long inodes)
+    int namespace,
+    InodeId directory,
+    long outer,
+    Namespace.Quota limits,
+    long bytes,
+    long inodes,
+    long trashCursor)
     implements Row {
 
   public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
@@ -23,16 +30,20 @@ public record DirectoryQuota(
   }
 
   public DirectoryQuota withLimits(Namespace.Quota changed) {
-    return new DirectoryQuota(namespace, directory, outer, changed, bytes, inodes);
+    return new DirectoryQuota(namespace, directory, outer, changed, bytes, inodes, trashCursor);
   }
 
   public DirectoryQuota withOuter(long changed) {
-    return new DirectoryQuota(namespace, directory, changed, limits, bytes, inodes);
+    return new DirectoryQuota(namespace, directory, changed, limits, bytes, inodes, trashCursor);
+  }
+
+  public DirectoryQuota withTrashCursor(long changed) {
+    return new DirectoryQuota(namespace, directory, outer, limits, bytes, inodes, changed);
   }
 
   /// Returns a copy with the usage adjusted. The deltas may be negative.
   public DirectoryQuota plus(long bytesDelta, long inodesDelta) {
     return new DirectoryQuota(
-        namespace, directory, outer, limits, bytes + bytesDelta, inodes + inodesDelta);
+        namespace, directory, outer, limits, bytes + bytesDelta, inodes + inodesDelta, trashCursor);
   }
 }

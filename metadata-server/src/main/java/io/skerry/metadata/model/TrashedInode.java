@@ -9,6 +9,7 @@ import io.skerry.proto.types.Name;
 /// @param parent the directory it was deleted from, which may itself be in the trash
 /// @param links for a directory, the link count to restore
 /// @param uid the user that deleted it
+/// @param generation the namespace's history generation at that time
 public record TrashedInode(
     int namespace,
     long number,
@@ -17,7 +18,8 @@ public record TrashedInode(
     Name name,
     int links,
     int uid,
-    long removedNanos)
+    long removedNanos,
+    long generation)
     implements Row {
 
   public static RowKey<TrashedInode> key(int namespace, long number) {

@@ -5,6 +5,7 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.TrashSuccessors;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +39,7 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
     long end = Math.max(trimmed, high - MAX_EXAMINED);
     int pageSize = Math.clamp(limit, 1, MAX_LIMIT);
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
+    TrashSuccessors successors = new TrashSuccessors(state, caller);
     List<Entry> entries = new ArrayList<>();
     while (high > end) {
       long low = Math.max(end, high - MAX_LIMIT);
@@ -46,7 +48,9 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
         if (row.number() > high) {
           continue; // the scan overshoots if the sequence has gaps
         }
-        toVisibleEntry(state, permissions, row).ifPresent(entries::add);
+        toVisibleEntry(state, permissions, row)
+            .filter(it -> successors.allowEntry(row, it.inode()))
+            .ifPresent(entries::add);
         if (entries.size() == pageSize) {
           return new Page(entries, row.number() > trimmed + 1 ? row.number() : 0);
         }

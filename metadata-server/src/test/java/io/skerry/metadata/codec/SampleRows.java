@@ -208,7 +208,7 @@ public final class SampleRows {
 
   static final TrashedInode TRASHED =
       new TrashedInode(
-          3, 12, new InodeId(17), new InodeId(4), new Name("old"), 3, 1000, 1_700_000_000_000L);
+          3, 12, new InodeId(17), new InodeId(4), new Name("old"), 3, 1000, 1_700_000_000_000L, 19);
 
   public static final List<Row> ALL =
       List.of(
@@ -346,7 +346,7 @@ public final class SampleRows {
           new OutcomeRecord(77, 14, 2, "File exists", List.of(), List.of()),
           new DetachedInode(6, 3, new InodeId(99)),
           new DirectoryQuota(
-              3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17),
+              3, new InodeId(44), 5, new Namespace.Quota(1 << 30, 1_000), 123_456, 17, 17),
           new Counter(Counter.Kind.INODE, 3, Long.MAX_VALUE),
           new ClusterIdentity("skerry-test", 0xabcdef012345L, 1, 2),
           new Namespace(

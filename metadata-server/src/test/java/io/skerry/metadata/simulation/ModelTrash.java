@@ -135,6 +135,11 @@ final class ModelTrash {
     ModelRules.check(ModelRules.isAllowed(c.caller(), location.directory(), 3), PERMISSION_DENIED);
     boolean moves = node.isDirectory() && location.directory() != entry.parent;
     ModelRules.check(!moves || ModelRules.isAllowed(c.caller(), node, 2), PERMISSION_DENIED);
+    // The model has no successors, which can restrict only entries with another owner's files.
+    ModelRules.check(
+        ownsTree(c.caller(), node)
+            || !(outcome instanceof Outcome.Rejected it && it.code() == PERMISSION_DENIED),
+        PERMISSION_DENIED);
     ModelQuotas.requireReassignable(node, location.directory().quota, outcome);
     remove(c.number());
     ModelTree.addLink(location, node);
@@ -142,6 +147,11 @@ final class ModelTrash {
     if (moves) {
       onAccessChanged(node); // after linking, because the former parent may be gone
     }
+  }
+
+  private static boolean ownsTree(Caller caller, ModelNode node) {
+    return ModelRules.owns(caller, node)
+        && node.children.values().stream().allMatch(child -> ownsTree(caller, child));
   }
 
   /// Marks a child of a deleted directory, and its descendants, as deleted.

@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.CreateOptions;
+import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
@@ -240,5 +243,28 @@ class FullDiskTest {
     return report.problems().stream()
         .anyMatch(
             problem -> problem.description().contains(text) && !problem.operatorAction().isEmpty());
+  }
+
+  @Test
+  void historyMakesWayForWritesOnSmallDisk() throws Exception {
+    ClusterSpec spec =
+        new ClusterSpec(1, 3, 1, "256m").withSetting("openFileLease", "2s").withCapacity(64L << 20);
+    try (LocalCluster cluster = LocalCluster.start(spec, directory.resolve("cluster"));
+        Skerry admin = cluster.connect("admin")) {
+      admin.cluster().createNamespace(NamespaceSpec.of("small"));
+      Contents.write(admin.files(), "/small/deleted", Contents.of(0, 12 << 20));
+      admin.files().delete("/small/deleted");
+      for (int i = 1; i <= 7; i++) {
+        try (FileWriter writer =
+            admin.files().create("/small/f", CreateOptions.defaults().overwriting())) {
+          writer.write(Contents.of(i, 12 << 20));
+        }
+      }
+      assertArrayEquals(Contents.of(7, 12 << 20), Contents.read(admin.files(), "/small/f"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !admin.files().trash().list("/small").iterator().hasNext());
+      assertTrue(admin.files().versions().list("/small/f").size() > 1, "recent versions remain");
+    }
   }
 }

@@ -4,6 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.gc.QuotaScanStep;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
@@ -13,12 +14,12 @@ import io.skerry.metadata.rules.extent.Holes;
 import io.skerry.metadata.rules.inode.ChangeTimes;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
-import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -37,6 +38,11 @@ final class NamespaceUsage {
   /// @param overlay receives the changes; the caller must discard it on rejection
   /// @param before the state before the command
   static Outcome apply(Command command, Overlay overlay, StateReader before) {
+    return apply(command, overlay, before, /* enforce= */ true);
+  }
+
+  /// @param enforce whether to enforce the quotas
+  static Outcome apply(Command command, Overlay overlay, StateReader before, boolean enforce) {
     Outcome outcome = command.apply(overlay);
     if (!(outcome instanceof Outcome.Done)) {
       return outcome;
@@ -49,17 +55,30 @@ final class NamespaceUsage {
       return throttled.get();
     }
     try {
-      DirectoryUsage.apply(overlay, before, !(command instanceof QuotaScanStep));
+      DirectoryUsage.apply(overlay, before, enforce && !(command instanceof QuotaScanStep));
     } catch (RejectedException e) {
       return e.outcome();
     }
+    return enforce ? checkQuotas(overlay, before).orElse(outcome) : outcome;
+  }
+
+  /// Returns the rejection for changes that increase a namespace's usage beyond its quota.
+  private static Optional<Outcome> checkQuotas(Overlay overlay, StateReader before) {
     for (Optional<Row> row : overlay.changed(Table.COUNTER).values()) {
       Optional<Outcome> rejection = row.flatMap(it -> checkQuota(overlay, before, (Counter) it));
       if (rejection.isPresent()) {
-        return rejection.get();
+        return rejection;
       }
     }
-    return outcome;
+    return Optional.empty();
+  }
+
+  /// Returns the most recently changed inode, which supplies a command's namespace and time.
+  static Optional<Inode> latestInode(Overlay changes) {
+    return changes.changed(Table.INODE).values().stream()
+        .flatMap(Optional::stream)
+        .map(Inode.class::cast)
+        .max(Comparator.comparingLong(inode -> inode.times().ctimeNanos()));
   }
 
   @SuppressWarnings("unchecked") // keys of the extent table are RowKey<Extent>
@@ -106,10 +125,6 @@ final class NamespaceUsage {
       return Optional.empty();
     }
     String unit = isBytes ? " bytes" : " files and directories";
-    String trash =
-        TrashEviction.isTrashEmpty(before, counter.scope())
-            ? ""
-            : ", including the trash; the oldest trash entries are being purged, try again";
     return Optional.of(
         Outcome.rejected(
             ErrorCode.QUOTA_EXCEEDED,
@@ -118,15 +133,15 @@ final class NamespaceUsage {
                 + unit
                 + " and uses "
                 + previous
-                + " without this change"
-                + trash));
+                + " without this change"));
   }
 
-  /// While a quota rejects a command, evicts staged files and executes the command again.
+  /// While a quota rejects a command, evicts staged files and then trash entries, and executes the
+  /// command again.
   ///
   /// @param rejected the rejected command's changes
   /// @param overlay receives the evictions and, if the command then succeeds, its changes
-  /// @return the final outcome
+  /// @return the final outcome; with RETRY, the evictions in `overlay` must still be committed
   static Outcome reclaimAndRetry(
       Command command, Outcome rejection, Overlay rejected, Overlay overlay) {
     Outcome outcome = rejection;
@@ -136,8 +151,7 @@ final class NamespaceUsage {
       if (eviction.isEmpty()
           || evicted == MAX_EVICTIONS
           || overlay.size() >= StagedFiles.MAX_CHANGED_ROWS) {
-        recordShortfall(attempt, overlay);
-        break;
+        return TrashReclamation.retry(command, outcome, overlay);
       }
       Overlay freed = new Overlay(overlay);
       if (apply(eviction.get(), freed, overlay) instanceof Outcome.Done) {
@@ -154,23 +168,5 @@ final class NamespaceUsage {
 
   private static boolean exceedsQuota(Outcome outcome) {
     return outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.QUOTA_EXCEEDED;
-  }
-
-  /// Records how much quota a rejected command needed, so that trash eviction can free it.
-  ///
-  /// @param rejected the rejected command's changes
-  /// @param overlay the changes that are committed instead
-  private static void recordShortfall(Overlay rejected, Overlay overlay) {
-    if (DirectoryUsage.anyExceeded(rejected, overlay)) {
-      return; // evicting unrelated trash would not help a directory quota
-    }
-    for (Optional<Row> row : rejected.changed(Table.COUNTER).values()) {
-      Optional<Counter> counter = row.map(Counter.class::cast);
-      if (counter.flatMap(it -> checkQuota(rejected, overlay, it)).isPresent()) {
-        long previousUsage = overlay.get(counter.get().key()).map(Counter::value).orElse(0L);
-        TrashEviction.recordShortfall(
-            overlay, counter.get(), counter.get().value() - previousUsage);
-      }
-    }
   }
 }

@@ -103,12 +103,14 @@ record RequestDeduplicator(
       overlay = new Overlay(batch);
       outcome = NamespaceUsage.reclaimAndRetry(command, outcome, discarded, overlay);
     }
-    if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)
-        && code == ErrorCode.RETRY) {
-      return Optional.of(outcome); // not stored, so the retry executes the command again
+    boolean retry = outcome instanceof Outcome.Rejected it && it.code() == ErrorCode.RETRY;
+    if (retry && overlay.size() == 0) {
+      return Optional.of(outcome);
     }
     DentryChanges entries = CommandCompletion.apply(overlay, batch, caller, command);
-    overlay.put(toRecord(outcome, command));
+    if (!retry) { // not stored, so the retry executes the command again
+      overlay.put(toRecord(outcome, command));
+    }
     if (acknowledgedBelow > session.acknowledgedBelow()) {
       deleteAcknowledged(overlay, session, acknowledgedBelow);
     }
@@ -125,13 +127,13 @@ record RequestDeduplicator(
       CommandSequence sequence, Session session, long acknowledgedBelow) {
     SequenceExecution execution = new SequenceExecution(batch, caller);
     Outcome outcome = execution.run(sequence);
-    if (outcome instanceof Outcome.Rejected) {
-      return Optional.of(outcome); // RETRY, which is not stored
-    }
     if (!admission.admits(execution.changes())) {
       return Optional.empty();
     }
     execution.merge(feed);
+    if (outcome instanceof Outcome.Rejected) {
+      return Optional.of(outcome); // RETRY, which is not stored
+    }
     batch.put(toRecord(outcome, sequence));
     if (acknowledgedBelow > session.acknowledgedBelow()) {
       deleteAcknowledged(batch, session, acknowledgedBelow);

@@ -41,7 +41,8 @@ final class SequenceExecution {
     this.changes = new Overlay(batch);
   }
 
-  /// Returns the outcome of the sequence, which is a rejection only if a step returns RETRY.
+  /// Returns the outcome of the sequence, which is a rejection only if the first step returns
+  /// RETRY. A later step that does so ends the sequence, and the client repeats it.
   Outcome run(CommandSequence sequence) {
     List<Long> ids = new ArrayList<>();
     List<String> errors = new ArrayList<>();
@@ -49,7 +50,7 @@ final class SequenceExecution {
       Outcome outcome = runStep(command);
       if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)) {
         if (code == ErrorCode.RETRY) {
-          return outcome;
+          return ids.isEmpty() ? outcome : new Outcome.Done(ids, List.of(), errors);
         }
         ids.add((long) -code.number());
         errors.add(message);

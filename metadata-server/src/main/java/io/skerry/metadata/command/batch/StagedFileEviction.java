@@ -3,12 +3,10 @@ package io.skerry.metadata.command.batch;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.StagedInode;
-import io.skerry.metadata.model.Table;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
-import java.util.Comparator;
 import java.util.Optional;
 
 /// Deletes an abandoned or superseded staged file to free quota for another command.
@@ -18,16 +16,11 @@ record StagedFileEviction(long nowNanos, StagedInode victim) implements Command 
   /// @param rejected the rejected command's changes
   /// @param before the state before the command
   static Optional<StagedFileEviction> select(Overlay rejected, Overlay before) {
-    // The most recently changed inode supplies the command's namespace and time.
-    Optional<Inode> latest =
-        rejected.changed(Table.INODE).values().stream()
-            .flatMap(Optional::stream)
-            .map(Inode.class::cast)
-            .max(Comparator.comparingLong(inode -> inode.times().ctimeNanos()));
+    Optional<Inode> latest = NamespaceUsage.latestInode(rejected);
     if (latest.isEmpty()) {
       return Optional.empty();
     }
-    boolean directoryQuota = DirectoryUsage.anyExceeded(rejected, before);
+    boolean directoryQuota = !DirectoryUsage.exceeded(rejected, before).isEmpty();
     return before.scan(StagedInode.of(latest.get().namespace()), StagedFiles.MAX_SCANNED).stream()
         .filter(row -> !rejected.keys().contains(row.inodeKey()))
         .map(row -> rejected.get(row.key()).orElse(row)) // the command may supersede it

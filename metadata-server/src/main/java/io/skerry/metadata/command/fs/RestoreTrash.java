@@ -12,6 +12,7 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.permission.TrashSuccessors;
 import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.rules.version.DeletedDirectories;
 import io.skerry.metadata.state.Outcome;
@@ -46,6 +47,14 @@ public record RestoreTrash(
     boolean parentChanged = !directory.id().equals(row.parent());
     if (inode.isDirectory() && parentChanged) {
       Permissions.require(state, caller, inode, Permissions.WRITE); // its ".." changes
+    }
+    if (!new TrashSuccessors(state, caller).allowTree(row, inode)) {
+      throw new RejectedException(
+          ErrorCode.PERMISSION_DENIED,
+          "Trash entry "
+              + number
+              + " was replaced by files that you may not read;"
+              + " ask their owner or an administrator to restore it");
     }
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
     if (inode.isDirectory()) {

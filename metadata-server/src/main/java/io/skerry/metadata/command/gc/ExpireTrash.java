@@ -94,19 +94,10 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
 
   @Override
   public Outcome execute(Overlay state) {
-    boolean hasHeadroom =
-        state
-            .get(Namespace.key(namespace))
-            .filter(row -> TrashEviction.needsEviction(state, row))
-            .isEmpty();
     long trimmed = state.counter(Counter.Kind.TRASH_TRIMMED, namespace);
     Trash trash = new Trash(state, nowNanos);
     List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace, trimmed), maxRows);
     boolean reachedEnd = oldest.size() < maxRows;
-    boolean emptied = reachedEnd && oldest.stream().allMatch(this::isExpired);
-    if (TrashEviction.hasShortfall(state, namespace) && (hasHeadroom || emptied)) {
-      TrashEviction.clearShortfall(state, namespace);
-    }
     for (TrashedInode row : oldest) {
       if (!isExpired(row)) {
         return advanceTrimPosition(state, trimmed, row.number() - 1, 0);

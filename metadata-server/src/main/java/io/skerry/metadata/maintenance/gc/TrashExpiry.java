@@ -20,8 +20,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
 /// Expires the trash entries of a group's namespaces. Also evicts the oldest entries early when a
-/// quota is nearly exhausted or has rejected a request, so that deleting files frees quota. Runs on
-/// the leader. Not thread-safe.
+/// quota is nearly exhausted, so that few writes have to wait for an eviction. Runs on the leader.
+/// Not thread-safe.
 public final class TrashExpiry {
   /// Maximum number of steps per run and namespace, so that other work is not starved.
   private static final int MAX_STEPS = 64;
@@ -88,7 +88,6 @@ public final class TrashExpiry {
       return; // nothing is purged until all clients have reported their open files
     }
     int remaining = 0;
-    long before = Long.MAX_VALUE;
     long detached;
     try (View view = replica.appliedView()) {
       detached = view.counter(Counter.Kind.DETACHED, 0);
@@ -97,26 +96,23 @@ public final class TrashExpiry {
             isPurgePending(view, namespace.id()) ? 0 : nextEvictionCount(view, namespace.id());
       } else {
         lastUsage.remove(namespace.id());
-        if (TrashEviction.hasShortfall(view, namespace.id())) {
-          remaining = 1; // evicts nothing, but clears the recorded shortfall
-          before = 0;
-        }
       }
     }
     if (remaining > 0) {
       rounds.put(namespace.id(), new Round(detached, Long.MAX_VALUE));
-      evict(namespace, before, remaining);
+      evict(namespace, remaining);
       try (View view = replica.appliedView()) {
         rounds.put(namespace.id(), new Round(detached, view.counter(Counter.Kind.DETACHED, 0)));
       }
     }
   }
 
-  private void evict(Namespace namespace, long before, int total)
+  private void evict(Namespace namespace, int total)
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int remaining = total; remaining > 0; remaining -= EVICTIONS_PER_STEP) {
       int entries = Math.min(remaining, EVICTIONS_PER_STEP);
-      ExpireTrash step = new ExpireTrash(EpochNanos.now(clock), namespace.id(), before, entries);
+      ExpireTrash step =
+          new ExpireTrash(EpochNanos.now(clock), namespace.id(), Long.MAX_VALUE, entries);
       if (ServiceCommands.submit(replica, step).ids().get(0) == 0) {
         return;
       }

@@ -204,7 +204,7 @@ public final class TaskHandlers implements BindableService {
     try {
       stripe = allocateStripe(context, range);
     } catch (RpcException e) {
-      if (e.code() != ErrorCode.NO_SPACE) {
+      if (e.code() != ErrorCode.NO_SPACE && e.code() != ErrorCode.RECLAIMING_SPACE) {
         throw e;
       }
       // The health check reports the shortage of nodes.

@@ -60,6 +60,12 @@ public final class ChunkAllocation {
               ? Optional.empty()
               : Placement.pick(candidates, request.seed() + i);
       if (group.isEmpty() && !(request.allowInline() && namespaceRow.policy().inlineBytes() > 0)) {
+        if (StoragePressure.isReclaiming(state, namespaceRow.policy())) {
+          if (request.allowInline()) {
+            break; // opening the file succeeds, and the writer waits when it needs a chunk
+          }
+          throw new RejectedException(ErrorCode.RECLAIMING_SPACE);
+        }
         throw placementFailure(namespaceRow.policy(), request);
       }
       long counter = state.next(Counter.Kind.CHUNK, 0);

@@ -45,7 +45,8 @@ public final class Trash {
             entry.name(),
             child.links(),
             caller.uid(),
-            nowNanos));
+            nowNanos,
+            state.counter(Counter.Kind.GENERATION, child.namespace())));
     return number;
   }
 

@@ -110,7 +110,9 @@ public final class HistoryPermissions {
     return grants(then, bits)
         && couldReach(version, then)
         && isAllowedNow(version.namespace(), version.inode(), bits)
-        && (caller.superuser() || successorsAllow(version, version.inode(), version.names(), bits));
+        && (caller.superuser()
+            || successorsAllow(
+                version.namespace(), version.generation(), version.inode(), version.names(), bits));
   }
 
   /// A version records no IDs of its ancestors. A caller with shares therefore needs a role where
@@ -150,38 +152,46 @@ public final class HistoryPermissions {
       names.add(new VersionName(parent, new Name(then.extras().name())));
     }
     if (!then.isDirectory() && then.links() > 1) {
-      search(snapshot).links(id, MAX_LINKS_TRIED).forEach(names::add);
+      search(then.namespace(), snapshot.generation())
+          .links(id, MAX_LINKS_TRIED)
+          .forEach(names::add);
     }
-    return isAllowedNow(then.namespace(), id, bits) && successorsAllow(snapshot, id, names, bits);
+    return isAllowedNow(then.namespace(), id, bits)
+        && successorsAllow(then.namespace(), snapshot.generation(), id, names, bits);
   }
 
-  private SuccessorSearch search(RestorePoint point) {
+  private SuccessorSearch search(int namespace, long generation) {
     return searches.computeIfAbsent(
-        point.generation(), it -> new SuccessorSearch(state.forHistory(), point.namespace(), it));
+        generation, it -> new SuccessorSearch(state.forHistory(), namespace, it));
   }
 
-  private boolean successorsAllow(
-      RestorePoint point, InodeId id, List<VersionName> names, int bits) {
-    Inode original = present(point.namespace(), id).orElseThrow();
+  /// Checks the entries that have had one of an inode's names since a generation.
+  boolean successorsAllow(
+      int namespace, long generation, InodeId id, List<VersionName> names, int bits) {
+    Inode original = present(namespace, id).orElseThrow();
     boolean owner = Permissions.isOwnerOrSuperuser(caller, original);
     return names.stream()
         .allMatch(
             name ->
-                allows(search(point).find(name, original.type()), id, owner, bits)
-                    && (owner || canSearchSuccessors(point, name.directory())));
+                allows(search(namespace, generation).find(name, original.type()), id, owner, bits)
+                    && (owner || canSearchSuccessors(namespace, generation, name.directory())));
   }
 
   /// Checks the successors of a directory and of its ancestors.
-  private boolean canSearchSuccessors(RestorePoint point, InodeId directory) {
-    Set<InodeId> known = searchable.computeIfAbsent(point.generation(), _ -> new LinkedHashSet<>());
+  private boolean canSearchSuccessors(int namespace, long generation, InodeId directory) {
+    Set<InodeId> known = searchable.computeIfAbsent(generation, _ -> new LinkedHashSet<>());
     Set<InodeId> chain = new LinkedHashSet<>();
     InodeId id = directory;
     while (!known.contains(id) && chain.size() < MAX_STEPS && chain.add(id)) {
-      Optional<Inode> ancestor = search(point).named(id);
+      Optional<Inode> ancestor = search(namespace, generation).named(id);
       if (ancestor.isPresent()) {
         VersionName name = VersionName.of(ancestor.get());
         boolean owner = Permissions.isOwnerOrSuperuser(caller, ancestor.get());
-        if (!allows(search(point).find(name, FileType.DIRECTORY), id, owner, Permissions.EXECUTE)) {
+        if (!allows(
+            search(namespace, generation).find(name, FileType.DIRECTORY),
+            id,
+            owner,
+            Permissions.EXECUTE)) {
           return false;
         }
         id = name.directory();

@@ -191,9 +191,9 @@ public final class DirectoryUsage {
         .toList();
   }
 
-  /// Returns whether a command increased any directory's usage beyond its limit.
-  public static boolean anyExceeded(Overlay overlay, StateReader before) {
-    return changed(overlay).stream().anyMatch(row -> isExceeded(row, before));
+  /// Returns the directory quotas whose usage a command increased beyond their limit.
+  public static List<DirectoryQuota> exceeded(Overlay overlay, StateReader before) {
+    return changed(overlay).stream().filter(row -> isExceeded(row, before)).toList();
   }
 
   /// Returns whether a file counts toward a directory quota that a command exceeded.
@@ -232,7 +232,6 @@ public final class DirectoryUsage {
         + " is limited to "
         + (bytesExceeded
             ? row.limits().bytes() + " bytes"
-            : row.limits().inodes() + " files and directories")
-        + ", including the trash; see skerry trash empty";
+            : row.limits().inodes() + " files and directories");
   }
 }

@@ -124,6 +124,12 @@ public final class QuotaTrees {
       add(row.namespace(), row.outer(), -row.bytes(), -row.inodes());
       add(row.namespace(), quota, row.bytes(), row.inodes());
       state.put(row.withOuter(quota));
+      for (long id = quota; id != 0; ) { // the directory's trash entries move with it
+        DirectoryQuota outer =
+            state.get(DirectoryQuota.key(row.namespace(), new InodeId(id))).orElseThrow();
+        state.put(outer.withTrashCursor(0));
+        id = outer.outer();
+      }
     }
   }
 

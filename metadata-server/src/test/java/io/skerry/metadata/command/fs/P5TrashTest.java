@@ -8,6 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
+import io.skerry.metadata.command.VersionFixture;
+import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -93,5 +96,76 @@ class P5TrashTest {
     assertEquals(List.of("f"), trash.list(ADMIN, ""));
     fixture.assertRejected(ErrorCode.NOT_FOUND, trash.restore(ADMIN, file));
     fixture.runOk(trash.restore(ADMIN, file, "found"));
+  }
+
+  @Test
+  void privateSuccessorHidesTheEntryFromOthers() {
+    fixture.createFile(ALICE, "f", 0644);
+    long entryId = trash.remove(BOB, "f");
+    fixture.createFile(ALICE, "f", 0600);
+
+    assertEquals(List.of(), trash.list(BOB, ""));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, entryId, "copy"));
+    assertEquals(List.of("/f"), trash.list(ALICE, ""));
+    trash.chmod(ALICE, "f", 0644);
+    fixture.runOk(trash.restore(BOB, entryId, "copy"));
+  }
+
+  @Test
+  void successorsOfAVersionApplyAfterRenamesAndDeletion() {
+    VersionFixture files = new VersionFixture(fixture);
+    files.save("f", 1);
+    files.move("f", "f~");
+    files.save("f", 2);
+    trash.chmod(ALICE, "f", 0600);
+    long backup = trash.remove(ALICE, "f~");
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, backup));
+
+    files.move("f", "moved");
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, backup));
+    trash.remove(ALICE, "moved");
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, backup));
+    fixture.runOk(trash.restore(ALICE, backup));
+  }
+
+  @Test
+  void recreatedDirectoryGovernsTheDeletedTree() {
+    fixture.mkdir(ALICE, "d", 0777);
+    fixture.mkdir(ALICE, "d/e", 0777);
+    fixture.createFile(ALICE, "d/e/f", 0644);
+    fixture.createFile(ALICE, "d/g", 0644);
+    long file = trash.remove(ALICE, "d/g");
+    long tree = trash.remove(ALICE, "d");
+
+    fixture.mkdir(ALICE, "d", 0700);
+    assertEquals(List.of(), trash.list(BOB, ""));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, file, "copy"));
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, tree, "copy"));
+
+    trash.chmod(ALICE, "d", 0755);
+    fixture.mkdir(ALICE, "d/e", 0755);
+    fixture.createFile(ALICE, "d/e/f", 0600);
+    fixture.assertRejected(ErrorCode.PERMISSION_DENIED, trash.restore(BOB, tree, "copy"));
+    trash.chmod(ALICE, "d/e/f", 0644);
+    fixture.runOk(trash.restore(BOB, tree, "copy"));
+  }
+
+  @Test
+  void restoredEntryDoesNotInheritADefaultAcl() {
+    Inode original = fixture.createFile(ALICE, "f", 0640);
+    long entryId = trash.remove(ALICE, "f");
+    fixture.mkdir(ALICE, "team", 0755);
+    List<Acl.Entry> open =
+        List.of(
+            new Acl.Entry(Acl.Tag.OWNER, 0, 7),
+            new Acl.Entry(Acl.Tag.USER, BOB.uid(), 7),
+            new Acl.Entry(Acl.Tag.OWNING_GROUP, 0, 7),
+            new Acl.Entry(Acl.Tag.MASK, 0, 7),
+            new Acl.Entry(Acl.Tag.OTHER, 0, 7));
+    fixture.runOk(new SetAcl(fixture.tick(), ALICE, at("team"), true, open));
+
+    fixture.runOk(trash.restore(ALICE, entryId, "team/f"));
+    assertEquals(original.ownership(), fixture.stat("team/f").ownership());
+    assertEquals(0, fixture.stat("team/f").extras().acl());
   }
 }

@@ -5,23 +5,16 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
-import io.skerry.metadata.command.batch.RequestKey;
-import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.gc.ExpireTrash;
-import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.rules.permission.Mode;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/// Tests trash eviction under quota pressure and trash expiry under clock skew.
+/// Tests trash expiry under clock skew.
 class TrashExpiryTest {
   private static final long HOUR = 3_600_000_000_000L;
   private static final long YEAR = 365 * 24 * HOUR;
@@ -33,37 +26,6 @@ class TrashExpiryTest {
   void setUp() {
     trash.setRetention(3_600);
     fixture.createFile(ALICE, "a", 0644);
-  }
-
-  private long inodeShortfall() {
-    return fixture.store().counter(Counter.Kind.INODES_SHORTFALL, NAMESPACE);
-  }
-
-  private void assertMkdirFails(String directory) {
-    MakeDirectory mkdir = new MakeDirectory(fixture.tick(), ALICE, at(directory), Mode.of(0755));
-    fixture.submit(
-        new Submission(
-            ALICE, Optional.of(new RequestKey(fixture.openSession(ALICE), 1, 1)), mkdir));
-    assertFalse(fixture.exists(directory));
-  }
-
-  @Test
-  void directoryQuotaRejectionDoesNotEvictTrash() {
-    fixture.mkdir(ALICE, "q", 0755);
-    fixture.runOk(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 1)));
-    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 3)));
-    trash.remove(ALICE, "a");
-    assertMkdirFails("q/d");
-    assertEquals(0, inodeShortfall());
-  }
-
-  @Test
-  void expiryByAgePreservesShortfall() {
-    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
-    trash.remove(ALICE, "a");
-    assertMkdirFails("d");
-    fixture.runOk(new ExpireTrash(fixture.tick(), NAMESPACE, 1, 500));
-    assertEquals(1, inodeShortfall());
   }
 
   @Test

@@ -253,24 +253,6 @@ class TrashTest {
   }
 
   @Test
-  void quotaShortfallIsRecordedUntilTrashIsEvicted() {
-    long session = fixture.openSession(ALICE);
-    fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 2)));
-    fixture.createFile(ALICE, "a", 0644);
-    MakeDirectory mkdir = new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755));
-    fixture.submit(new Submission(ALICE, Optional.of(new RequestKey(session, 1, 1)), mkdir));
-    assertEquals(0, counter(Counter.Kind.INODES_SHORTFALL), "the trash is empty");
-
-    trash.remove(ALICE, "a");
-    fixture.submit(new Submission(ALICE, Optional.of(new RequestKey(session, 2, 1)), mkdir));
-    assertEquals(1, counter(Counter.Kind.INODES_SHORTFALL));
-    expire(Long.MAX_VALUE);
-
-    assertEquals(0, counter(Counter.Kind.INODES_SHORTFALL));
-    fixture.runOk(mkdir);
-  }
-
-  @Test
   void filesInTrashedTreeAreUnreachable() {
     fixture.mkdir(ALICE, "d", 0755);
     InodeId file = fixture.createFile(ALICE, "d/f", 0644).id();

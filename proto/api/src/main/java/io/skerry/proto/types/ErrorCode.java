@@ -89,6 +89,9 @@ public enum ErrorCode {
   /// The handle of an open file was signed with a retired MAC secret. The client library retries
   /// with a renewed handle.
   HANDLE_RETIRED(62, "ESTALE", Status.Code.FAILED_PRECONDITION, false, "Handle retired"),
+  /// The storage nodes are full, and old versions and trash entries are being deleted. The client
+  /// library waits for the space.
+  RECLAIMING_SPACE(63, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "Space is being reclaimed"),
   INTERNAL(50, "EIO", Status.Code.INTERNAL, false, "Internal error");
 
   private final int number;

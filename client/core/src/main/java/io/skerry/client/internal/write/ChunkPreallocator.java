@@ -1,10 +1,13 @@
 package io.skerry.client.internal.write;
 
+import io.grpc.Deadline;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.client.internal.storage.Failures;
+import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
@@ -15,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /// Preallocates chunks for one writer, in batches that grow with the file.
 public final class ChunkPreallocator {
   private static final int MAX_BATCH = 8;
+  private static final long MAX_SPACE_WAIT_MINUTES = 5;
+  private static final long MAX_BACKOFF_MILLIS = 2_000;
 
   private final DataContext context;
   private final RemotePath path;
@@ -156,14 +162,38 @@ public final class ChunkPreallocator {
   private void allocate(Set<Integer> avoid) throws SkerryException {
     List<LocatedChunk> chunks;
     try {
-      chunks = context.calls().allocate(path, nextBatch, avoid, /* inline= */ false);
+      chunks = awaitSpace(avoid);
     } catch (SkerryException e) {
       if (avoid.isEmpty() || e.errorCode() != ErrorCode.NO_SPACE) {
         throw e;
       }
-      chunks = context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ false);
+      chunks = awaitSpace(Set.of());
     }
     addBatch(chunks);
+  }
+
+  /// Allocates chunks, waiting while the servers delete history to make space for them.
+  private List<LocatedChunk> awaitSpace(Set<Integer> avoid) throws SkerryException {
+    Deadline deadline = Deadline.after(MAX_SPACE_WAIT_MINUTES, TimeUnit.MINUTES);
+    Backoff backoff = new Backoff(MAX_BACKOFF_MILLIS);
+    while (true) {
+      try {
+        return context.calls().allocate(path, nextBatch, avoid, /* inline= */ false);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.RECLAIMING_SPACE) {
+          throw e;
+        }
+      }
+      if (deadline.isExpired()) {
+        throw path.failure(
+            ErrorCode.NO_SPACE,
+            "deleting old versions and trash has not freed enough space yet; see skerry health");
+      }
+      backoff.sleep(deadline);
+      if (Thread.currentThread().isInterrupted()) {
+        throw Failures.interrupted(path, new InterruptedException());
+      }
+    }
   }
 
   private void addBatch(List<LocatedChunk> chunks) throws SkerryException {

@@ -1,0 +1,76 @@
+package io.skerry.metadata.rules.chunk;
+
+import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.Node;
+import io.skerry.metadata.placement.Placement;
+import io.skerry.metadata.state.ClusterMap;
+import io.skerry.metadata.state.Overlay;
+import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.types.BlockLayout;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/// Decides when file versions and the trash must give up space on the storage nodes.
+public final class StoragePressure {
+  /// A node is short of space with less than this fraction of its capacity free.
+  public static final int RESERVE_DIVISOR = 10;
+
+  private StoragePressure() {}
+
+  /// A cheap necessary condition for [#isShort].
+  public static boolean isAnyNodeShort(StateReader state) {
+    return state.scanAll(Node.all()).stream()
+        .map(Node::space)
+        .anyMatch(
+            it ->
+                it.freeBytes()
+                    < it.capacityBytes() / RESERVE_DIVISOR + BlockLayout.MAX_CHUNK_BYTES);
+  }
+
+  /// Returns whether new data would have to go to a node that is short of space. A node with more
+  /// free space than history occupies is not: its disk may be filled by something else.
+  ///
+  /// @param historyBytes the size of the history in question; 0 tests whether the nodes are full
+  public static boolean isShort(ClusterMap map, Namespace.Policy policy, long historyBytes) {
+    return !hasCapacity(
+            map,
+            policy,
+            it -> it.freeBytes() - Math.min(it.capacityBytes() / RESERVE_DIVISOR, historyBytes))
+        && hasCapacity(map, policy, Node.Space::capacityBytes);
+  }
+
+  private static boolean hasCapacity(
+      ClusterMap map, Namespace.Policy policy, ToLongFunction<Node.Space> free) {
+    List<Node> nodes =
+        map.nodes().stream()
+            .map(
+                it ->
+                    it.withState(
+                        it.up(),
+                        it.address(),
+                        new Node.Space(
+                            it.space().capacityBytes(), Math.max(0, free.applyAsLong(it.space())))))
+            .toList();
+    return Placement.hasCapacity(new ClusterMap(nodes, map.groups()), policy);
+  }
+
+  /// Returns whether a namespace has trash entries, or versions that may retain data.
+  public static boolean hasEvictableHistory(StateReader state, int namespace) {
+    return state.counter(Counter.Kind.TRASH, namespace)
+            > state.counter(Counter.Kind.TRASH_TRIMMED, namespace)
+        || (state.counter(Counter.Kind.FILE_VERSIONS, namespace) > 0
+            && state.counter(Counter.Kind.HISTORY_BYTES, namespace) > 0);
+  }
+
+  /// Returns whether the nodes are full, but evicting this group's history is about to free space.
+  static boolean isReclaiming(Overlay state, Namespace.Policy policy) {
+    return isShort(state.clusterMap(), policy, 0)
+        && (state.counter(Counter.Kind.RECLAIMING_SPACE, 0) != 0
+            || state.scanAll(Namespace.all()).stream()
+                .anyMatch(
+                    it ->
+                        hasEvictableHistory(state, it.id())
+                            && isShort(state.clusterMap(), it.policy(), 0)));
+  }
+}
