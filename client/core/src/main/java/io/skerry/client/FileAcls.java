@@ -2,6 +2,7 @@ package io.skerry.client;
 
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.admin.UserAccount;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -67,6 +68,26 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
       }
     }
     return (mode & ~077) | group << 3 | other;
+  }
+
+  /// Returns the access ACL for a copy that gets another owner and group. The present ones become
+  /// named entries, and the new group gets no permissions.
+  public List<AclEntry> accessForNewOwner() {
+    List<AclEntry> result = new ArrayList<>();
+    int group = permissionsOf(Tag.OWNING_GROUP).orElse(0);
+    for (AclEntry entry : access) {
+      if (entry.tag() == Tag.GROUP && entry.name().equals(status.group())) {
+        group |= entry.permissions();
+      } else if (entry.tag() != Tag.USER || !entry.name().equals(status.owner())) {
+        result.add(entry.tag() == Tag.OWNING_GROUP ? new AclEntry(entry.tag(), "", 0) : entry);
+      }
+    }
+    result.add(new AclEntry(Tag.USER, status.owner(), status.mode() >> 6 & 7));
+    result.add(new AclEntry(Tag.GROUP, status.group(), group));
+    if (permissionsOf(Tag.MASK).isEmpty()) {
+      result.add(new AclEntry(Tag.MASK, "", status.mode() >> 3 & 7));
+    }
+    return result;
   }
 
   private boolean isAllowedByAcl(UserAccount caller, int requested) {

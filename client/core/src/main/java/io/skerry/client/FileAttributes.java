@@ -54,6 +54,11 @@ public interface FileAttributes {
   /// Returns the access ACL and the default ACL.
   FileAcls acl(String path) throws SkerryException;
 
+  /// Returns the default ACL of a directory, if it has one.
+  default Optional<DefaultAcl> defaultAcl(String directory) throws SkerryException {
+    return Optional.of(acl(directory).defaults()).filter(it -> !it.isEmpty()).map(DefaultAcl::new);
+  }
+
   /// Returns [FileAcls#modeWithoutAcl] for a file. Sends a request only if the file has an ACL.
   default int modeWithoutAcl(FileStatus file) throws SkerryException {
     return file.hasAcl() ? acl(file.path()).modeWithoutAcl() : file.mode();

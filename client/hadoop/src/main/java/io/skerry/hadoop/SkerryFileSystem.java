@@ -305,9 +305,10 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       Path path, @Nullable FsPermission permission, boolean overwrite, boolean parents)
       throws IOException {
     String file = beginWrite(OperationCounters.CREATE, path);
-    int mode = Objects.requireNonNullElseGet(permission, FsPermission::getFileDefault).toShort();
+    FsPermission mode = Objects.requireNonNullElseGet(permission, FsPermission::getFileDefault);
     StreamFactory.CreateParameters parameters =
-        new StreamFactory.CreateParameters(mode, umask(), overwrite, parents);
+        new StreamFactory.CreateParameters(
+            unmasked(mode), umask() | masked(mode), overwrite, parents);
     return cluster().streams().create(file, parameters);
   }
 
@@ -332,7 +333,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     boolean overwrite = flags.contains(CreateFlag.OVERWRITE);
     StreamFactory.CreateParameters parameters =
         new StreamFactory.CreateParameters(
-            permission.toShort(), umaskPreserving(permission), overwrite, /* parents= */ true);
+            unmasked(permission), umaskPreserving(permission), overwrite, /* parents= */ true);
     return cluster().streams().create(beginWrite(OperationCounters.CREATE, path), parameters);
   }
 
@@ -347,12 +348,23 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     String directory = beginWrite(OperationCounters.MKDIRS, path);
     cluster()
         .directories()
-        .makeDirectories(directory, permission.toShort(), umaskPreserving(permission));
+        .makeDirectories(directory, unmasked(permission), umaskPreserving(permission));
   }
 
   /// Returns a umask that leaves `permission` intact but still applies to newly created parents.
   private int umaskPreserving(FsPermission permission) {
-    return umask() & ~permission.toShort();
+    return (umask() & ~permission.toShort()) | masked(permission);
+  }
+
+  /// Returns the mode before Hadoop applied its umask. As in HDFS, a default ACL replaces the
+  /// umask.
+  private static int unmasked(FsPermission permission) {
+    return Objects.requireNonNullElse(permission.getUnmasked(), permission).toShort();
+  }
+
+  /// Returns the bits that Hadoop's umask has cleared.
+  private static int masked(FsPermission permission) {
+    return unmasked(permission) & ~permission.toShort();
   }
 
   private int umask() {
@@ -411,8 +423,8 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public boolean mkdirs(Path path, @Nullable FsPermission permission) throws IOException {
     String directory = beginWrite(OperationCounters.MKDIRS, path);
-    int mode = Objects.requireNonNullElseGet(permission, FsPermission::getDirDefault).toShort();
-    cluster().directories().makeDirectories(directory, mode, umask());
+    FsPermission mode = Objects.requireNonNullElseGet(permission, FsPermission::getDirDefault);
+    cluster().directories().makeDirectories(directory, unmasked(mode), umask() | masked(mode));
     return true;
   }
 

@@ -41,7 +41,8 @@ final class StreamFactory {
   FSDataOutputStream create(String path, CreateParameters parameters) throws IOException {
     CreateOptions baseOptions =
         CreateOptions.defaults()
-            .withMode(parameters.mode() & ~parameters.umask())
+            .withMode(parameters.mode())
+            .withUmask(parameters.umask())
             .failingIfRemoved();
     CreateOptions options = parameters.overwrite() ? baseOptions.overwriting() : baseOptions;
     for (int attempt = 0; ; attempt++) {
@@ -70,7 +71,12 @@ final class StreamFactory {
     for (int i = 0; i < MAX_ATTEMPTS; i++) {
       FileWriter writer = files.create(path, options);
       int mode = writer.status().mode();
-      int extraReadBits = mode & READ_BY_OTHERS & ~options.mode();
+      int extraReadBits = mode & READ_BY_OTHERS & ~(options.mode() & ~options.umask());
+      if (extraReadBits != 0
+          && (writer.status().hasAcl()
+              || files.attributes().defaultAcl(parent(path)).isPresent())) {
+        extraReadBits &= ~options.mode(); // an ACL replaces the umask
+      }
       if (extraReadBits == 0) {
         return wrap(writer, 0);
       }

@@ -212,6 +212,9 @@ final class FeaturesIT {
 
     files.modifyAclEntries(DIR, AclEntry.parseAclSpec("default:user:bob:r-x", true));
     assertTrue(files.getAclStatus(write("heir", text("x"))).toString().contains("user:bob:r-x"));
+    files.modifyAclEntries(DIR, AclEntry.parseAclSpec("default:user:bob:rwx", true));
+    FsPermission shared = files.getFileStatus(write("shared", text("x"))).getPermission();
+    assertEquals(FsAction.READ_WRITE, shared.getGroupAction(), "the umask does not apply");
     files.removeDefaultAcl(DIR);
     assertEquals(List.of(), files.getAclStatus(DIR).getEntries());
   }

@@ -2,6 +2,7 @@ package io.skerry.transfer;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
 import io.skerry.transfer.TransferSettings.Flag;
@@ -13,7 +14,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Unlike in rsync, an ACL never passes that way to a different named account.
 final class AttributeMapper {
   private static final int SET_ID = 06000;
+  private static final int SETGID = 02000;
+  private static final int STICKY = 01000;
   private static final Losses IGNORE = message -> {};
   private static final Comparator<AclEntry> ACL_ORDER =
       Comparator.comparing(AclEntry::tag)
@@ -48,10 +50,83 @@ final class AttributeMapper {
     this.settings = settings;
   }
 
+  /// @param directory the [Store#inheritance] of the copy's directory
   /// @param warnings told about intentional differences
   /// @param losses told about an ACL that cannot be translated
-  EntryAttributes forCopyOf(Entry source, Losses warnings, Losses losses) throws IOException {
-    EntryAttributes attributes = source.attributes(warnings);
+  EntryAttributes forCopyOf(
+      Entry source, Optional<EntryAttributes> directory, Losses warnings, Losses losses)
+      throws IOException {
+    EntryAttributes own = source.attributes(warnings);
+    if (directory.isEmpty() || source.isSymbolicLink()) {
+      return exact(source, own, warnings, losses);
+    }
+    DefaultAcl defaults = new DefaultAcl(withIds(directory.get().defaultAcl()));
+    EntryAttributes inherited =
+        defaults
+            .restrictedBy(known(own.acl()))
+            .inherit(DefaultAcl.creationMode(own.mode(), source.isDirectory()));
+    warnIfExposed(source, inherited.mode(), warnings);
+    EntryAttributes result = own.withOwners(Optional.empty(), Optional.empty());
+    return source.isDirectory()
+        ? result
+            .withMode(inherited.mode() | (own.mode() & STICKY) | (directory.get().mode() & SETGID))
+            .withAcls(inherited.acl(), defaults.restrictedBy(known(own.defaultAcl())).entries())
+        : result.withMode(inherited.mode()).withAcls(inherited.acl(), List.of());
+  }
+
+  /// Reports how a shared entry that keeps its permissions is more open than its source.
+  void warnIfWider(Entry source, Entry shared, Losses warnings) throws IOException {
+    warnIfExposed(source, shared.mode(), warnings);
+    List<AclEntry> own = known(source.attributes(IGNORE).acl());
+    if (!own.isEmpty()) {
+      DefaultAcl kept = new DefaultAcl(withIds(shared.attributes(IGNORE).acl()));
+      if (!kept.restrictedBy(own).equals(kept)) {
+        warnings.report(
+            shared.path()
+                + ": keeps its permissions, although the ACL of "
+                + source.path()
+                + " is more restrictive");
+      }
+    }
+  }
+
+  private void warnIfExposed(Entry source, int mode, Losses warnings) {
+    if (DefaultAcl.exposes(mode, source.mode(), from.umask())) {
+      warnings.report(
+          "%s: is private (mode %03o), but its copy is shared with other users"
+              .formatted(source.path(), source.mode() & 0777));
+    }
+  }
+
+  /// Returns the named entries whose accounts the target has, with their IDs there.
+  private List<AclEntry> known(List<AclEntry> acl) throws IOException {
+    List<AclEntry> result = new ArrayList<>();
+    for (AclEntry entry : acl) {
+      if (entry.tag().isNamed()) {
+        Account account = account(entry.tag() == Tag.USER, entry.name());
+        if (account.conflict().isEmpty()) {
+          result.add(new AclEntry(entry.tag(), account.id(), entry.permissions()));
+        }
+      }
+    }
+    return result;
+  }
+
+  /// Replaces the names in an ACL of the target with IDs.
+  private List<AclEntry> withIds(List<AclEntry> acl) throws IOException {
+    List<AclEntry> result = new ArrayList<>();
+    for (AclEntry entry : acl) {
+      Accounts accounts = entry.tag() == Tag.USER ? to.users() : to.groups();
+      String id =
+          entry.tag().isNamed() ? Integer.toUnsignedString(idOf(accounts, entry.name())) : "";
+      result.add(new AclEntry(entry.tag(), id, entry.permissions()));
+    }
+    return result;
+  }
+
+  private EntryAttributes exact(Entry source, EntryAttributes own, Losses warnings, Losses losses)
+      throws IOException {
+    EntryAttributes attributes = own;
     int mode = attributes.mode();
     if (settings.has(Flag.OWNERS)) {
       Account owner = account(true, attributes.owner().orElseThrow());
@@ -78,24 +153,24 @@ final class AttributeMapper {
   }
 
   /// Returns whether `copy` has the permissions, xattrs and owners that a new copy would get.
-  boolean matches(Entry source, Entry copy) throws IOException {
-    EntryAttributes wanted = forCopyOf(source, IGNORE, IGNORE);
+  ///
+  /// @param shared whether `copy` would keep its permissions and its other xattrs
+  boolean matches(Entry source, Entry copy, boolean shared) throws IOException {
+    EntryAttributes wanted = forCopyOf(source, Optional.empty(), IGNORE, IGNORE);
     EntryAttributes actual = copy.attributes(IGNORE);
-    Set<AclEntry> acl = new HashSet<>();
-    for (AclEntry entry : actual.acl()) {
-      Accounts accounts = entry.tag() == Tag.USER ? to.users() : to.groups();
-      String id =
-          entry.tag().isNamed() ? Integer.toUnsignedString(idOf(accounts, entry.name())) : "";
-      acl.add(new AclEntry(entry.tag(), id, entry.permissions()));
-    }
-    return wanted.mode() == actual.mode()
-        && acl.equals(Set.copyOf(wanted.acl()))
-        && (wanted.owner().isEmpty()
-            || (wanted.owner().equals(actual.owner()) && wanted.group().equals(actual.group())))
-        && wanted.xattrs().size() == actual.xattrs().size()
-        && wanted.xattrs().entrySet().stream()
+    boolean hasXattrs =
+        wanted.xattrs().entrySet().stream()
             .allMatch(
                 xattr -> Arrays.equals(xattr.getValue(), actual.xattrs().get(xattr.getKey())));
+    if (shared) {
+      return hasXattrs && (((wanted.mode() ^ actual.mode()) & 0100) == 0 || !to.controls(copy));
+    }
+    return hasXattrs
+        && wanted.mode() == actual.mode()
+        && Set.copyOf(withIds(actual.acl())).equals(Set.copyOf(wanted.acl()))
+        && (wanted.owner().isEmpty()
+            || (wanted.owner().equals(actual.owner()) && wanted.group().equals(actual.group())))
+        && wanted.xattrs().size() == actual.xattrs().size();
   }
 
   /// Returns the ACL with the target's IDs, or an empty list if it cannot be translated.

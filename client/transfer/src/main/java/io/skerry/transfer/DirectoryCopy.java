@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Copies a directory. A new one stays private until its entries are complete, and only then gets
-/// the attributes of its source.
+/// the attributes of its source. Under a default ACL it is shared from the start.
 final class DirectoryCopy extends EntryCopy {
   private static final int ENTRIES_PER_STEP = 128;
   private static final int OWNER_ALL = 0700;
@@ -38,6 +38,11 @@ final class DirectoryCopy extends EntryCopy {
 
   private volatile boolean isNew;
   private boolean keepAttributes;
+
+  /// The final attributes of a directory that is shared with other users.
+  private volatile Optional<EntryAttributes> shared = Optional.empty();
+
+  private volatile Optional<EntryAttributes> inheritanceOfEntries = Optional.empty();
 
   DirectoryCopy(
       TransferContext context,
@@ -58,6 +63,10 @@ final class DirectoryCopy extends EntryCopy {
     return isNew;
   }
 
+  Optional<EntryAttributes> inheritanceOfEntries() {
+    return inheritanceOfEntries;
+  }
+
   @Override
   void start(Optional<Entry> existing) throws IOException {
     if (context.sameStore
@@ -66,7 +75,9 @@ final class DirectoryCopy extends EntryCopy {
     }
     isNew = existing.isEmpty();
     directory = existing;
-    if (existing.isPresent()) {
+    if (existing.isPresent() && isShared(existing.get())) {
+      merge(existing.get());
+    } else if (existing.isPresent()) {
       reuse(existing.get());
     } else if (has(Flag.DRY_RUN)) {
       reportCopied();
@@ -74,8 +85,14 @@ final class DirectoryCopy extends EntryCopy {
     } else if (tryClone()) {
       finish();
     } else {
+      shared = inherits() ? Optional.of(attributesFor(source)) : Optional.empty();
+      inheritanceOfEntries = shared;
+      EntryAttributes initial =
+          shared
+              .map(it -> it.withMode(it.mode() | OWNER_ALL))
+              .orElse(EntryAttributes.ofMode(OWNER_ALL));
       context.create(
-          new Creation(target, new Creation.Directory(), EntryAttributes.ofMode(OWNER_ALL), false),
+          new Creation(target, new Creation.Directory(), initial, false),
           result -> attempt(() -> created(result)));
     }
   }
@@ -94,6 +111,18 @@ final class DirectoryCopy extends EntryCopy {
       directory =
           Optional.of(context.to.find(target).filter(Entry::isDirectory).orElseThrow(() -> e));
       isNew = false;
+    }
+    scheduleListing();
+  }
+
+  /// Copies into a shared directory, which keeps its permissions.
+  private void merge(Entry existing) throws IOException {
+    EntryAttributes current = existing.attributes(message -> {});
+    inheritanceOfEntries = Optional.of(current).filter(it -> !it.defaultAcl().isEmpty());
+    if (!keepAttributes) {
+      EntryAttributes own = attributesFor(source, existing);
+      shared = Optional.of(own);
+      keepAttributes = !context.to.controls(existing);
     }
     scheduleListing();
   }
@@ -124,6 +153,7 @@ final class DirectoryCopy extends EntryCopy {
     if (!has(Flag.CLONE)
         || has(Flag.ITEMIZE)
         || has(Flag.OWNERS)
+        || inherits()
         || !context.settings.filter().isEmpty()) {
       return false;
     }
@@ -208,8 +238,22 @@ final class DirectoryCopy extends EntryCopy {
     if (has(Flag.DRY_RUN) || keepAttributes) {
       finish();
     } else {
-      context.update(
-          new Store.Update(directory.orElseThrow(), context.attributesFor(source)), this::finish);
+      context.update(new Store.Update(directory.orElseThrow(), finalAttributes()), this::finish);
     }
+  }
+
+  private EntryAttributes finalAttributes() throws IOException {
+    if (shared.isEmpty() || isNew) {
+      return shared.isPresent() ? shared.get() : attributesFor(source);
+    }
+    // Read again, so that a change of permissions during the copy is not undone.
+    Entry now =
+        context
+            .to
+            .find(target)
+            .filter(it -> it.id().equals(directory.orElseThrow().id()))
+            .orElseThrow(() -> failure("was replaced during the copy"));
+    EntryAttributes current = now.attributes(message -> {});
+    return shared.get().withMode(current.mode()).withAcls(current.acl(), current.defaultAcl());
   }
 }

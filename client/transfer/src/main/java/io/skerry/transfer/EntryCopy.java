@@ -1,5 +1,6 @@
 package io.skerry.transfer;
 
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.TransferSettings.Flag;
@@ -15,6 +16,9 @@ abstract class EntryCopy implements Runnable {
   final Entry source;
   final Location target;
   final Optional<DirectoryCopy> parent;
+
+  /// The mode and default ACL of the target's directory, if the copy inherits that ACL.
+  private volatile Optional<EntryAttributes> inheritance = Optional.empty();
 
   /// A step that either throws or arranges for [#finish] to be called.
   interface Step {
@@ -45,13 +49,53 @@ abstract class EntryCopy implements Runnable {
     attempt(
         () -> {
           if (context.to.admits(target, source.isDirectory())) {
-            start(findExisting());
+            begin(findExisting());
           } else {
             context.listener.warned(
                 source.path() + ": skipped, because it would be taken for Skerry's own state");
             finish();
           }
         });
+  }
+
+  private void begin(Optional<Entry> existing) throws IOException {
+    inheritance = parent.isPresent() ? parent.get().inheritanceOfEntries() : findInheritance();
+    start(existing);
+  }
+
+  private Optional<EntryAttributes> findInheritance() throws IOException {
+    try {
+      return has(Flag.OWNERS) ? Optional.empty() : context.to.inheritance(target.parentPath());
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw e;
+      }
+      return Optional.empty(); // reported when the entry is created
+    }
+  }
+
+  final boolean inherits() {
+    return inheritance.isPresent();
+  }
+
+  /// Returns whether the entry at the target keeps its permissions.
+  final boolean isShared(Entry existing) throws IOException {
+    return !has(Flag.OWNERS)
+        && existing.type() == source.type()
+        && (existing.isRegular() || existing.isDirectory())
+        && (inherits() || context.to.isShared(existing));
+  }
+
+  /// Returns the attributes for a new copy.
+  final EntryAttributes attributesFor(Entry original) throws IOException {
+    return context.attributes.forCopyOf(
+        original, inheritance, context.listener::warned, context::reportLoss);
+  }
+
+  /// Returns the attributes for a copy that replaces the content of a shared entry.
+  final EntryAttributes attributesFor(Entry original, Entry shared) throws IOException {
+    context.attributes.warnIfWider(original, shared, context.listener::warned);
+    return context.attributes.forCopyOf(original, inheritance, message -> {}, message -> {});
   }
 
   private Optional<Entry> findExisting() throws IOException {

@@ -42,6 +42,9 @@ final class FileCopy extends EntryCopy {
 
   private boolean replace;
 
+  /// The entry at the target, if it keeps its permissions.
+  private Optional<Entry> shared = Optional.empty();
+
   FileCopy(TransferContext context, Entry source, Location target, Optional<DirectoryCopy> parent) {
     super(context, source, target, parent);
   }
@@ -57,6 +60,7 @@ final class FileCopy extends EntryCopy {
       throw failure("will not replace a device");
     }
     replace = existing.isPresent() || has(Flag.REPLACE);
+    shared = existing.isPresent() && isShared(existing.get()) ? existing : Optional.empty();
     if (source.links() > 1) {
       HardLinkTable.Role role = context.hardLinks.claim(source.id(), this);
       if (role == HardLinkTable.Role.LINK) {
@@ -120,10 +124,12 @@ final class FileCopy extends EntryCopy {
 
   private boolean isIdentical(Entry existing) throws IOException {
     boolean sameTime = existing.mtime().equals(source.mtime());
+    // Overwriting another user's file cannot set its time.
+    boolean ignoreTime = shared.isPresent() && !context.to.controls(existing);
     if (existing.type() != source.type()
         || existing.size() != source.size()
-        || !(sameTime || isRounded(source.mtime(), existing.mtime()))
-        || !context.attributes.matches(source, existing)) {
+        || !(sameTime || ignoreTime || isRounded(source.mtime(), existing.mtime()))
+        || !context.attributes.matches(source, existing, shared.isPresent())) {
       return false;
     }
     if (source.isRegular()) {
@@ -164,8 +170,18 @@ final class FileCopy extends EntryCopy {
   private Entry cloneData() throws IOException {
     try (PendingFile file = context.to.begin(target, "", false)) {
       file.appendClone(source);
-      return file.publish(context.attributesFor(source), replace, context::reportLoss);
+      return publish(file, attributes(source));
     }
+  }
+
+  private EntryAttributes attributes(Entry original) throws IOException {
+    return shared.isPresent() ? attributesFor(original, shared.get()) : attributesFor(original);
+  }
+
+  private Entry publish(PendingFile file, EntryAttributes attributes) throws IOException {
+    return shared.isPresent()
+        ? file.overwrite(attributes, context::reportLoss)
+        : file.publish(attributes, replace, context::reportLoss);
   }
 
   /// Reads the source and returns the step to take once it is closed.
@@ -173,7 +189,8 @@ final class FileCopy extends EntryCopy {
     try (Content content = source.open()) {
       Entry opened = content.entry();
       context.listener.discovered(opened.size());
-      Optional<ByteBuffer> data = context.contents.readSmall(content);
+      Optional<ByteBuffer> data =
+          shared.isPresent() ? Optional.empty() : context.contents.readSmall(content);
       if (data.isPresent()) {
         return () -> create(new Creation.Regular(data.get()), opened, data.get().limit());
       }
@@ -184,12 +201,12 @@ final class FileCopy extends EntryCopy {
 
   private Entry copyLarge(Content content) throws IOException {
     Entry opened = content.entry();
-    EntryAttributes attributes = context.attributesFor(opened);
+    EntryAttributes attributes = attributes(opened);
     String tag = opened.size() < MIN_RESUMABLE_BYTES ? "" : opened.version();
     try (PendingFile file = context.to.begin(target, tag, has(Flag.RESUME))) {
       try {
         context.contents.copy(content, file);
-        return file.publish(attributes, replace, context::reportLoss);
+        return publish(file, attributes);
       } catch (CancellationException e) {
         file.suspend(true);
         throw e;
@@ -204,7 +221,7 @@ final class FileCopy extends EntryCopy {
 
   private void create(Creation.Body body, Entry original, long bytes) throws IOException {
     context.create(
-        new Creation(target, body, context.attributesFor(original), replace),
+        new Creation(target, body, attributesFor(original), replace),
         result ->
             attempt(
                 () -> {

@@ -1,6 +1,5 @@
 package io.skerry.transfer;
 
-import io.skerry.client.EntryAttributes;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.store.Creation;
@@ -56,10 +55,6 @@ final class TransferContext {
     scheduler = new Scheduler(settings.parallelism(), this::abort);
     creations = scheduler.batcher(to.batchSize(), this::createAll);
     updates = scheduler.batcher(to.batchSize(), this::updateAll);
-  }
-
-  EntryAttributes attributesFor(Entry source) throws IOException {
-    return attributes.forCopyOf(source, listener::warned, this::reportLoss);
   }
 
   /// Creates an entry with the next batch and passes the result to `callback`.

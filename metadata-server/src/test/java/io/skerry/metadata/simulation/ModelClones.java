@@ -99,8 +99,13 @@ final class ModelClones {
   private ModelNode copy(CloneTree c, ModelNode node, ModelWalk.Location location, long id) {
     boolean link = node.type == FileType.SYMBOLIC_LINK;
     int group = node.acl.getOrDefault("owning-group", 7);
+    int other = 7;
+    for (var entry : node.acl.entrySet()) {
+      group &= entry.getKey().startsWith("user:") ? entry.getValue() : 7;
+      other &= entry.getKey().contains(":") ? entry.getValue() & node.mode >> 3 : 7;
+    }
     int bits = node.type == FileType.REGULAR ? node.mode & 01777 : node.mode;
-    Mode mode = link ? Mode.of(0777) : new Mode(bits & (~070 | group << 3), c.umask());
+    Mode mode = link ? Mode.of(0777) : new Mode(bits & (~077 | group << 3 | other), c.umask());
     ModelNode cloned = tree.addNode(c.caller(), location, node.type, mode, id);
     cloned.linkTarget = node.linkTarget;
     return cloned;

@@ -164,7 +164,7 @@ class FilesApiTest {
   @Test
   void uploadInheritsTheAclAndReplacesOnlyTheConfirmedVersion() throws IOException {
     String directory = space.fill("replace", List.of());
-    AclEntry bob = new AclEntry(AclEntry.Tag.USER, "bob", 4);
+    AclEntry bob = new AclEntry(AclEntry.Tag.USER, "bob", 6);
     files
         .attributes()
         .setDefaultAcl(
@@ -173,7 +173,7 @@ class FilesApiTest {
                 new AclEntry(AclEntry.Tag.OWNER, "", 7),
                 bob,
                 new AclEntry(AclEntry.Tag.OWNING_GROUP, "", 0),
-                new AclEntry(AclEntry.Tag.MASK, "", 4),
+                new AclEntry(AclEntry.Tag.MASK, "", 7),
                 new AclEntry(AclEntry.Tag.OTHER, "", 0)));
     String path = directory + "/file";
     byte[] data = new byte[(1 << 20) + 1];
@@ -187,7 +187,7 @@ class FilesApiTest {
     replace(path, version).expect(409);
 
     assertEquals("new", space.read("replace/file"));
-    assertEquals(0640, files.stat(path).mode());
+    assertEquals(0660, files.stat(path).mode());
     assertTrue(files.attributes().acl(path).access().contains(bob));
     assertArrayEquals(
         data,

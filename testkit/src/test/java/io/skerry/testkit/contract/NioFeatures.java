@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.testkit.support.CliRun;
 import java.io.BufferedWriter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.ClosedFileSystemException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileStore;
 import java.nio.file.FileSystem;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the standard `Files` API on Skerry paths.
 abstract class NioFeatures extends NioChannels {
@@ -262,5 +265,85 @@ abstract class NioFeatures extends NioChannels {
             FileSystemException.class,
             () -> Files.createDirectory(root().getFileSystem().getPath("/new")));
     assertTrue(failure.toString().contains("skerry namespace create"), failure::toString);
+  }
+
+  private static int mode(Path path) throws IOException {
+    return (Integer) Files.getAttribute(path, "unix:mode") & 0777;
+  }
+
+  private static void chmod(Path path, String permissions) throws IOException {
+    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+  }
+
+  @Test
+  void newEntriesHaveTheModesThatTheDefaultProviderGives(@TempDir Path local) throws Exception {
+    var all = PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwxrwxrwx"));
+    List<List<Integer>> modes = new ArrayList<>();
+    for (Path directory : List.of(local, Files.createDirectory(root().resolve("umask")))) {
+      Path open = Files.createFile(directory.resolve("open"));
+      chmod(open, "rw-rw-rw-");
+      Path secret = Files.createTempFile(local, "key", "");
+      modes.add(
+          List.of(
+              mode(Files.createFile(directory.resolve("file"))),
+              mode(Files.createFile(directory.resolve("explicit"), all)),
+              mode(Files.createDirectory(directory.resolve("directory"), all)),
+              mode(Files.createTempFile(directory, "token", "")),
+              mode(Files.createTempDirectory(directory, "work")),
+              mode(Files.copy(open, directory.resolve("copy"))),
+              mode(Files.move(secret, directory.resolve("moved")))));
+    }
+    assertEquals(modes.get(0), modes.get(1));
+  }
+
+  @Test
+  void defaultAclDecidesUnlessTheSourceIsRestricted(@TempDir Path local) throws Exception {
+    Path shared = Files.createDirectory(root().resolve("team"));
+    CliRun cli = CliRun.of(cluster(), local, List.of("alice"));
+    cli.succeed("setfacl", "-m", "u:bob:rwx,d:u:bob:rwx,d:g::-,d:o::-", shared.toString());
+    Path plain = Files.writeString(root().resolve("for-the-team"), "plain");
+    for (Path file :
+        List.of(
+            Files.writeString(Files.createDirectory(shared.resolve("d")).resolve("f"), "new"),
+            Files.copy(plain, shared.resolve("copy")),
+            Files.copy(plain, shared.resolve("exact"), StandardCopyOption.COPY_ATTRIBUTES),
+            Files.move(Files.writeString(local.resolve("f"), "local"), shared.resolve("moved")))) {
+      Files.writeString(asBob(file), "edited");
+      Files.copy(asBob(shared.resolve("d/f")), asBob(file), StandardCopyOption.REPLACE_EXISTING);
+      assertEquals(0660, mode(file), file::toString);
+      assertEquals("alice", Files.getOwner(file).getName());
+    }
+    assertEquals(
+        0600, mode(Files.move(shared.resolve("moved"), local.resolve("back"))), "the mask");
+
+    cli.succeed("setfacl", "-m", "u:bob:-", shared + "/copy");
+    chmod(shared.resolve("exact"), "rw-------");
+    for (String name : List.of("copy", "exact")) {
+      Path copy = Files.copy(shared.resolve(name), shared.resolve(name + "2"));
+      assertThrows(AccessDeniedException.class, () -> Files.readString(asBob(copy)));
+    }
+  }
+
+  @Test
+  void refusedTypeChangeKeepsBothEntries() throws Exception {
+    Path locked = Files.createDirectory(root().resolve("locked-source"));
+    Path directory = Files.createDirectory(locked.resolve("d"));
+    Path file = Files.writeString(root().resolve("type-target"), "kept");
+    assertThrows(
+        DirectoryNotEmptyException.class,
+        () -> Files.move(file, locked, StandardCopyOption.REPLACE_EXISTING));
+    chmod(locked, "r-x------");
+    assertThrows(
+        AccessDeniedException.class,
+        () -> Files.move(directory, file, StandardCopyOption.REPLACE_EXISTING));
+    chmod(locked, "rwx------");
+    assertEquals("kept", Files.readString(file));
+
+    chmod(file, "---------");
+    assertThrows(
+        AccessDeniedException.class,
+        () -> Files.copy(file, directory, StandardCopyOption.REPLACE_EXISTING));
+    assertTrue(Files.isDirectory(directory));
+    assertTrue(Files.isDirectory(Files.move(directory, file, StandardCopyOption.REPLACE_EXISTING)));
   }
 }

@@ -124,11 +124,12 @@ class P10TrashTest {
       SkerryException refused =
           assertThrows(
               SkerryException.class,
-              () -> Contents.write(files, "/brim/b", Contents.of(2, 2 * LENGTH)));
+              () -> Contents.write(files, "/brim/b", Contents.of(2, 3 * LENGTH + 1)));
       assertEquals(ErrorCode.QUOTA_EXCEEDED, refused.errorCode(), refused::getMessage);
-      await().atMost(TIMEOUT).until(() -> files.space("brim").contentBytes() == 0);
+      assertTrue(files.trash().list("/brim").iterator().hasNext(), "it could never fit");
       // Use a new file: reopening /brim/b would keep its open-file lease for a full minute.
       Contents.write(files, "/brim/c", Contents.of(2, 2 * LENGTH));
+      assertEquals(2 * LENGTH, files.space("brim").contentBytes());
 
       files.delete("/brim/c");
       assertTrue(files.trash().list("/brim").iterator().hasNext());

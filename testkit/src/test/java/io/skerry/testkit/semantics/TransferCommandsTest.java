@@ -3,7 +3,6 @@ package io.skerry.testkit.semantics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.testkit.cluster.LocalCluster;
@@ -32,7 +31,7 @@ class TransferCommandsTest {
 
   @BeforeEach
   void connect(LocalCluster cluster) throws IOException {
-    cli = CliRun.of(cluster, home, List.of("alice", "admin"));
+    cli = CliRun.of(cluster, home, List.of("alice", "bob", "admin"));
     skerry("mkdir @");
   }
 
@@ -92,9 +91,7 @@ class TransferCommandsTest {
   @Test
   void aCopyHasTheAclAndModeOfItsSourceOnly() throws Exception {
     shell("echo public >f; chmod 644 f");
-    skerry("setfacl -m d:u:bob:rwx @");
     skerry("put f @");
-    assertFalse(skerry("getfacl @/f").contains("bob"));
     shell("chmod 600 f");
     assertFails("File exists", "put f @");
     skerry("put -f f @");
@@ -102,6 +99,73 @@ class TransferCommandsTest {
     skerry("get @/f g");
     skerry("put g @");
     assertTrue(skerry("getfacl @/g").contains("user:4242:rw-\ngroup::---\nmask::rw-\nother::---"));
+  }
+
+  private void shareWithBob() {
+    skerry("setfacl -m u:bob:rwx,o::-,d:u:alice:rwx,d:u:bob:rwx,d:g::-,d:o::- @");
+  }
+
+  private String warnings(String command) {
+    CliRun.Result result = cli.run(List.of(command.replace("@", root).split(" ", -1)));
+    assertEquals(0, result.exitCode(), result::toString);
+    return result.err();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"022", "077"})
+  void membersEditEachOthersCopiesUnderADefaultAcl(String umask) throws Exception {
+    shareWithBob();
+    shell(
+        "umask "
+            + umask
+            + "; mkdir -p t/d; echo a >t/d/f; echo b >t/run; chmod u+x t/run; head -c 5M /dev/zero"
+            + " >t/large");
+    skerry("put -r t @");
+    skerry("cp -r --reflink @/t @/u");
+    String modes = "stat -c %U:%a @/t @/t/d @/t/d/f @/t/run @/t/large @/u/d/f";
+    String expected = "alice:770\nalice:770\nalice:660\nalice:770\nalice:660\nalice:660";
+    assertEquals(expected, skerry(modes));
+    assertTrue(skerry("put -r t @").contains("3 already present"));
+    String acls = skerry("getfacl @/t @/t/d/f");
+
+    shell("echo edited >t/d/f; echo new >t/d/g; chmod -R a+rwX t");
+    skerry("--as bob put -rf t @");
+    skerry("--as bob put -r t @");
+    assertEquals("edited", skerry("cat @/t/d/f"));
+    skerry("put -rf t @");
+    assertEquals(expected, skerry(modes));
+    assertEquals(acls, skerry("getfacl @/t @/t/d/f"));
+    assertEquals("bob:660", skerry("stat -c %U:%a @/t/d/g"));
+  }
+
+  @Test
+  void sharedCopiesKeepRestrictionsOrWarn() throws Exception {
+    shareWithBob();
+    shell("echo a >f");
+    skerry("put f @");
+    skerry("setfacl -m u:bob:- @/f");
+    skerry("cp @/f @/denied");
+    assertFails("Permission denied", "--as bob cat @/denied");
+    assertFails("Permission denied", "--as bob put -f f @/denied");
+    skerry("put f @/open");
+    assertTrue(warnings("cp -f @/f @/open").contains("keeps its permissions"));
+    skerry("chmod 600 @/open");
+    assertTrue(warnings("cp @/open @/opened").contains("is private (mode 600)"));
+    skerry("put -f f @/open");
+    assertEquals("600", skerry("stat -c %a @/open"));
+    skerry("--as admin cp --owners @/open @/exact");
+    assertEquals("600", skerry("stat -c %a @/exact"));
+  }
+
+  @Test
+  void overwritingASharedFileLeavesItsOtherLinksAlone() throws Exception {
+    shareWithBob();
+    shell("echo old >f; echo new >g");
+    skerry("put f @");
+    skerry("ln @/f @/link");
+    skerry("--as bob put -f g @/f");
+    assertEquals("old\nnew", skerry("cat @/link @/f"));
+    assertEquals("660", skerry("stat -c %a @/f"));
   }
 
   @Test

@@ -138,4 +138,44 @@ final class VersionCommandsTest {
       assertFails("version list " + path, "No such file");
     }
   }
+
+  @Test
+  void memberRestoresAnothersDeletedFileWithItsAcl(LocalCluster cluster) throws Exception {
+    createNamespace(cluster, "members");
+    succeed("setfacl -m d:u:bob:rwx,d:g::-,d:o::- /members");
+    put("alice", "/members/f", "text");
+    succeed("rm /members/f");
+    String id =
+        new ObjectMapper()
+            .readTree(succeed("version list --json /members/f"))
+            .get(0)
+            .get("id")
+            .textValue();
+
+    succeed("--as bob version restore /members/f " + id);
+    assertEquals("bob:660", succeed("stat -c %U:%a /members/f"));
+    put("alice", "/members/f", "edited");
+    assertEquals("edited", succeed("--as bob cat /members/f"));
+  }
+
+  @Test
+  void recreatedParentsStayPrivateInAShare(LocalCluster cluster) throws Exception {
+    createNamespace(cluster, "reopened");
+    succeed("mkdir -p /reopened/team/private");
+    succeed("share add /reopened/team user:bob --write");
+    succeed("chmod 700 /reopened/team/private");
+    String file = "/reopened/team/private/f";
+    put("alice", file, "secret");
+    succeed("rm -r /reopened/team/private");
+    String id =
+        new ObjectMapper()
+            .readTree(succeed("version list --json " + file))
+            .get(0)
+            .get("id")
+            .textValue();
+
+    succeed("version restore " + file + " " + id);
+    assertEquals("secret", succeed("cat " + file));
+    assertFails("--as bob cat " + file, "Permission denied");
+  }
 }

@@ -3,13 +3,13 @@ package io.skerry.cli.transfer;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.cli.transfer.Side.Operand;
+import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.transfer.Transfer;
 import io.skerry.transfer.local.LocalStore;
-import io.skerry.transfer.store.Acls;
 import io.skerry.transfer.store.Content;
 import io.skerry.transfer.store.Entry;
 import io.skerry.transfer.store.Location;
@@ -96,7 +96,12 @@ record StreamCopy(
     if (!source.path().equals("-")) {
       mode &= (Integer) Files.getAttribute(Path.of(source.path()), "unix:mode");
     }
-    return Acls.inherit(client.files().attributes().acl(target.parentPath()).defaults(), mode);
+    return client
+        .files()
+        .attributes()
+        .defaultAcl(target.parentPath())
+        .map(it -> it.inherit(DefaultAcl.creationMode(DEFAULT_MODE, /* directory= */ false)))
+        .orElse(EntryAttributes.ofMode(mode));
   }
 
   /// Writes a file into a local pipe, device or descriptor, which is never replaced.

@@ -1,5 +1,6 @@
 package io.skerry.console.files;
 
+import io.skerry.client.DefaultAcl;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
@@ -77,8 +78,7 @@ final class TransferRoutes {
             ErrorCode.BUSY, "", "Too many uploads are in progress; try again");
       }
       try {
-        return FileEntry.of(
-            store(ClusterPath.of(call).text(), call.optionalQuery("replace"), body));
+        return FileEntry.of(store(ClusterPath.of(call), call.optionalQuery("replace"), body));
       } finally {
         uploads.release();
       }
@@ -90,8 +90,9 @@ final class TransferRoutes {
 
   /// @param replace the ID of the version that the user agreed to replace
   /// @param body fails unless the request is complete
-  private FileStatus store(String path, Optional<String> replace, InputStream body)
+  private FileStatus store(ClusterPath target, Optional<String> replace, InputStream body)
       throws IOException {
+    String path = target.text();
     Optional<FileStatus> existing = findReplaceable(path);
     if (!existing.map(FileStatus::versionId).equals(replace)) {
       throw SkerryException.of(
@@ -104,8 +105,15 @@ final class TransferRoutes {
       }
       return existing.isPresent()
           ? staged.replace(existing.get())
-          : staged.publish(EntryAttributes.ofMode(FILE_MODE).inheriting(), /* replace= */ false);
+          : staged.publish(
+              EntryAttributes.ofMode(modeIn(target.parent())).inheriting(), /* replace= */ false);
     }
+  }
+
+  private int modeIn(ClusterPath directory) throws SkerryException {
+    return files.attributes().defaultAcl(directory.text()).isPresent()
+        ? DefaultAcl.creationMode(FILE_MODE, /* directory= */ false)
+        : FILE_MODE;
   }
 
   /// A browser that cannot finish sending may report a network error instead of the response.

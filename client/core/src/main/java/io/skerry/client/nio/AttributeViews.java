@@ -1,6 +1,9 @@
 package io.skerry.client.nio;
 
+import io.skerry.client.DefaultAcl;
+import io.skerry.client.FileStatus;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Umask;
 import java.io.IOException;
 import java.nio.file.attribute.AclFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -68,7 +71,21 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
 
   @Override
   public void setPermissions(Set<PosixFilePermission> permissions) throws IOException {
-    setMode(Modes.bits(permissions));
+    int mode = Modes.bits(permissions);
+    setMode(JdkCaller.isCopying() ? modeOfCopy(mode) : mode);
+  }
+
+  /// Another provider's mode overrides a default ACL only if it was made private on purpose.
+  private int modeOfCopy(int sourceMode) throws IOException {
+    FileStatus copy = Attributes.stat(path, links);
+    String parent = Transfer.parent(path.clientPath());
+    return NioExceptions.call(path, () -> path.files().attributes().defaultAcl(parent))
+        .map(
+            it ->
+                it.inherit(DefaultAcl.creationMode(sourceMode, copy.isDirectory())).mode()
+                    | (copy.mode() & ~0777))
+        .filter(it -> !DefaultAcl.exposes(it, sourceMode, Umask.ofProcess()))
+        .orElse(sourceMode);
   }
 
   void setMode(int mode) throws IOException {

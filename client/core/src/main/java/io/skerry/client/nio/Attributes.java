@@ -15,7 +15,11 @@ import java.util.Set;
 /// A snapshot of a file's attributes.
 ///
 /// @param fileKey equal for all hard links to the file
-record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttributes {
+/// @param mode the bits that [#permissions] reports
+record Attributes(FileStatus status, FileKey fileKey, int mode) implements PosixFileAttributes {
+  Attributes(FileStatus status, FileKey fileKey) {
+    this(status, fileKey, status.mode());
+  }
 
   static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
     String clientPath = path.clientPath();
@@ -94,7 +98,7 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
 
   @Override
   public Set<PosixFilePermission> permissions() {
-    return Modes.permissions(status.mode());
+    return Modes.permissions(mode);
   }
 
   /// Returns `st_mode`: the permission and file type bits.

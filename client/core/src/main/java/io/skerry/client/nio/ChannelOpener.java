@@ -4,6 +4,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.Umask;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.util.OptionalInt;
 
 /// Opens or creates a file according to NIO open options.
 final class ChannelOpener {
-  private static final int FILE_MODE = 0644;
+  private static final int FILE_MODE = 0666;
 
   private ChannelOpener() {}
 
@@ -26,7 +27,14 @@ final class ChannelOpener {
     if (!openOptions.write()) {
       return openForRead(files, path, clientPath);
     }
-    CreateOptions createOptions = CreateOptions.defaults().withMode(mode.orElse(FILE_MODE));
+    CreateOptions createOptions =
+        openOptions.createNew()
+            ? CreateOptions.defaults()
+                .withMode(Modes.initial(mode, FILE_MODE))
+                .withUmask(Modes.umask())
+            : CreateOptions.defaults()
+                .withMode(mode.orElse(FILE_MODE))
+                .withUmask(Umask.ofProcess());
     if (!openOptions.createNew()) {
       CreateOptions existingOptions = forExistingFile(createOptions, openOptions);
       return new ChannelContent.Writable(

@@ -1,8 +1,10 @@
 package io.skerry.client.nio;
 
+import io.skerry.client.Umask;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /// Converts between numeric modes and sets of {@link PosixFilePermission}.
@@ -10,6 +12,19 @@ final class Modes {
   private static final int OWNER_READ_BIT = 0400;
 
   private Modes() {}
+
+  /// Returns the mode to request for a new entry.
+  ///
+  /// @param all the mode without any restriction
+  static int initial(OptionalInt requested, int all) {
+    return requested.orElseGet(() -> JdkCaller.isCreatingTemporary() ? all & 0700 : all);
+  }
+
+  /// Returns the umask for a new entry. One that is moved from another provider starts private,
+  /// because its mode is not known; recent JDKs set that afterward.
+  static int umask() {
+    return Umask.ofProcess() | (JdkCaller.isMoving() ? 077 : 0);
+  }
 
   static Set<PosixFilePermission> permissions(int mode) {
     Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);

@@ -45,7 +45,6 @@ import org.jspecify.annotations.Nullable;
 /// is requested.
 public final class SkerryFileSystemProvider extends FileSystemProvider {
   private static final int DIRECTORY_MODE = 0777;
-  private static final int UMASK = 022;
 
   private final Map<String, SkerryFileSystem> fileSystems = new HashMap<>();
 
@@ -183,8 +182,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
         () ->
             skerryPath
                 .files()
-                .createDirectory(
-                    clientPath, mode.orElse(DIRECTORY_MODE), mode.isPresent() ? 0 : UMASK));
+                .createDirectory(clientPath, Modes.initial(mode, DIRECTORY_MODE), Modes.umask()));
   }
 
   /// Returns the error for creating a directory directly under "/". Entries there are namespaces,
@@ -315,7 +313,19 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (type != BasicFileAttributes.class && type != PosixFileAttributes.class) {
       throw new UnsupportedOperationException(type.getName());
     }
-    return type.cast(Attributes.read(SkerryPath.of(path), Options.links(options)));
+    SkerryPath skerryPath = SkerryPath.of(path);
+    Attributes attributes = Attributes.read(skerryPath, Options.links(options));
+    if (attributes.status().hasAcl()
+        && type == PosixFileAttributes.class
+        && JdkCaller.isCopying()) {
+      // The copy gets these permissions without the ACL.
+      int mode =
+          NioExceptions.call(
+              skerryPath,
+              () -> skerryPath.files().attributes().acl(skerryPath.clientPath()).modeWithoutAcl());
+      return type.cast(new Attributes(attributes.status(), attributes.fileKey(), mode));
+    }
+    return type.cast(attributes);
   }
 
   @Override

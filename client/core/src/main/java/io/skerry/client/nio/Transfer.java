@@ -1,6 +1,7 @@
 package io.skerry.client.nio;
 
 import io.skerry.client.CreateOptions;
+import io.skerry.client.DefaultAcl;
 import io.skerry.client.FileAcls;
 import io.skerry.client.FileAttributes;
 import io.skerry.client.FileReader;
@@ -8,6 +9,8 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.LinkPolicy;
+import io.skerry.client.StagedFile;
+import io.skerry.client.Umask;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
@@ -16,6 +19,7 @@ import java.io.InputStream;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.util.EnumSet;
 import java.util.Iterator;
 import java.util.List;
@@ -46,6 +50,12 @@ final class Transfer {
   private final FileSystem targetFiles;
   private final String sourcePath;
   private final String targetPath;
+
+  /// Whether the default ACL of the target's directory decides the permissions of the copy.
+  private boolean inherits;
+
+  /// Whether the copy gets the mode and ACL of its source after it is created.
+  private boolean exact;
 
   Transfer(SkerryPath source, SkerryPath target, Options.CopyOptions options) throws IOException {
     this.source = source;
@@ -83,13 +93,11 @@ final class Transfer {
       throw new FileAlreadyExistsException(target.toString());
     }
     try {
-      if (original.isRegular()) {
-        copyFile(original, existing);
+      choosePermissions(original);
+      if (existing.isPresent()) {
+        replace(original, existing.get());
       } else {
-        if (existing.isPresent()) {
-          remove(existing.get());
-        }
-        copyOther(original);
+        create(original);
       }
     } catch (SkerryException e) {
       throw NioExceptions.of(e, source, target);
@@ -111,50 +119,109 @@ final class Transfer {
     return FileKey.of(source, original).equals(FileKey.of(target, existing));
   }
 
-  /// Copies a regular file. An existing target file is replaced atomically once the copy is
-  /// complete.
-  private void copyFile(FileStatus original, Optional<FileStatus> existing) throws IOException {
-    if (existing.isPresent() && !existing.get().isDirectory()) {
-      replace(original);
-      return;
-    }
-    if (existing.isPresent()) {
-      targetFiles.removeDirectory(targetPath);
-    }
+  static String parent(String path) {
+    return path.substring(0, Math.max(1, path.lastIndexOf('/')));
+  }
+
+  /// A library cannot warn, so a source that a default ACL would open keeps its own permissions.
+  private void choosePermissions(FileStatus original) throws SkerryException {
+    Optional<DefaultAcl> defaults =
+        original.isSymbolicLink() || parent(targetPath).equals("/")
+            ? Optional.empty()
+            : targetFiles.attributes().defaultAcl(parent(targetPath));
+    inherits = defaults.isPresent() && !isRestricted(original, defaults.get());
+    exact = !inherits && (options.attributes() || defaults.isPresent());
+  }
+
+  private boolean isRestricted(FileStatus original, DefaultAcl defaults) throws SkerryException {
+    int mode =
+        defaults.inherit(DefaultAcl.creationMode(original.mode(), original.isDirectory())).mode();
+    return DefaultAcl.exposes(mode, original.mode(), original.hasAcl() ? 007 : Umask.ofProcess())
+        || (original.hasAcl()
+            && !defaults
+                .restrictedBy(sourceFiles.attributes().acl(sourcePath).access())
+                .equals(defaults));
+  }
+
+  private void create(FileStatus original) throws IOException {
     try {
       createCopy(original, targetPath);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.replace()) {
         throw e;
       }
-      replace(original); // the target was created concurrently
+      replace(original, statTarget().orElseThrow(() -> e)); // it was created concurrently
     }
   }
 
-  private void replace(FileStatus original) throws IOException {
-    int slash = targetPath.lastIndexOf('/');
-    String tempPath = targetPath.substring(0, slash + 1) + ".skerry-copy-" + UUID.randomUUID();
+  /// Replaces the target once the copy is complete.
+  private void replace(FileStatus original, FileStatus existing) throws IOException {
+    if (original.isRegular()
+        && existing.isRegular()
+        && existing.hasAcl()
+        && existing.links() == 1
+        && !options.attributes()
+        && !exact) {
+      overwrite(existing);
+      return;
+    }
+    String tempPath = temporaryPath();
     createCopy(original, tempPath);
     try {
-      targetFiles.rename(tempPath, targetPath, /* replace= */ true);
+      install(tempPath, original, existing);
     } catch (SkerryException e) {
-      discard(tempPath, e);
+      discard(tempPath, original, e);
       throw e;
     }
   }
 
+  /// Replaces only the data of a file, which stays shared as it is.
+  private void overwrite(FileStatus existing) throws IOException {
+    try (FileReader reader = sourceFiles.open(sourcePath);
+        InputStream in = reader.stream();
+        StagedFile staged = targetFiles.stage(targetPath, "", /* resume= */ false)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        staged.write(buffer, 0, count);
+      }
+      staged.replace(existing);
+    }
+  }
+
+  private String temporaryPath() {
+    return targetPath.substring(0, targetPath.lastIndexOf('/') + 1)
+        + ".skerry-copy-"
+        + UUID.randomUUID();
+  }
+
+  /// Renames a complete entry in the target's directory over the target, whatever their types.
+  private void install(String tempPath, FileStatus entry, FileStatus existing)
+      throws SkerryException {
+    if (existing.isDirectory() != entry.isDirectory()) {
+      remove(targetPath, existing);
+    }
+    targetFiles.rename(tempPath, targetPath, /* replace= */ true);
+  }
+
   private void createCopy(FileStatus original, String copyPath) throws IOException {
     int mode = initialMode(original);
-    if (!sameNamespace() || !tryClone(copyPath, mode)) {
-      copyData(copyPath, mode);
+    if (!original.isRegular()) {
+      createOther(original, copyPath, mode);
+    } else if (!sameNamespace() || !tryClone(copyPath, mode)) {
+      copyData(original, copyPath, mode);
     }
-    if (options.attributes()) {
-      try {
-        copyAttributes(original, copyPath);
-      } catch (SkerryException e) {
-        discard(copyPath, e);
-        throw e;
+    try {
+      if (exact && !original.isSymbolicLink()) {
+        targetFiles.setMode(copyPath, original.isDirectory() ? 0700 : 0600);
       }
+      if (options.attributes()) {
+        copyAttributes(original, copyPath);
+      } else if (exact) {
+        copyPermissions(original, copyPath);
+      }
+    } catch (SkerryException e) {
+      discard(copyPath, original, e);
+      throw e;
     }
   }
 
@@ -171,24 +238,27 @@ final class Transfer {
     }
   }
 
-  /// Returns the mode to create the copy with. A plain copy does not inherit the source's ACL. A
-  /// copy with attributes is private until it has its owner and ACL.
+  /// Returns the mode to create the copy with. A plain copy does not get the source's ACL. An exact
+  /// copy is private until it has its owner and ACL.
   private int initialMode(FileStatus original) throws SkerryException {
-    if (options.attributes()) {
-      return original.isDirectory() ? 0700 : 0600;
+    if (inherits) {
+      return DefaultAcl.creationMode(original.mode(), original.isDirectory());
     }
-    return sourceFiles.attributes().modeWithoutAcl(original) & 0777;
+    if (exact) {
+      return 0; // a share would give its members the owner's permissions
+    }
+    return sourceFiles.attributes().modeWithoutAcl(original) & 0777 & ~Umask.ofProcess();
   }
 
-  private void discard(String copyPath, SkerryException reason) {
+  private void discard(String copyPath, FileStatus original, Exception reason) {
     try {
-      targetFiles.delete(copyPath);
+      remove(copyPath, original);
     } catch (SkerryException e) {
       reason.addSuppressed(e);
     }
   }
 
-  private void copyData(String copyPath, int mode) throws IOException {
+  private void copyData(FileStatus original, String copyPath, int mode) throws IOException {
     try (FileReader reader = sourceFiles.open(sourcePath);
         InputStream in = reader.stream()) {
       FileWriter writer = targetFiles.create(copyPath, CreateOptions.defaults().withMode(mode));
@@ -197,25 +267,22 @@ final class Transfer {
         for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
           writer.write(buffer, 0, count);
         }
+        writer.close();
       } catch (IOException | RuntimeException e) {
         writer.abort();
+        discard(copyPath, original, e);
         throw e;
       }
-      writer.close();
     }
   }
 
-  private void copyOther(FileStatus original) throws IOException {
+  private void createOther(FileStatus original, String copyPath, int mode) throws IOException {
     if (original.isDirectory()) {
-      targetFiles.createDirectory(targetPath, initialMode(original), 0);
+      targetFiles.createDirectory(copyPath, mode, 0);
     } else if (original.isSymbolicLink()) {
-      targetFiles.createSymbolicLink(targetPath, original.linkTarget().orElseThrow());
+      targetFiles.createSymbolicLink(copyPath, original.linkTarget().orElseThrow());
     } else {
-      targetFiles.createSpecial(
-          targetPath, original.type(), initialMode(original), original.device());
-    }
-    if (options.attributes()) {
-      copyAttributes(original, targetPath);
+      targetFiles.createSpecial(copyPath, original.type(), mode, original.device());
     }
   }
 
@@ -228,10 +295,11 @@ final class Transfer {
             .set(copyPath, xattr.getKey(), xattr.getValue(), FileAttributes.SetMode.ANY);
       }
     }
-    if (!trySetOwner(copyPath, Optional.of(original.owner()), original.group())) {
+    // Under a default ACL, another owning group would receive permissions meant for this one.
+    if (exact && !trySetOwner(copyPath, Optional.of(original.owner()), original.group())) {
       trySetOwner(copyPath, Optional.empty(), original.group());
     }
-    if (!original.isSymbolicLink()) {
+    if (!original.isSymbolicLink() && exact) {
       copyPermissions(original, copyPath);
     }
     targetFiles.setTimes(
@@ -265,7 +333,7 @@ final class Transfer {
     int mode = sourceFiles.attributes().modeWithoutAcl(original);
     boolean sameOwners =
         copy.owner().equals(original.owner()) && copy.group().equals(original.group());
-    targetFiles.setMode(copyPath, sameOwners ? mode : mode & ~SET_ID_BITS);
+    targetFiles.setMode(copyPath, sameOwners && options.attributes() ? mode : mode & ~SET_ID_BITS);
     if (!original.hasAcl() && !original.isDirectory()) {
       return;
     }
@@ -282,11 +350,11 @@ final class Transfer {
     }
   }
 
-  private void remove(FileStatus existing) throws SkerryException {
-    if (existing.isDirectory()) {
-      targetFiles.removeDirectory(targetPath);
+  private void remove(String path, FileStatus entry) throws SkerryException {
+    if (entry.isDirectory()) {
+      targetFiles.removeDirectory(path);
     } else {
-      targetFiles.delete(targetPath);
+      targetFiles.delete(path);
     }
   }
 
@@ -322,10 +390,26 @@ final class Transfer {
     if (existing.isPresent() && !options.replace()) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    if (existing.isPresent() && existing.get().isDirectory() != original.isDirectory()) {
-      remove(existing.get());
+    if (existing.isEmpty() || existing.get().isDirectory() == original.isDirectory()) {
+      sourceFiles.rename(sourcePath, targetPath, options.replace());
+      return;
     }
-    sourceFiles.rename(sourcePath, targetPath, options.replace());
+    // A rename cannot change the type. The target is removed only once the source has moved.
+    String tempPath = temporaryPath();
+    sourceFiles.rename(sourcePath, tempPath, /* replace= */ false);
+    try {
+      install(tempPath, original, existing.get());
+    } catch (SkerryException e) {
+      try {
+        sourceFiles.rename(tempPath, sourcePath, /* replace= */ false);
+      } catch (SkerryException undo) {
+        throw new FileSystemException(
+            source.toString(),
+            target.toString(),
+            e.getMessage() + "; the source is now at " + tempPath + ": " + undo.getMessage());
+      }
+      throw e;
+    }
   }
 
   private void moveByCopy() throws IOException {
@@ -353,7 +437,7 @@ final class Transfer {
       if (original.isDirectory()) {
         sourceFiles.removeDirectory(copied);
       } else {
-        sourceFiles.delete(copied);
+        sourceFiles.delete(sourceFiles.ifDataUnchanged(original)); // a later write is not lost
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.STALE) {

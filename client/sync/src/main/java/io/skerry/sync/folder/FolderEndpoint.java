@@ -1,10 +1,10 @@
 package io.skerry.sync.folder;
 
 import static io.skerry.sync.endpoint.TreePath.STATE_DIRECTORY;
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import com.sun.jna.Platform;
 import io.skerry.client.AclEntry;
+import io.skerry.client.Umask;
 import io.skerry.sync.endpoint.Attributes;
 import io.skerry.sync.endpoint.Endpoint;
 import io.skerry.sync.endpoint.Entry;
@@ -27,7 +27,6 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// A directory on a Linux file system. Thread-safe, but must not be closed during another call.
@@ -35,7 +34,6 @@ import org.jspecify.annotations.Nullable;
 /// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
 /// that is written during or after its replacement returns to the folder as a conflict copy.
 public final class FolderEndpoint implements Endpoint {
-  private static final int UMASK = readUmask();
 
   /// The file in the state directory that holds the device's own ignore rules.
   public static final String RULES_FILE = "ignore";
@@ -245,20 +243,7 @@ public final class FolderEndpoint implements Endpoint {
 
   @Override
   public int umask() {
-    return UMASK;
-  }
-
-  /// The system call would change the value for other threads.
-  private static int readUmask() {
-    try (Stream<String> lines = Files.lines(Path.of("/proc/self/status"), ISO_8859_1)) {
-      return lines
-          .filter(line -> line.startsWith("Umask:"))
-          .map(line -> Integer.parseInt(line.substring("Umask:".length()).strip(), 8))
-          .findFirst()
-          .orElse(077);
-    } catch (IOException e) {
-      return 077;
-    }
+    return Umask.ofProcess();
   }
 
   @Override

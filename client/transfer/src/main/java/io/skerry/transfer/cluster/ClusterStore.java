@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.skerry.client.CreateOutcome;
 import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileAcls;
+import io.skerry.client.FileAttributes;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
@@ -31,6 +32,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -55,12 +57,17 @@ public final class ClusterStore implements Store {
           ErrorCode.PERMISSION_DENIED,
           ErrorCode.NOT_PERMITTED);
 
+  private static final int MAX_OVERWRITE_ATTEMPTS = 100;
+
+  private final Skerry client;
   private final FileSystem files;
+  private Optional<UserAccount> caller = Optional.empty();
   private final Accounts users;
   private final Accounts groups;
 
   /// Creates a store on a client, which the caller remains responsible for closing.
   public ClusterStore(Skerry client) {
+    this.client = client;
     files = client.files();
     users =
         new ClusterAccounts(
@@ -177,7 +184,8 @@ public final class ClusterStore implements Store {
     if (body instanceof Creation.HardLink link) {
       return NewEntry.hardLink(path, PinnedPath.of(link.path(), link.inode()));
     }
-    return NewEntry.directory(path, PRIVATE_DIRECTORY);
+    return NewEntry.directory(
+        path, attributes.defaultAcl().isEmpty() ? PRIVATE_DIRECTORY : attributes);
   }
 
   /// Reports and removes what exceeds the cluster's limits, so that the data is still copied.
@@ -250,6 +258,37 @@ public final class ClusterStore implements Store {
   }
 
   @Override
+  public Optional<EntryAttributes> inheritance(String directory) throws IOException {
+    if (directory.equals("/")) {
+      return Optional.empty();
+    }
+    FileAcls acls = files.attributes().acl(directory);
+    return Optional.of(
+            EntryAttributes.ofMode(acls.status().mode()).withAcls(List.of(), acls.defaults()))
+        .filter(it -> !it.defaultAcl().isEmpty());
+  }
+
+  @Override
+  public boolean isShared(Entry existing) throws IOException {
+    FileStatus status = ((ClusterEntry) existing).status();
+    return status.hasAcl()
+        || (status.uid() != caller().uid()
+            && new FileAcls(status, List.of(), List.of()).allows(caller(), /* permissions= */ 2));
+  }
+
+  @Override
+  public boolean controls(Entry existing) throws IOException {
+    return existing.uid() == caller().uid() || caller().role().equals("admin");
+  }
+
+  private synchronized UserAccount caller() throws SkerryException {
+    if (caller.isEmpty()) {
+      caller = Optional.of(client.cluster().whoAmI());
+    }
+    return caller.get();
+  }
+
+  @Override
   public Accounts users() {
     return users;
   }
@@ -298,6 +337,68 @@ public final class ClusterStore implements Store {
       FileStatus status = file.publish(storable(target.path(), attributes, losses), replace);
       keep = true;
       return new ClusterEntry(files, status, target.parentInode());
+    }
+
+    @Override
+    public Entry overwrite(EntryAttributes attributes, Losses losses) throws IOException {
+      EntryAttributes wanted = storable(target.path(), attributes, losses);
+      for (int attempt = 1; ; attempt++) {
+        Optional<Entry> existing = find(target).filter(Entry::isRegular);
+        if (existing.isEmpty()) {
+          return publish(wanted, /* replace= */ true, losses);
+        }
+        try {
+          return overwrite((ClusterEntry) existing.get(), wanted, losses);
+        } catch (SkerryException e) {
+          if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_OVERWRITE_ATTEMPTS) {
+            throw e;
+          }
+        }
+      }
+    }
+
+    private Entry overwrite(ClusterEntry existing, EntryAttributes wanted, Losses losses)
+        throws IOException {
+      FileStatus old = existing.status();
+      int mode = withExecutable(old.mode() & 0777, (wanted.mode() & 0100) != 0);
+      if (old.links() > 1) { // the other names keep their data
+        files.access(pinned(existing), /* permissions= */ 2);
+        FileAcls acls = files.attributes().acl(pinned(existing));
+        boolean sameOwners = old.uid() == caller().uid() && old.group().equals(caller().group());
+        return publish(
+            wanted
+                .withMode(mode)
+                .withAcls(sameOwners ? acls.access() : acls.accessForNewOwner(), List.of()),
+            /* replace= */ true,
+            losses);
+      }
+      FileStatus status =
+          controls(existing)
+              ? file.replace(
+                  old,
+                  wanted.mtime(),
+                  mode == (old.mode() & 0777) && (mode & 0200) != 0
+                      ? OptionalInt.empty()
+                      : OptionalInt.of(mode))
+              : file.replace(old);
+      keep = true;
+      for (Map.Entry<String, byte[]> xattr : wanted.xattrs().entrySet()) {
+        files
+            .attributes()
+            .set(
+                PinnedPath.of(status),
+                xattr.getKey(),
+                xattr.getValue(),
+                FileAttributes.SetMode.ANY);
+      }
+      return new ClusterEntry(files, status, target.parentInode());
+    }
+
+    private static int withExecutable(int mode, boolean executable) {
+      if (executable == ((mode & 0100) != 0)) {
+        return mode;
+      }
+      return executable ? mode | 0100 | (mode & 044) >> 2 : mode & ~0111;
     }
 
     /// Replaces the data of the existing file, as [StagedFile#replace(FileStatus)] does.

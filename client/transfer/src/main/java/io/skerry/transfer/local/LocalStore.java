@@ -2,6 +2,7 @@ package io.skerry.transfer.local;
 
 import static io.skerry.transfer.linux.Libc.cString;
 
+import io.skerry.client.Umask;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
 import io.skerry.client.config.TrustStore;
@@ -210,6 +211,11 @@ public final class LocalStore implements Store, Closeable {
 
   void forget(PartialFile file) {
     unfinished.remove(file);
+  }
+
+  @Override
+  public int umask() {
+    return Umask.ofProcess();
   }
 
   @Override

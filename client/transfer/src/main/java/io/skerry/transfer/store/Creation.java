@@ -16,7 +16,7 @@ public record Creation(Location target, Body body, EntryAttributes attributes, b
   /// @param data a heap buffer, from offset 0 to its limit
   public record Regular(ByteBuffer data) implements Body {}
 
-  /// An empty directory that only its owner can access. The attributes are not used.
+  /// An empty directory. Only its owner can access it, unless the attributes have a default ACL.
   public record Directory() implements Body {}
 
   /// A symbolic link with exactly this text.

@@ -26,6 +26,12 @@ public interface PendingFile extends Closeable {
   /// @param losses told about attributes that the store cannot hold
   Entry publish(EntryAttributes attributes, boolean replace, Losses losses) throws IOException;
 
+  /// Like [#publish], for a target that [Store#isShared]. It keeps its permissions; `attributes`
+  /// supplies the modification time, the xattrs and whether the file is executable.
+  default Entry overwrite(EntryAttributes attributes, Losses losses) throws IOException {
+    return publish(attributes, /* replace= */ true, losses);
+  }
+
   /// Stops writing and, if the file has a tag, keeps its data for a later attempt.
   ///
   /// @param flush whether to save the latest writes first, which requires a reachable store

@@ -50,6 +50,27 @@ public interface Store {
     return true;
   }
 
+  /// Returns the mode and default ACL of a directory, if copies in it inherit that ACL.
+  default Optional<EntryAttributes> inheritance(String directory) throws IOException {
+    return Optional.empty();
+  }
+
+  /// Returns whether an entry is shared with other users, by an ACL or because one of them owns it.
+  /// A copy then replaces only its content.
+  default boolean isShared(Entry existing) throws IOException {
+    return false;
+  }
+
+  /// Returns whether the caller may set an entry's timestamps and permissions.
+  default boolean controls(Entry existing) throws IOException {
+    return true;
+  }
+
+  /// Returns the umask with which the user's entries are normally created.
+  default int umask() {
+    return 022;
+  }
+
   Accounts users();
 
   Accounts groups();

@@ -158,19 +158,20 @@ final class TreeCopy {
     }
   }
 
-  /// Returns the clone's mode. ACLs are not cloned, so group bits that represent an ACL mask are
-  /// reduced to the owning group's permissions.
+  /// Returns the clone's mode. ACLs are not cloned, so it grants nobody more than the ACL does.
   private Mode mode(Inode original) {
-    int group =
-        Acls.entries(state, original.namespace(), original.extras().acl()).stream()
-            .filter(entry -> entry.tag() == Acl.Tag.OWNING_GROUP)
-            .mapToInt(Acl.Entry::permissions)
-            .findFirst()
-            .orElse(7);
+    int mask = original.ownership().mode() >> 3 & 7;
+    int group = 7;
+    int other = 7;
+    for (Acl.Entry entry : Acls.entries(state, original.namespace(), original.extras().acl())) {
+      group &= entry.tag() == Acl.Tag.GROUP ? 7 : entry.permissions();
+      other &= entry.tag().isNamed() ? entry.permissions() & mask : 7;
+    }
     // The caller owns the clone, so another user's program must not become setuid or setgid to the
     // caller.
     int setId = original.type() == FileType.REGULAR ? 06000 : 0;
-    return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, command.umask());
+    return new Mode(
+        original.ownership().mode() & (~077 | group << 3 | other) & ~setId, command.umask());
   }
 
   private void copyTimes(Inode copy, Inode original) {

@@ -114,7 +114,7 @@ public final class VersionCalls implements FileVersions {
     VersionStatus newest = version(file, entries.get(0));
     RemotePath target = isLink(file) ? expandLinks(file) : file;
     if (!newest.current()) {
-      files.createDirectories(target.parent().text(), OWNER_ONLY);
+      createPrivateDirectories(target.parent());
     }
     try (StagedFile staged = files.stage(target.text(), "", false)) {
       if (source.size() > 0) {
@@ -123,6 +123,23 @@ public final class VersionCalls implements FileVersions {
       return newest.current()
           ? staged.replace(newest.status())
           : recreate(staged, newest.status(), entries.get(0).getPermissionsChanged());
+    }
+  }
+
+  /// The former permissions are unknown. A share would open a directory that is created with any
+  /// permissions for its owner, so the mode is set afterward.
+  private void createPrivateDirectories(RemotePath directory) throws SkerryException {
+    if (directory.isNamespaceRoot() || files.exists(directory.text())) {
+      return;
+    }
+    createPrivateDirectories(directory.parent());
+    try {
+      FileStatus created = files.createDirectory(directory.text(), 0);
+      files.setMode(directory.text(), created.mode() | OWNER_ONLY);
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+        throw e;
+      }
     }
   }
 
@@ -147,7 +164,14 @@ public final class VersionCalls implements FileVersions {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      return staged.publish(restricted, false);
+      // Another user's file stays shared with those that its ACL names, and with that user.
+      return staged.publish(
+          last.hasAcl()
+              ? restricted
+                  .withMode(exact.mode() & 0777)
+                  .withAcls(files.attributes().acl(last.path()).accessForNewOwner(), List.of())
+              : restricted,
+          false);
     }
   }
 

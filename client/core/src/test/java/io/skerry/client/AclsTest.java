@@ -1,11 +1,8 @@
-package io.skerry.transfer.store;
+package io.skerry.client;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
-import io.skerry.client.EntryAttributes;
-import io.skerry.client.FileAcls;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +25,7 @@ class AclsTest {
 
   @Test
   void inheritanceIntersectsModeAndDefaults() {
-    EntryAttributes inherited = Acls.inherit(acl(7, 5, 7, 0), 0644);
+    EntryAttributes inherited = new DefaultAcl(acl(7, 5, 7, 0)).inherit(0644);
     assertEquals(0640, inherited.mode());
     assertEquals(acl(7, 5, 4, 0), inherited.acl());
   }
