@@ -91,7 +91,9 @@ final class AccessPolicy {
     }
     Optional<Attributes> derived = derived(step);
     Attributes result = derived.isPresent() ? derived.get() : wanted.withMode(newMode(step));
-    if (derived.isEmpty() && step.target() == Side.REMOTE && resemblesRestricted(step)) {
+    if ((derived.isEmpty() || origin(step).isEmpty())
+        && step.target() == Side.REMOTE
+        && resemblesRestricted(step)) {
       return wanted.withMode(result.mode() & Modes.OWNER);
     }
     return result.withMode(result.mode() & ~hidden(step)).withMtime(wanted.mtime());
