@@ -166,7 +166,9 @@ final class Scanner {
       throws IOException {
     Entry agreed = base.on(side);
     Entry entry = select(path, observed, agreed);
-    if (!entry.matches(agreed)) {
+    // Mirrored entries that met without a base still differ if setting their permissions failed.
+    if (!entry.matches(agreed)
+        || agreed.attributes().differsInAccess(base.on(side.other()).attributes())) {
       differences.put(path, new Item(path, base, base.with(side, entry)));
     }
     if (entry.isDirectory() || (agreed.isDirectory() && (entry.isPresent() || entry.isAbsent()))) {
