@@ -266,7 +266,7 @@ final class AccessPolicy {
       if (!onlyInherits(old.path(), old.on(Side.REMOTE))) {
         warn(
             step.path(),
-            "is created for you only, because it resembles %s, which had its own permissions in the cluster"
+            "is created for you only, because it resembles %s, which had its own permissions"
                 .formatted(old.path()));
         return true;
       }
