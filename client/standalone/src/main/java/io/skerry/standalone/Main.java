@@ -113,12 +113,12 @@ public final class Main {
         " at " + node.address() + (node.isLoopback() ? ", for this machine only" : "");
     String banner =
         """
-            Skerry is ready%s.
-            Back up %s: no file can be decrypted without it.
-            To use it from another terminal:
-               export SKERRY_DIR='%s'
-               %s ls -l /\
-            """
+        Skerry is ready%s.
+        Back up %s: no file can be decrypted without it.
+        To use it from another terminal:
+           export SKERRY_DIR='%s'
+           %s ls -l /\
+        """
             .formatted(
                 cluster.layout().isRemoved(node.name()) ? "" : location,
                 cluster.layout().masterKey(),
