@@ -341,6 +341,43 @@ class P5SharingTest {
   }
 
   @Test
+  void membersCannotDestroyHistoryKeepHardLinksOrRedirectTheOwner() throws IOException {
+    String inbox = root + "/inbox";
+    alice.createDirectory(inbox, 0755);
+    share(inbox, WRITER);
+    share(team, WRITER);
+    edit(alice, team + "/plan");
+    bob.createDirectory(team + "/tree", 0755);
+    bob.createLink(team + "/tree/link", team + "/plan");
+
+    List<Executable> escapes =
+        List.of(
+            () -> bob.createLink(inbox + "/link", team + "/plan"),
+            () -> bob.rename(team + "/tree/link", inbox + "/link", false),
+            () -> bob.rename(team + "/tree", inbox + "/tree", false),
+            () -> {
+              bob.deleteTree(team + "/tree");
+              bob.trash().restore(bob.trash().list(team).iterator().next(), inbox + "/tree");
+            });
+    for (Executable escape : escapes) {
+      assertEquals(
+          ErrorCode.CROSS_NAMESPACE, assertThrows(SkerryException.class, escape).errorCode());
+    }
+    denied(() -> bob.deleteTreePermanently(team + "/plan"));
+    denied(() -> bob.versions().purge(team + "/plan"));
+    denied(() -> bob.trash().empty(team));
+
+    bob.createSymbolicLink(team + "/reports", "..");
+    bob.createSymbolicLink(team + "/inside", "../team/plan");
+    denied(() -> admin.shares().add(team + "/reports", "user:bob", READER, _ -> {}));
+    denied(() -> alice.setMode(team + "/reports/sibling", 0777));
+    assertEquals(1, cli.run(List.of("setfacl", "-m", "user:bob:rw", team + "/reports")).exitCode());
+    assertEquals(
+        1, cli.run(List.of("share", "add", team + "/reports", "user:bob", "--read")).exitCode());
+    assertEquals("edited", read(alice, team + "/inside"));
+  }
+
+  @Test
   void restoredFilesHaveThePresentMembers() throws IOException {
     cli.succeed("namespace", "grant", namespace, "user:bob", "writer");
     String open = root + "/open";

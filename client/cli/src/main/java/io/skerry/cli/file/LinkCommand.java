@@ -156,7 +156,7 @@ public final class LinkCommand extends PathCommand {
       files.rename(temporary.path(), link.path(), /* replace= */ true);
     } catch (SkerryException e) {
       if (files.exists(temporary.path())) {
-        files.deleteTreePermanently(temporary.path());
+        files.delete(temporary.path());
       }
       throw SkerryException.of(e.errorCode(), link.path());
     }

@@ -41,8 +41,12 @@ public final class ShareAdd extends ShareChange {
 
   @Override
   void change(Skerry skerry, RemotePath directory, String grantee) throws IOException {
-    String path =
-        Operands.realPath(skerry.files(), Operands.resolve(skerry.files(), directory).path());
+    String named = Operands.resolve(skerry.files(), directory).path();
+    String path = Operands.realPath(skerry.files(), named);
+    if (!path.equals(named)) {
+      throw CommandException.of(
+          "%s leads through a symbolic link; to share its target, name %s".formatted(named, path));
+    }
     NamespaceRole role = write ? NamespaceRole.WRITER : NamespaceRole.READER;
     ShareUpdate update = skerry.files().shares().add(path, grantee, role, this::progress);
     print(

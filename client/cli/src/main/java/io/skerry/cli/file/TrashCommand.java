@@ -5,9 +5,9 @@ import picocli.CommandLine.Command;
 /// Parent of the trash commands.
 @Command(
     name = "trash",
-    header = "List, restore or purge deleted files.",
+    header = "List or restore deleted files, or empty the trash.",
     description = {
-      "Entries expire after 30 days, unless changed with: skerry namespace set NAME trash=7d",
+      "Entries expire after 30 days, unless changed with: skerry namespace set NAME trash=90d",
       "You see only entries that you would have permission to delete."
     },
     subcommands = {TrashList.class, TrashRestore.class, TrashEmpty.class},

@@ -48,6 +48,9 @@ public record DeleteTree(
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     TreeRoot root = resolveRoot(state);
+    if (skipTrash) {
+      Permissions.requireMayPurge(caller);
+    }
     if (needsCheck(root.inode())) {
       TreeDeleteCheck check = TreeDeleteCheck.of(state, root.inode(), priorCheck);
       if (priorCheck.isPresent()) {

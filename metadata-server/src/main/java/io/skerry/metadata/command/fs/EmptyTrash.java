@@ -34,6 +34,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
       throw invalid(
           numbers.size() + " trash entries exceed the per-request limit of " + MAX_ENTRIES);
     }
+    Permissions.requireMayPurge(caller);
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
     Map<Long, TrashedInode> toPurge = new TreeMap<>();
     for (long number : numbers) {

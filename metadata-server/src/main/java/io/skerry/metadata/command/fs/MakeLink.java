@@ -9,11 +9,13 @@ import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
+import io.skerry.metadata.rules.share.MovedTree;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
 
 /// Creates a hard link. Outcome: the inode ID.
 public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTarget target)
@@ -44,6 +46,10 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
     }
     Inode linked = file.withLinks(file.links() + 1).withCtime(nowNanos);
+    if (file.parent() != 0) {
+      new MovedTree(state, caller, nowNanos)
+          .requireNoHardLinks(linked, new InodeId(file.parent()), slot.directory());
+    }
     state.put(linked);
     new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
     return Outcome.done(linked.id().value());

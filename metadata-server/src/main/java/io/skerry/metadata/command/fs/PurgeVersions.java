@@ -3,6 +3,7 @@ package io.skerry.metadata.command.fs;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.rules.version.PathHistory;
 import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.Outcome;
@@ -15,6 +16,7 @@ import io.skerry.proto.types.ErrorCode;
 public record PurgeVersions(Caller caller, FileTarget target) implements Command {
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
+    Permissions.requireMayPurge(caller);
     PathHistory path = PathHistory.resolve(state, caller, target).withPrimaryLink();
     if (path.current().filter(it -> !it.id().isLive()).isPresent()) {
       throw new RejectedException(ErrorCode.READ_ONLY);

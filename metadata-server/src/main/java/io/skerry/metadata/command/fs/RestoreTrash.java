@@ -56,6 +56,15 @@ public record RestoreTrash(
               + " was replaced by files that you may not read;"
               + " ask their owner or an administrator to restore it");
     }
+    MovedTree tree = new MovedTree(state, caller, nowNanos);
+    // The original directory may be in the trash too; its nearest remaining ancestor decides.
+    Optional<TrashPermissions.Ancestry> origin = permissions.ancestryOf(row);
+    while (origin.filter(it -> !it.inPlace()).isPresent()) {
+      origin = origin.get().parent();
+    }
+    if (origin.isPresent()) {
+      tree.requireNoHardLinks(inode, origin.get().directory().id(), directory);
+    }
     Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
     if (inode.isDirectory()) {
       walk.isSameOrAncestor(inode, directory); // called only to enforce the depth limit
@@ -67,7 +76,7 @@ public record RestoreTrash(
     state.delete(row.key());
     state.put(restored);
     new Dentries(state, nowNanos).add(directory, slot.name(), restored);
-    new MovedTree(state, caller, nowNanos).updateRestored(restored.key(), directory);
+    tree.updateRestored(restored.key(), directory);
     return Outcome.done(inode.id().value());
   }
 

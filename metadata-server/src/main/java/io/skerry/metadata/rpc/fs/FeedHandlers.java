@@ -24,12 +24,15 @@ import io.skerry.proto.rpc.ChangeFeedCursor;
 import io.skerry.proto.rpc.FeedEvent;
 import io.skerry.proto.rpc.FeedEventKind;
 import io.skerry.proto.rpc.FeedServiceGrpc;
+import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.WatchReply;
 import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.NamespaceRole;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /// gRPC handlers for change feeds. Each long poll blocks its own virtual thread, and permissions
@@ -63,7 +66,12 @@ public final class FeedHandlers implements BindableService {
 
   private WatchReply watch(WatchRequest request) {
     BlockingPolicy.requireBlockingThread();
-    RequestResolver.Location location = resolver.locateFiles(request.getFile().getNamespace());
+    FileRef file = request.getFile();
+    RequestResolver.Location location =
+        resolver.locateFiles(
+            file.getNamespace(),
+            Optional.empty(),
+            file.getBase() == 0 ? file.getNamesList() : List.of());
     FeedWaiters waiters = location.replica().feedWaiters();
     waiters.addReaders(1);
     try {

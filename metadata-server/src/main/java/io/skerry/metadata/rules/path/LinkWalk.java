@@ -3,6 +3,8 @@ package io.skerry.metadata.rules.path;
 import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
@@ -13,6 +15,8 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// Continues path resolution from the first symbolic link. A relative target starts at the link's
 /// directory. An absolute target is a cluster path and must stay in the same namespace.
@@ -25,14 +29,20 @@ final class LinkWalk {
   static final int MAX_STEPS = 4_096;
 
   private final StateReader state;
+  private final Caller caller;
   private final PathWalk walk;
   private final Deque<String> remaining = new ArrayDeque<>();
+
+  /// The shared directories that contain other users' links on the path.
+  private final Set<InodeId> boundaries = new TreeSet<>();
+
   private int links;
   private int steps;
 
   /// @param after the components that follow the link
-  LinkWalk(StateReader state, PathWalk walk, List<Name> after) {
+  LinkWalk(StateReader state, Caller caller, PathWalk walk, List<Name> after) {
     this.state = state;
+    this.caller = caller;
     this.walk = walk;
     after.forEach(name -> remaining.addLast(name.value()));
   }
@@ -41,6 +51,37 @@ final class LinkWalk {
   ///
   /// @param followLast whether to follow a link in the last component
   PathWalk.WalkResult resolve(Inode directory, Dentry link, boolean followLast)
+      throws RejectedException {
+    PathWalk.WalkResult result = follow(directory, link, followLast);
+    if (!boundaries.isEmpty()) {
+      Set<InodeId> reached =
+          new TreeSet<>(
+              ShareCoverage.of(state, link.namespace(), result.directory().id()).directories());
+      result.entry().ifPresent(it -> reached.add(it.child()));
+      if (!reached.containsAll(boundaries)) {
+        throw new RejectedException(
+            ErrorCode.PERMISSION_DENIED,
+            "Permission denied: another user's symbolic link leads out of a shared directory; name"
+                + " its target directly if you trust it");
+      }
+    }
+    return result;
+  }
+
+  /// A member must not redirect other users, such as an administrator who runs `share add` or
+  /// `setfacl` on the link, to files outside the share.
+  private void confine(Inode directory, Inode link) {
+    int author = link.ownership().uid();
+    if (author == caller.uid() || author == 0 || !directory.id().isLive()) {
+      return;
+    }
+    ShareCoverage coverage = ShareCoverage.of(state, directory.namespace(), directory.id());
+    if (coverage.isShared() && author != coverage.owners().getFirst()) {
+      boundaries.add(coverage.directories().getLast());
+    }
+  }
+
+  private PathWalk.WalkResult follow(Inode directory, Dentry link, boolean followLast)
       throws RejectedException {
     Inode current = expand(directory, link);
     while (!remaining.isEmpty()) {
@@ -75,7 +116,9 @@ final class LinkWalk {
     if (++links > MAX_LINKS) {
       throw loop();
     }
-    String target = walk.inode(link).linkTarget();
+    Inode inode = walk.inode(link);
+    confine(directory, inode);
+    String target = inode.linkTarget();
     Deque<String> parts = new ArrayDeque<>();
     Arrays.stream(target.split("/", -1)).filter(part -> !part.isEmpty()).forEach(parts::addLast);
     Inode start = directory;

@@ -313,7 +313,8 @@ public final class PathWalk {
       Optional<Dentry> entry = entry(current, name);
       boolean last = i == names.size() - 1;
       if (isLink(entry) && boundary.isEmpty() && (followLast || !last)) {
-        return new LinkWalk(state, this, names.subList(i + 1, names.size()))
+        requested = List.of(); // sharing the link's directory would not help
+        return new LinkWalk(state, caller, this, names.subList(i + 1, names.size()))
             .resolve(current, entry.get(), followLast);
       }
       if (last) {

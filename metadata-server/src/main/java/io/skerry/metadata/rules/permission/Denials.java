@@ -147,9 +147,7 @@ public final class Denials {
   /// @param names the requested path below the root, as far as it is known
   public static RejectedException ofRole(
       Caller caller, Namespace namespace, NamespaceRole needed, List<String> names) {
-    if (names.isEmpty() && !caller.grants().hasShares()) {
-      return ofNamespaceRole(caller, namespace, needed);
-    }
+
     // Looking up whether the last name is a directory would reveal that it exists.
     String path =
         "/"

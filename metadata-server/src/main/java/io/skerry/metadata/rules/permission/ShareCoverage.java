@@ -57,6 +57,11 @@ public record ShareCoverage(List<Share> all, List<Share> shares, List<Integer> o
     return !owners.isEmpty();
   }
 
+  /// Returns the shared directories that contain this place, outermost first.
+  public List<InodeId> directories() {
+    return shares.stream().filter(Share::isActive).map(Share::directory).distinct().toList();
+  }
+
   public List<Share.Grantee> grantees() {
     return shares.stream().filter(Share::isActive).map(Share::grantee).distinct().toList();
   }

@@ -46,6 +46,7 @@ public final class MovedTree {
     }
     ShareCoverage before = ShareCoverage.of(state, from.namespace(), from.id());
     ShareCoverage after = ShareCoverage.of(state, to.namespace(), to.id());
+    requireNoHardLinks(state.get(moved).orElseThrow(), before, after);
     List<Share.Grantee> changed =
         Stream.concat(before.grantees().stream(), after.grantees().stream())
             .distinct()
@@ -66,6 +67,41 @@ public final class MovedTree {
               + " parts");
     }
     update(root, page, after, (inode, coverage) -> moved(inode, coverage, changed, before));
+  }
+
+  /// Refuses to let a member take one name of a file out of a shared directory while another stays,
+  /// because later edits would remain readable after the member's removal.
+  ///
+  /// @param file the file that gets a name in `to`, or a tree that moves there
+  /// @param from the directory that has or had it
+  public void requireNoHardLinks(Inode file, InodeId from, Inode to) throws RejectedException {
+    if (caller.grants().hasShares()) {
+      requireNoHardLinks(
+          file,
+          ShareCoverage.of(state, to.namespace(), from),
+          ShareCoverage.of(state, to.namespace(), to.id()));
+    }
+  }
+
+  private void requireNoHardLinks(Inode root, ShareCoverage before, ShareCoverage after)
+      throws RejectedException {
+    if (!caller.grants().hasShares() || after.directories().containsAll(before.directories())) {
+      return;
+    }
+    TreePage page = TreePage.read(state, caller, root, List.of(), MAX_ENTRIES + 1);
+    if (page.unreadable() > 0
+        || page.entries().size() > MAX_ENTRIES
+        || Stream.concat(
+                Stream.of(root),
+                page.entries().stream().flatMap(it -> state.get(it.childKey()).stream()))
+            .anyMatch(it -> !it.isDirectory() && it.links() > 1)) {
+      throw new RejectedException(
+          ErrorCode.CROSS_NAMESPACE,
+          "A member cannot take hard links out of a shared directory, or trees that are unreadable"
+              + " or have more than "
+              + MAX_ENTRIES
+              + " entries; copy the files instead");
+    }
   }
 
   /// Updates a tree that was restored from the trash, for the shares that were changed or removed

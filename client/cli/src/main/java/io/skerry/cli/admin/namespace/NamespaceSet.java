@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
     header = "Change settings of a namespace.",
     modelTransformer = NamespaceSet.KeyTable.class,
     footer = {
-      "  skerry --as admin namespace set demo trash=7d quota-bytes=500G",
+      "  skerry --as admin namespace set demo trash=90d quota-bytes=500G",
       "  skerry --as admin namespace set demo erasure-coding=rs-4-2 erasure-coding-after=1d",
       "  skerry --as admin namespace set photos,scans sites=berlin=2,paris=1"
     })
