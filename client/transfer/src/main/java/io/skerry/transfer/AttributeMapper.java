@@ -22,13 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /// Derives the attributes of a copy from those of its source. Thread-safe.
 ///
-/// As in rsync, an account is matched by name, and keeps its ID if the target has no such name.
-/// Unlike in rsync, an ACL never passes that way to a different named account.
+/// Accounts are matched by name, and ACL entries without a match are dropped. Only in an exact copy
+/// does an account keep its ID instead, as in rsync. Unlike in rsync, an ACL never passes that way
+/// to a different named account.
 final class AttributeMapper {
+  /// Discards the reports about attributes that are only compared, or not applied.
+  static final Losses IGNORE = message -> {};
+
   private static final int SET_ID = 06000;
   private static final int SETGID = 02000;
   private static final int STICKY = 01000;
-  private static final Losses IGNORE = message -> {};
   private static final Comparator<AclEntry> ACL_ORDER =
       Comparator.comparing(AclEntry::tag)
           .thenComparingInt(entry -> entry.name().length())
@@ -37,17 +40,23 @@ final class AttributeMapper {
   private final Store from;
   private final Store to;
   private final TransferSettings settings;
+
+  /// Whether IDs mean the same in both stores, or the user has asked to keep them.
+  private final boolean exact;
+
+  private final Set<String> reportedAccounts = ConcurrentHashMap.newKeySet();
   private final Map<String, Account> users = new ConcurrentHashMap<>();
   private final Map<String, Account> groups = new ConcurrentHashMap<>();
 
   /// @param id the decimal ID at the target
-  /// @param conflict a description, if that ID belongs to another account there
+  /// @param conflict a description, if that ID does not stand for the same account there
   private record Account(String id, Optional<String> conflict) {}
 
   AttributeMapper(Store from, Store to, TransferSettings settings) {
     this.from = from;
     this.to = to;
     this.settings = settings;
+    exact = from.equals(to) || settings.has(Flag.OWNERS) || settings.has(Flag.NUMERIC_IDS);
   }
 
   /// @param directory the [Store#inheritance] of the copy's directory
@@ -58,7 +67,7 @@ final class AttributeMapper {
       throws IOException {
     EntryAttributes own = source.attributes(warnings);
     if (directory.isEmpty() || source.isSymbolicLink()) {
-      return exact(source, own, warnings, losses);
+      return withoutInheritance(source, own, warnings, losses);
     }
     DefaultAcl defaults = new DefaultAcl(withIds(directory.get().defaultAcl()));
     EntryAttributes inherited =
@@ -66,6 +75,11 @@ final class AttributeMapper {
             .restrictedBy(known(own.acl()))
             .inherit(DefaultAcl.creationMode(own.mode(), source.isDirectory()));
     warnIfExposed(source, inherited.mode(), warnings);
+    // Grants are the default ACL's to decide, so only a denial can be lost.
+    warnOfDropped(
+        source,
+        unknown(own.acl()).stream().filter(entry -> (entry.permissions() & 4) == 0).toList(),
+        warnings);
     EntryAttributes result = own.withOwners(Optional.empty(), Optional.empty());
     return source.isDirectory()
         ? result
@@ -112,6 +126,31 @@ final class AttributeMapper {
     return result;
   }
 
+  /// Returns the named entries whose accounts the target lacks.
+  private List<AclEntry> unknown(List<AclEntry> acl) throws IOException {
+    List<AclEntry> result = new ArrayList<>();
+    for (AclEntry entry : acl) {
+      if (entry.tag().isNamed()
+          && account(entry.tag() == Tag.USER, entry.name()).conflict().isPresent()) {
+        result.add(entry);
+      }
+    }
+    return result;
+  }
+
+  /// Warns once per account, because every entry of a shared tree names the same ones.
+  private void warnOfDropped(Entry source, List<AclEntry> dropped, Losses warnings)
+      throws IOException {
+    for (AclEntry entry : dropped) {
+      boolean user = entry.tag() == Tag.USER;
+      String reason =
+          (user ? "user " : "group ") + account(user, entry.name()).conflict().orElseThrow();
+      if (!warnings.equals(IGNORE) && reportedAccounts.add(reason)) {
+        warnings.report(source.path() + ": " + reason + ", so its ACL entries are not copied");
+      }
+    }
+  }
+
   /// Replaces the names in an ACL of the target with IDs.
   private List<AclEntry> withIds(List<AclEntry> acl) throws IOException {
     List<AclEntry> result = new ArrayList<>();
@@ -124,8 +163,8 @@ final class AttributeMapper {
     return result;
   }
 
-  private EntryAttributes exact(Entry source, EntryAttributes own, Losses warnings, Losses losses)
-      throws IOException {
+  private EntryAttributes withoutInheritance(
+      Entry source, EntryAttributes own, Losses warnings, Losses losses) throws IOException {
     EntryAttributes attributes = own;
     int mode = attributes.mode();
     if (settings.has(Flag.OWNERS)) {
@@ -146,10 +185,59 @@ final class AttributeMapper {
             source.path() + ": setuid and setgid bits are copied only together with the owner");
       }
     }
+    if (!exact && !source.isSymbolicLink()) {
+      attributes = restrict(source, attributes.withMode(mode), warnings);
+      mode = attributes.mode();
+    }
     List<AclEntry> acl = translate(source, attributes.acl(), losses);
     return attributes
         .withAcls(acl, translate(source, attributes.defaultAcl(), losses))
         .withMode(acl.isEmpty() ? FileAcls.modeWithoutAcl(mode, attributes.acl()) : mode);
+  }
+
+  /// Drops the ACL entries that the target has no account for, without widening anyone's access,
+  /// and applies the target's umask unless the permissions are complete and the caller's own.
+  private EntryAttributes restrict(Entry source, EntryAttributes own, Losses warnings)
+      throws IOException {
+    List<AclEntry> dropped = unknown(own.acl());
+    List<AclEntry> droppedDefaults = unknown(own.defaultAcl());
+    if (dropped.isEmpty() && droppedDefaults.isEmpty() && from.owns(source)) {
+      return own;
+    }
+    warnOfDropped(source, dropped, warnings);
+    warnOfDropped(source, droppedDefaults, warnings);
+    int allowed = ~(to.umaskOfImports() & 077);
+    List<AclEntry> defaults =
+        droppedDefaults.isEmpty() ? limit(own.defaultAcl(), allowed) : List.of();
+    // Linux ignores an ACL whose mask is empty, and with it the denials.
+    if (known(own.acl()).isEmpty() || (own.mode() & allowed & 070) == 0) {
+      return own.withMode(FileAcls.modeWithoutAcl(own.mode(), own.acl()) & allowed)
+          .withAcls(List.of(), defaults);
+    }
+    // A dropped user may be in any group, and any dropped account falls into the other class.
+    int fallback = FileAcls.modeWithoutAcl(own.mode(), dropped);
+    int mode = (fallback | (own.mode() & 070)) & allowed;
+    List<AclEntry> acl = new ArrayList<>();
+    for (AclEntry entry : own.acl()) {
+      if (!dropped.contains(entry)) {
+        boolean group = entry.tag() == Tag.OWNING_GROUP || entry.tag() == Tag.GROUP;
+        acl.add(group ? limit(entry, fallback >> 3) : entry);
+      }
+    }
+    return own.withMode(mode).withAcls(limit(acl, mode), defaults);
+  }
+
+  /// Returns an ACL whose group and other classes do not exceed those of `mode`.
+  private static List<AclEntry> limit(List<AclEntry> acl, int mode) {
+    Tag group = acl.stream().anyMatch(it -> it.tag() == Tag.MASK) ? Tag.MASK : Tag.OWNING_GROUP;
+    return acl.stream()
+        .map(it -> it.tag() == group ? limit(it, mode >> 3) : it)
+        .map(it -> it.tag() == Tag.OTHER ? limit(it, mode) : it)
+        .toList();
+  }
+
+  private static AclEntry limit(AclEntry entry, int permissions) {
+    return new AclEntry(entry.tag(), entry.name(), entry.permissions() & permissions);
   }
 
   /// Returns whether `copy` has the permissions, xattrs and owners that a new copy would get.
@@ -210,13 +298,16 @@ final class AttributeMapper {
     int id = idOf(source, nameOrId);
     String number = Integer.toUnsignedString(id);
     Optional<String> name =
-        id == 0 || settings.has(Flag.NUMERIC_IDS) ? Optional.empty() : source.name(id);
+        (exact && id == 0) || settings.has(Flag.NUMERIC_IDS) ? Optional.empty() : source.name(id);
     if (name.isEmpty()) {
-      return new Account(number, Optional.empty());
+      return new Account(number, exact ? Optional.empty() : Optional.of(number + " has no name"));
     }
     Optional<Integer> sameName = target.id(name.get());
     if (sameName.isPresent()) {
       return new Account(Integer.toUnsignedString(sameName.get()), Optional.empty());
+    }
+    if (!exact) {
+      return new Account(number, Optional.of(name.get() + " is unknown at the target"));
     }
     return new Account(
         number,

@@ -130,9 +130,13 @@ final class DirectoryCopy extends EntryCopy {
   /// An earlier copy of a read-only directory must become writable again.
   private void reuse(Entry existing) throws IOException {
     if ((existing.mode() & OWNER_ALL) == OWNER_ALL
-        || existing.mode() != source.mode()
         || keepAttributes
-        || has(Flag.DRY_RUN)) {
+        || has(Flag.DRY_RUN)
+        || existing.mode()
+            != context
+                .attributes
+                .forCopyOf(source, Optional.empty(), AttributeMapper.IGNORE, AttributeMapper.IGNORE)
+                .mode()) {
       scheduleListing();
       return;
     }

@@ -95,7 +95,8 @@ abstract class EntryCopy implements Runnable {
   /// Returns the attributes for a copy that replaces the content of a shared entry.
   final EntryAttributes attributesFor(Entry original, Entry shared) throws IOException {
     context.attributes.warnIfWider(original, shared, context.listener::warned);
-    return context.attributes.forCopyOf(original, inheritance, message -> {}, message -> {});
+    return context.attributes.forCopyOf(
+        original, inheritance, AttributeMapper.IGNORE, AttributeMapper.IGNORE);
   }
 
   private Optional<Entry> findExisting() throws IOException {

@@ -128,6 +128,9 @@ final class Scenario {
 
   private List<String> arguments(Invocation invocation) {
     List<String> arguments = new ArrayList<>(List.of(invocation.command()));
+    if (List.of("put", "get").contains(invocation.command())) {
+      arguments.add("--numeric-ids"); // the generated ACLs name no accounts
+    }
     arguments.addAll(invocation.options());
     for (Operand operand : invocation.operands()) {
       arguments.add(

@@ -3,8 +3,10 @@ package io.skerry.testkit.semantics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.client.Umask;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.CliRun;
@@ -96,9 +98,76 @@ class TransferCommandsTest {
     assertFails("File exists", "put f @");
     skerry("put -f f @");
     skerry("setfacl -m u:4242:rw @/f");
-    skerry("get @/f g");
-    skerry("put g @");
+    skerry("get --numeric-ids @/f g");
+    skerry("put --numeric-ids g @");
     assertTrue(skerry("getfacl @/g").contains("user:4242:rw-\ngroup::---\nmask::rw-\nother::---"));
+  }
+
+  private static String withinUmask(int mode) {
+    return Integer.toOctalString(mode & ~Umask.ofProcess());
+  }
+
+  @Test
+  void aDownloadDropsTheAclEntriesOfUnknownAccounts() throws Exception {
+    skerry("mkdir -m 755 @/t");
+    skerry("touch @/t/granted @/t/denied");
+    skerry("chmod 644 @/t/granted @/t/denied");
+    skerry("setfacl -m u:admin:rwx,g:4242:rwx,o::rwx,d:u:admin:rwx,d:g:4242:rwx @/t");
+    skerry("setfacl -m g:4242:rw,g::-,o::rw @/t/granted");
+    skerry("setfacl -m u:4242:- @/t/denied");
+    String warnings = warnings("get -r @/t");
+    assertEquals(3, warnings.lines().filter(line -> line.contains("ACL")).count(), warnings);
+    assertEquals(
+        withinUmask(0757) + "\n" + withinUmask(0606) + "\n600",
+        shell("stat -c %a t t/granted t/denied"));
+    assertTrue(skerry("get -r @/t").contains("2 already present"));
+    skerry("put -r --numeric-ids t @/u");
+    String acls = skerry("getfacl -R @/u");
+    assertFalse(acls.contains("mask") || acls.contains("default"), acls);
+  }
+
+  @Test
+  void anUploadDropsTheAclEntriesOfUnknownAccounts() throws Exception {
+    skerry("mkdir -m 750 @/t");
+    skerry("setfacl -m u:admin:rwx,u:bob:rwx,g:4242:rwx,d:u:bob:rwx @/t");
+    skerry("get -r --numeric-ids @/t");
+    assertTrue(warnings("put -r t @/u").contains("group 4242 has no name"));
+    String acl = skerry("getfacl @/u");
+    assertTrue(acl.endsWith("user::rwx\ngroup::r-x\nother::---"), acl);
+  }
+
+  @Test
+  void aclEntriesAreMappedByNameAndKeepTheDenialsOfDroppedOnes() throws Exception {
+    skerry("--as admin group create daemon");
+    try {
+      skerry("touch @/f @/partial");
+      skerry("chmod 600 @/f @/partial");
+      skerry("setfacl -m g:daemon:rw @/f");
+      skerry("setfacl -m g:daemon:rw,u:4242:r,o::rw @/partial");
+      skerry("get @/f @/partial .");
+      assertEquals("660\n" + withinUmask(0664), shell("stat -c %a f partial"));
+      assertTrue(skerry("get @/f @/partial .").contains("2 already present"));
+      skerry("put f @/g");
+      assertTrue(skerry("getfacl @/g").contains("group::---\ngroup:daemon:rw-\nmask::rw-"));
+      skerry("put partial @/h");
+      assertFalse(skerry("getfacl @/h").contains("group:daemon:rw"));
+    } finally {
+      skerry("--as admin group delete -y daemon");
+    }
+  }
+
+  @Test
+  void theUmaskLimitsDownloadsOfOtherUsersFiles() throws Exception {
+    skerry("mkdir -m 777 @/t");
+    skerry("touch @/t/f");
+    skerry("chmod 777 @/t/f");
+    skerry("ln -s f @/t/link");
+    skerry("get -r @/t own");
+    skerry("--as bob get -r --numeric-ids @/t exact");
+    assertEquals("777", shell("stat -c %a own own/f exact exact/f | uniq"));
+    skerry("--as bob get -r @/t");
+    assertEquals(withinUmask(0777), shell("stat -c %a t t/f | uniq"));
+    assertTrue(skerry("--as bob get -r @/t").contains("2 already present"));
   }
 
   private void shareWithBob() {

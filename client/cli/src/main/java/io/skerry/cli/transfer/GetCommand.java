@@ -11,6 +11,8 @@ import picocli.CommandLine.Parameters;
     header = "Download files and directories.",
     description = {
       TransferCommand.FIDELITY,
+      TransferCommand.ACCOUNTS
+          + " Your umask then limits files that lose an entry or belong to another user.",
       TransferCommand.TARGET_RULE,
       "TARGET may be a pipe, a device, or - for standard output."
     },

@@ -14,6 +14,7 @@ import picocli.CommandLine.Parameters;
     header = "Upload files and directories.",
     description = {
       TransferCommand.FIDELITY,
+      TransferCommand.ACCOUNTS,
       TransferCommand.TARGET_RULE,
       "SOURCE may be a pipe, a device, or - for standard input."
     },

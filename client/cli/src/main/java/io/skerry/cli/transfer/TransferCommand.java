@@ -32,6 +32,11 @@ abstract class TransferCommand extends Subcommand {
       "Preserves modes, timestamps, symbolic links, hard links, holes, user extended attributes and"
           + " ACLs. A file appears only when it is complete.";
 
+  /// Help text for put and get.
+  static final String ACCOUNTS =
+      "Without --owners or --numeric-ids, an ACL entry is copied only if the target has a user or"
+          + " group of the same name.";
+
   static final String TARGET_RULE =
       "As with cp, sources are copied into TARGET if it is a directory; otherwise TARGET is the new"
           + " name. Existing files are replaced only with -f.";

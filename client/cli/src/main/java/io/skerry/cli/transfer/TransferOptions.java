@@ -73,7 +73,9 @@ final class TransferOptions {
           "Also preserve owner, group, setuid and setgid. Needs privileges at the target.")
   private boolean owners;
 
-  @Option(names = "--numeric-ids", description = "Match owners and ACL entries by ID, not by name.")
+  @Option(
+      names = "--numeric-ids",
+      description = "Match owners and ACL entries by ID, not by name, and drop none.")
   private boolean numericIds;
 
   @Option(

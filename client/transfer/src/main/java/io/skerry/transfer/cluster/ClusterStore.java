@@ -281,6 +281,11 @@ public final class ClusterStore implements Store {
     return existing.uid() == caller().uid() || caller().role().equals("admin");
   }
 
+  @Override
+  public boolean owns(Entry entry) throws IOException {
+    return entry.uid() == caller().uid();
+  }
+
   private synchronized UserAccount caller() throws SkerryException {
     if (caller.isEmpty()) {
       caller = Optional.of(client.cluster().whoAmI());

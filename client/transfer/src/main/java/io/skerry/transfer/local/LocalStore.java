@@ -219,6 +219,11 @@ public final class LocalStore implements Store, Closeable {
   }
 
   @Override
+  public int umaskOfImports() {
+    return umask();
+  }
+
+  @Override
   public Accounts users() {
     return LocalAccounts.USERS;
   }

@@ -71,6 +71,17 @@ public interface Store {
     return 022;
   }
 
+  /// Returns whether an entry's permissions count as the caller's own choice.
+  default boolean owns(Entry entry) throws IOException {
+    return true;
+  }
+
+  /// Returns the bits to clear in a copy from another store, if that store's caller does not own
+  /// the source or part of its ACL is dropped.
+  default int umaskOfImports() {
+    return 0;
+  }
+
   Accounts users();
 
   Accounts groups();
