@@ -27,6 +27,8 @@ import java.util.Optional;
 /// @param hasAcl whether the file has a default ACL, or an access ACL beyond its mode bits
 /// @param hasXattrs whether the file has extended attributes
 /// @param holeBytes lower bound on the bytes in holes, which read as zeros and use no space
+/// @param aclId files of a namespace with the same value have the same access ACL, apart from their
+///   mode bits; 0 without one
 public record FileStatus(
     String path,
     String name,
@@ -47,7 +49,8 @@ public record FileStatus(
     long device,
     boolean hasAcl,
     boolean hasXattrs,
-    long holeBytes) {
+    long holeBytes,
+    long aclId) {
 
   /// The unit of [#blocks], in bytes.
   public static final int BLOCK_BYTES = 512;

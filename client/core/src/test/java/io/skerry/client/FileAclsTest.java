@@ -48,6 +48,7 @@ final class FileAclsTest {
         0,
         false,
         false,
+        0,
         0);
   }
 

@@ -231,9 +231,9 @@ class ClusterEndpointTest extends EndpointContract {
     alice.files().createDirectory(root + "/dir", DIRECTORY.mode());
     alice.files().create(root + "/file", CreateOptions.defaults().withMode(FILE.mode())).close();
     mkdir("d");
-    assertEquals(write("small", OLD), endpoint.stat("small"));
+    assertEquals(write("small", OLD), endpoint.stat("small").withAccessKey(""));
     try (Sink sink = endpoint.create("large", Entry.ABSENT, FILE, "tag")) {
-      assertEquals(sink.commit().entry(), endpoint.stat("large"));
+      assertEquals(sink.commit().entry(), endpoint.stat("large").withAccessKey(""));
     }
     assertEquals(permissions("dir"), permissions("d"));
     assertEquals(permissions("file"), permissions("small"));

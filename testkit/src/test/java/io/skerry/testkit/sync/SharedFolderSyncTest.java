@@ -1,12 +1,15 @@
 package io.skerry.testkit.sync;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.AclEntry;
+import io.skerry.client.EntryAttributes;
 import io.skerry.client.FileSystem;
+import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
@@ -16,10 +19,12 @@ import io.skerry.sync.engine.Conflict;
 import io.skerry.sync.engine.SyncListener;
 import io.skerry.sync.engine.SyncPair;
 import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.plan.Direction;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -49,6 +54,7 @@ class SharedFolderSyncTest {
     final Skerry client;
     final Path folder;
     final List<String> notices = new CopyOnWriteArrayList<>();
+    List<String> conflicts = List.of();
 
     Device(Skerry client, Path folder) throws IOException {
       this.client = client;
@@ -62,7 +68,9 @@ class SharedFolderSyncTest {
 
     FolderSync open() throws IOException {
       var user = new ProcessEnvironment(Map.of(), folder, Path.of(folder + "-home"));
-      return FolderSync.open(client, FolderSettings.of(folder, root, "test"), Set.of(), this, user);
+      var settings =
+          new FolderSettings(folder, root, Direction.BOTH, conflicts, List.of(), 0, "test");
+      return FolderSync.open(client, settings, Set.of(), this, user);
     }
 
     SyncReport attempt() throws IOException {
@@ -300,6 +308,180 @@ class SharedFolderSyncTest {
     alice.sync();
     assertHiddenFromBob("hr/pay");
     alice.assertWarned("hr");
+  }
+
+  private void denyBob(String path) throws IOException {
+    files.attributes().setAcl(root + "/" + path, acl(0, 0));
+    files.setMode(root + "/" + path, 0660);
+  }
+
+  private void bobWrites(String path) throws IOException {
+    bobWrites(path, "bob");
+  }
+
+  private void bobWrites(String path, String text) throws IOException {
+    var content = ByteBuffer.wrap(text.getBytes(UTF_8));
+    var usual = EntryAttributes.ofMode(0666).inheriting();
+    bob.client.files().createAll(List.of(NewEntry.file(root + "/" + path, content, usual)));
+    assertEquals("bob", files.stat(root + "/" + path).owner());
+  }
+
+  private void assertOnlyWithheld(String paths) {
+    assertEquals(1, alice.notices.size(), alice.notices.toString());
+    assertTrue(
+        alice.notices.getFirst().startsWith(paths + ": uploaded for you only"),
+        alice.notices.toString());
+    alice.notices.clear();
+  }
+
+  @Test
+  void memberGainsNothingByDeletingOrReplacingWithheldEntries() throws IOException {
+    share(root, 7, 0);
+    alice.mkdir("priv", 0755);
+    List<String> names = List.of("a", "b", "c", "open", "priv/s");
+    for (String name : names) {
+      alice.save(name, "base", 0644);
+    }
+    converge();
+    files.setMode(root + "/a", 0600);
+    files.setMode(root + "/b", 0600);
+    files.setMode(root + "/priv", 0700);
+    denyBob("c");
+    alice.sync();
+    for (String name : names) {
+      alice.save(name, "secret " + name, 0644);
+    }
+    alice.save("priv/new", "secret", 0644);
+    FileSystem hostile = bob.client.files();
+    for (String name : List.of("a", "b", "c", "open")) {
+      hostile.delete(root + "/" + name);
+    }
+    bobWrites("a");
+    bobWrites("c");
+    hostile.rename(root + "/priv", root + "/old", false);
+    hostile.createDirectory(root + "/priv", 0777);
+    bobWrites("priv/s");
+    alice.notices.clear();
+    alice.sync();
+
+    List<String> hidden = new ArrayList<>(List.of("b", "priv/new"));
+    try (FolderSync sync = alice.open()) {
+      sync.conflicts().forEach(conflict -> hidden.add(conflict.copy().orElseThrow()));
+    }
+    assertEquals(5, hidden.size());
+    for (String path : hidden) {
+      assertHiddenFromBob(path);
+    }
+    assertOnlyWithheld(String.join(", ", hidden.stream().sorted().toList()));
+    assertEquals(0660, clusterMode("open"));
+
+    try (FolderSync sync = alice.open()) {
+      sync.resolve("a", Conflict.Choice.LOCAL);
+    }
+    alice.save("priv/later", "secret", 0644);
+    alice.save("b", "again", 0644);
+    alice.sync();
+    for (String path : List.of("a", "b", "priv/later")) {
+      assertHiddenFromBob(path);
+    }
+    assertOnlyWithheld("a, priv/later");
+    assertEquals(0, alice.sync());
+  }
+
+  @Test
+  void withheldContentEntersNoReplacementWhateverThePolicy() throws IOException {
+    share(root, 7, 0);
+    alice.conflicts = List.of("local", "merged=merge");
+    String large = "x".repeat(300_000);
+    alice.save("merged", "", 0644);
+    alice.save("small", "base", 0644);
+    alice.save("large", large, 0644);
+    alice.save("readme", "public", 0644);
+    alice.sync();
+    alice.save("merged", "1\n2\n3\n4\nbob\n", 0644);
+    alice.sync();
+    for (String name : List.of("merged", "small", "large")) {
+      denyBob(name);
+    }
+    alice.sync();
+    alice.save("merged", "secret\n1\n2\n3\n4\nbob\n", 0644);
+    alice.save("small", "secret", 0644);
+    alice.save("large", large + "secret", 0644);
+    FileSystem hostile = bob.client.files();
+    hostile.delete(root + "/merged");
+    bobWrites("merged", "1\n2\n3\n4\nbob\nmore\n");
+    hostile.delete(root + "/large");
+    bobWrites("large");
+    hostile.rename(root + "/readme", root + "/small", true);
+    alice.sync();
+    assertHiddenFromBob("small");
+    assertHiddenFromBob("large");
+    assertFalse(alice.read("merged").contains("secret"));
+    assertEquals("secret", alice.read("small"));
+    assertEquals(0, alice.sync());
+  }
+
+  @Test
+  void restoredFilesAreSharedUnlessTheyWereWithheld() throws IOException {
+    share(root, 7, 0);
+    alice.mkdir("d", 0755);
+    List<String> names = List.of("f1", "f2", "reopened", "plain", "d/s");
+    for (String name : names) {
+      alice.save(name, name, 0644);
+    }
+    bobWrites("bobs");
+    alice.sync();
+    denyBob("f1");
+    denyBob("reopened");
+    files.setMode(root + "/f2", 0600);
+    files.setMode(root + "/d", 0700);
+    alice.sync();
+    files.attributes().setAcl(root + "/reopened", acl(7, 0));
+    alice.sync();
+    for (String name : names) {
+      files.delete(root + "/" + name);
+    }
+    files.delete(root + "/bobs");
+    files.removeDirectory(root + "/d");
+    assertFalse(alice.attempt().problems().isEmpty());
+    alice.notices.clear();
+    try (FolderSync sync = alice.open()) {
+      assertEquals(List.of(), sync.restoreDeletions().problems());
+    }
+    assertOnlyWithheld("d, f1, f2");
+    for (String name : List.of("f1", "f2", "d/s")) {
+      assertHiddenFromBob(name);
+    }
+    for (String name : List.of("reopened", "plain", "bobs")) {
+      bob.client.files().open(root + "/" + name).close();
+    }
+
+    share(root + "/d", 7, 0);
+    alice.save("d/new", "shared", 0644);
+    alice.sync();
+    bob.client.files().open(root + "/d/new").close();
+    assertEquals(List.of(), alice.notices);
+  }
+
+  @Test
+  void downloadedHooksAndRepositorySettingsGetOneWarning() throws IOException {
+    share(root, 7, 0);
+    bob.mkdir(".git", 0755);
+    bob.mkdir(".git/hooks", 0755);
+    bob.save(".git/hooks/pre-commit.sample", "sample", 0755);
+    converge();
+    assertFalse(alice.notices.toString().contains("sync ignore"), alice.notices.toString());
+    alice.notices.clear();
+    bob.move(".git/hooks/pre-commit.sample", ".git/hooks/pre-commit");
+    converge();
+    alice.assertWarned(".git/hooks/pre-commit");
+    alice.notices.clear();
+    bob.save(".git/config", "config", 0644);
+    bob.save(".git/hooks/pre-push", "hook", 0755);
+    converge();
+    assertEquals(1, alice.notices.size(), alice.notices.toString());
+    assertTrue(alice.notices.getFirst().endsWith("sync ignore DIR .git/config .git/hooks"));
+    assertFalse(bob.notices.toString().contains("sync ignore"), bob.notices.toString());
   }
 
   @Test

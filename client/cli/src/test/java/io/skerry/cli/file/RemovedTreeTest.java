@@ -37,6 +37,7 @@ class RemovedTreeTest {
             0,
             false,
             false,
+            0,
             0);
     return new TrashedFile("n", id, path, status, time, "alice", parent, parent == ROOT);
   }

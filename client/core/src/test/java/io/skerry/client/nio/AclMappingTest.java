@@ -81,6 +81,7 @@ class AclMappingTest {
             0,
             true,
             false,
+            0,
             0);
     return new FileAcls(file, acl, List.of());
   }

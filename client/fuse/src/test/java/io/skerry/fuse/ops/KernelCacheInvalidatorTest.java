@@ -84,6 +84,7 @@ final class KernelCacheInvalidatorTest {
         0,
         false,
         false,
+        0,
         0);
   }
 

@@ -53,6 +53,7 @@ final class NodeTableTest {
         0,
         false,
         false,
+        0,
         0);
   }
 

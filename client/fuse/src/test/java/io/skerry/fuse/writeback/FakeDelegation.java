@@ -60,6 +60,7 @@ final class FakeDelegation implements WriteDelegation {
         0,
         false,
         false,
+        0,
         0);
   }
 

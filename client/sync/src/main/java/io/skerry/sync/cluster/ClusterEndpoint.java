@@ -210,14 +210,14 @@ public final class ClusterEndpoint implements Endpoint {
       throw new IOException(
           root
               + " is now in a different namespace with the same name; to upload the local files"
-              + " to it, use sync --reset or OfflineReplica.reset");
+              + " to it, reset the sync state");
     }
     if (FeedHints.incarnation(earlier).equals(FeedHints.incarnation(current))
         && !earlier.equals(current)) {
       throw new IOException(
           root
-              + " was replaced by another directory; move the original back, or use sync --reset"
-              + " or OfflineReplica.reset to combine the new one with the local files");
+              + " was replaced by another directory; move the original back, or reset the sync"
+              + " state to combine the new one with the local files");
     }
   }
 
@@ -368,6 +368,15 @@ public final class ClusterEndpoint implements Endpoint {
   public Optional<Attributes> permissions(String path) throws IOException {
     try {
       return readsAsEmpty() ? Optional.empty() : Optional.of(tree().permissions(path));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path, Entry expected) throws IOException {
+    try {
+      return Optional.of(tree().permissions(path, expected));
     } catch (SkerryException e) {
       throw ClusterErrors.ofConditional(path, e);
     }

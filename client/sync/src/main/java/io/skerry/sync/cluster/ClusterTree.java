@@ -116,11 +116,12 @@ record ClusterTree(
   }
 
   /// Returns whether new content goes into an existing inode. If exact, a file of another owner
-  /// gets a new one, to which no open handle or lock of the previous owner applies.
+  /// gets a new one, to which no open handle or lock of the previous owner applies. Otherwise the
+  /// attributes ask for a new one by having an owner.
   boolean writesInPlace(FileStatus old, Attributes attributes) {
     return old.isRegular()
         && !isSharedInode(old)
-        && (!isExact || old.owner().equals(attributes.metadata().owner()));
+        && (isExact ? old.owner().equals(attributes.metadata().owner()) : !attributes.hasOwner());
   }
 
   /// Returns whether [#observe] sends requests.
@@ -139,7 +140,7 @@ record ClusterTree(
         } else if (isExact() && entry.isPresent() && status.links() == 1) {
           seen.addFile(path, status, entry);
         }
-        return entry;
+        return isExact ? entry : entry.withAccessKey(accessKey(status));
       } catch (SkerryException e) {
         if (ClusterErrors.isMissing(e)) {
           return Entry.ABSENT;
@@ -150,6 +151,10 @@ record ClusterTree(
       }
     }
     return Entry.unknown("its permissions keep changing");
+  }
+
+  private static String accessKey(FileStatus status) {
+    return status.hasAcl() ? status.uid() + ":" + status.gid() + ":" + status.aclId() : "";
   }
 
   void rememberDirectory(String path, long inode) {
@@ -180,9 +185,21 @@ record ClusterTree(
   /// See [io.skerry.sync.endpoint.Endpoint#permissions]. The group is given as its ID, and the
   /// owner is empty if it is the user.
   Attributes permissions(String path) throws IOException {
-    FileAcls acls = files.attributes().acl(resolve(path));
-    FileStatus status = acls.status();
+    return permissions(files.attributes().acl(resolve(path)));
+  }
 
+  Attributes permissions(String path, Entry expected) throws IOException {
+    FileAcls acls = files.attributes().acl(resolve(path));
+    String key = expected.accessKey();
+    if (acls.status().inode() != expected.id()
+        || !(key.isEmpty() || key.equals(accessKey(acls.status())))) {
+      throw new StaleEntryException(path);
+    }
+    return permissions(acls);
+  }
+
+  private Attributes permissions(FileAcls acls) {
+    FileStatus status = acls.status();
     PosixMetadata metadata =
         new PosixMetadata(
             status.uid() == user.uid() ? "" : status.owner(),
@@ -238,6 +255,9 @@ record ClusterTree(
   /// Returns the [#permissions] of an entry for a copy that the user will own. If the user is not
   /// in its group, the owning group and others get only the permissions that everyone had.
   private EntryAttributes forCopy(int mode, PosixMetadata original) {
+    if (original.group().isEmpty()) {
+      return EntryAttributes.ofMode(mode & EntryUpdate.OWNER);
+    }
     List<AclEntry> acl = new ArrayList<>(original.completeAcl(mode));
     String owner = original.owner();
     if (!acl.isEmpty() && !owner.isEmpty()) { // The owner of the original keeps access.

@@ -1,5 +1,6 @@
 package io.skerry.sync.endpoint;
 
+import java.util.List;
 import java.util.Map;
 
 /// The synchronized attributes of an entry. An endpoint may store less than it is given, because
@@ -16,6 +17,13 @@ public record Attributes(int mode, long mtime, String extended) {
   /// Marks the mode of an entry with an ACL that the attributes do not include. The group bits may
   /// then be the mask. Endpoints report this flag, and ignore it in a change.
   public static final int ACL = 1 << 16;
+
+  /// Returns a request for a new inode that only the user can access, whatever default ACL applies.
+  /// It does not take over an existing file's owner or ACL.
+  public Attributes asPrivate() {
+    return new Attributes(
+        mode & 0700, mtime, new PosixMetadata("", "", List.of(), List.of(), Map.of()).encode());
+  }
 
   /// Returns whether the mode includes [#ACL].
   public boolean hasAcl() {

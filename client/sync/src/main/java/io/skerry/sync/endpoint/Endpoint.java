@@ -93,6 +93,13 @@ public interface Endpoint extends Closeable {
     return Optional.empty();
   }
 
+  /// Like [#permissions(String)], for an entry that was observed.
+  ///
+  /// @throws StaleEntryException if the path now has another inode or [access key][Entry#accessKey]
+  default Optional<Attributes> permissions(String path, Entry expected) throws IOException {
+    return permissions(path);
+  }
+
   /// Returns the permission bits that the user's new files lack by default.
   default int umask() {
     return 022;

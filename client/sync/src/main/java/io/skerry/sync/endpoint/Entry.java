@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 /// @param attributes the synchronized attributes
 /// @param detail the target of a link, or the reason for UNKNOWN or IGNORED; otherwise empty
 /// @param digest a file's content digest, if the engine knows it. Endpoints report null.
+/// @param accessKey files of one endpoint with the same key have the same owner, group and ACL. It
+///   is empty if unknown, and is neither stored nor part of [#matches].
 public record Entry(
     Type type,
     long id,
@@ -18,7 +20,8 @@ public record Entry(
     long size,
     Attributes attributes,
     String detail,
-    @Nullable Digest digest) {
+    @Nullable Digest digest,
+    String accessKey) {
   /// No entry.
   public static final Entry ABSENT = new Entry(Type.ABSENT, 0, 0, 0, Attributes.NONE, "", null);
 
@@ -34,6 +37,18 @@ public record Entry(
     UNKNOWN,
     /// Excluded by a rule, or of a type that is not synchronized, such as a socket.
     IGNORED
+  }
+
+  /// Creates an entry without an access key.
+  public Entry(
+      Type type,
+      long id,
+      long stamp,
+      long size,
+      Attributes attributes,
+      String detail,
+      @Nullable Digest digest) {
+    this(type, id, stamp, size, attributes, detail, digest, "");
   }
 
   /// Returns a regular file.
@@ -112,6 +127,11 @@ public record Entry(
   /// Returns a copy with another digest.
   public Entry withDigest(@Nullable Digest newDigest) {
     return new Entry(type, id, stamp, size, attributes, detail, newDigest);
+  }
+
+  /// Returns a copy with an access key.
+  public Entry withAccessKey(String key) {
+    return new Entry(type, id, stamp, size, attributes, detail, digest, key);
   }
 
   /// Returns a copy with other attributes.

@@ -31,10 +31,14 @@ final class AccessPolicy {
   private static final int READ = 044;
   private static final int OTHERS_READ = 4;
   private static final int SETGID_AND_STICKY = 03000;
+  private static final int MAX_NAMED_PATHS = 20;
 
   private final PairContext pair;
   private final PassTracker tracker;
   private final ContentReader reader;
+  private final Restrictions restrictions;
+  private final Set<String> withheld = ConcurrentHashMap.newKeySet();
+  private final Set<String> restored = ConcurrentHashMap.newKeySet();
   private final Set<String> warned = ConcurrentHashMap.newKeySet();
   private final Map<String, List<AclEntry>> defaults = new ConcurrentHashMap<>();
   private final Map<Location, Integer> hidden = new ConcurrentHashMap<>();
@@ -51,7 +55,9 @@ final class AccessPolicy {
 
   private record Inode(Side side, long id) {}
 
-  AccessPolicy(PairContext pair, PassTracker tracker, ContentReader reader) {
+  AccessPolicy(
+      PairContext pair, PassTracker tracker, ContentReader reader, Restrictions restrictions) {
+    this.restrictions = restrictions;
     this.reader = reader;
     this.pair = pair;
     this.tracker = tracker;
@@ -79,6 +85,11 @@ final class AccessPolicy {
     if (wanted.hasOwner() || step.source().type() == Entry.Type.LINK) {
       return wanted;
     }
+    if (step.target() == Side.REMOTE && step.kind() != Step.Kind.ATTRIBUTES && withholds(step)) {
+      withheld.add(step.path());
+      warned.add(step.path());
+      return wanted.withMode(step.source().attributes().mode() | 0600).asPrivate();
+    }
     if (step.expected().type() == step.source().type()) {
       warnIfReplacedByRestricted(step);
       int mode = updatedMode(step, wanted.mode());
@@ -89,14 +100,68 @@ final class AccessPolicy {
       return wanted.withMode(
           recreatedMode(step, withinSource(step, wanted.mode())) & ~hidden(step));
     }
+    if (step.target() == Side.REMOTE
+        && restored.contains(step.path())
+        && defaults(TreePath.parent(step.path())).isEmpty()) {
+      return wanted.withMode(recreatedMode(step, wanted.mode() | Attributes.ACL));
+    }
     Optional<Attributes> derived = derived(step);
     Attributes result = derived.isPresent() ? derived.get() : wanted.withMode(newMode(step));
     if ((derived.isEmpty() || origin(step).isEmpty())
         && step.target() == Side.REMOTE
         && resemblesRestricted(step)) {
-      return wanted.withMode(result.mode() & Modes.OWNER);
+      Attributes own = wanted.withMode(result.mode() & Modes.OWNER);
+      return defaults(TreePath.parent(step.path())).isEmpty() ? own : own.asPrivate();
     }
     return result.withMode(result.mode() & ~hidden(step)).withMtime(wanted.mtime());
+  }
+
+  /// Returns whether an upload has content whose restriction the cluster no longer enforces.
+  private boolean withholds(Step step) throws IOException {
+    List<String> sources = new ArrayList<>(List.of(step.path()));
+    origin(step).ifPresent(item -> sources.add(item.path()));
+    if (step.expected().isAbsent()) {
+      ConflictName.original(step.path()).ifPresent(sources::add);
+    }
+    for (String source : sources) {
+      if (restrictions.isLost(source)) {
+        if (step.expected().isFile() && restrictions.mayUpdate(step.item())) {
+          return false;
+        }
+        if (!source.equals(step.path())) { // A later attempt may no longer know the source.
+          restrictions.addLost(step.path(), step.source().isDirectory());
+        }
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Returns the paths that this pass has tried to upload privately.
+  Set<String> withheld() {
+    return withheld;
+  }
+
+  /// Warns once about all private uploads. A directory stands for its entries.
+  void reportWithheld() {
+    List<String> paths =
+        withheld.stream()
+            .filter(path -> !TreePath.isWithinAny(TreePath.parent(path), withheld))
+            .sorted()
+            .toList();
+    if (!paths.isEmpty()) {
+      int named = Math.min(paths.size(), MAX_NAMED_PATHS);
+      tracker.notice(
+          String.join(", ", paths.subList(0, named))
+              + (named < paths.size() ? " and " + (paths.size() - named) + " more" : "")
+              + ": uploaded for you only, because a restricted file or directory was deleted or"
+              + " replaced in the cluster; use skerry setfacl to grant access again");
+    }
+  }
+
+  /// Notes that an entry that had an ACL loses its base in order to be uploaded again.
+  void restoresWithoutAcl(String path) {
+    restored.add(path);
   }
 
   private int updatedMode(Step step, int wanted) throws IOException {
@@ -121,7 +186,9 @@ final class AccessPolicy {
     int usual =
         source.isDirectory() || Modes.isExecutable(source.attributes().mode()) ? 0777 : 0666;
     if (step.target() == Side.REMOTE && !inherited.isEmpty()) {
-      warnIfPrivate(step.item());
+      if (!restored.contains(step.path())) {
+        warnIfPrivate(step.item());
+      }
       // The ACL may be removed before the entry is created, so request no more than it grants.
       return usual & modeOf(inherited);
     }
@@ -138,8 +205,7 @@ final class AccessPolicy {
     }
     String what = "was deleted in the cluster and is created again ";
     if (!defaults(TreePath.parent(step.path())).isEmpty()) {
-      warn(step.path(), what + "with its directory's default ACL; set any further entries again");
-      return wanted;
+      return wanted; // It was not restricted, or it would be withheld.
     }
     if ((wanted & Attributes.ACL) != 0) {
       warn(step.path(), what + "for you only, because its ACL is unknown; set it again");
@@ -175,9 +241,14 @@ final class AccessPolicy {
     if (model.type() != step.source().type() || adoptsDefaults(moved.path(), model, step.path())) {
       return Optional.empty();
     }
+    // This round may have given the old path the mode of the entry that took its place.
+    Entry before =
+        tracker.isApplied(Step.Kind.ATTRIBUTES, Side.REMOTE, moved.path())
+            ? moved.on(Side.REMOTE)
+            : model;
     int mode =
         Modes.changed(
-            model.attributes().mode(), moved.base().local().attributes().mode(), step.source());
+            before.attributes().mode(), moved.base().local().attributes().mode(), step.source());
     return Optional.of(like(step, moved.path(), model, withinSource(step, mode)));
   }
 
@@ -220,7 +291,13 @@ final class AccessPolicy {
     return move.target() == Side.REMOTE
         && !move.isDone()
         && !entry.attributes().hasOwner()
-        && adoptsDefaults(move.from().path(), entry, move.to().path());
+        && (entersLostDirectory(move)
+            || adoptsDefaults(move.from().path(), entry, move.to().path()));
+  }
+
+  private boolean entersLostDirectory(Move move) throws IOException {
+    String parent = TreePath.parent(move.to().path());
+    return !parent.equals(TreePath.parent(move.from().path())) && restrictions.isLost(parent);
   }
 
   private boolean adoptsDefaults(String from, Entry entry, String to) throws IOException {

@@ -36,11 +36,15 @@ final class ConflictResolver {
   private final SyncState state;
   private final PassTracker tracker;
   private final ContentReader reader;
+  private final Restrictions restrictions;
   private final Map<String, String> reported;
   private final Map<String, String> decisions;
   private final Map<Conflict, Conflict.Choice> decidedCopies = new ConcurrentHashMap<>();
 
-  ConflictResolver(PairContext pair, PassTracker tracker, ContentReader reader) throws IOException {
+  ConflictResolver(
+      PairContext pair, PassTracker tracker, ContentReader reader, Restrictions restrictions)
+      throws IOException {
+    this.restrictions = restrictions;
     this.pair = pair;
     this.state = pair.state();
     this.tracker = tracker;
@@ -128,7 +132,11 @@ final class ConflictResolver {
       state.setProperty(ConflictRegistry.LOCAL_COPIES, copy, step.path());
     }
     tracker.revisit(copy);
-    warnIfAccessIsLost(step.item(), side == Side.LOCAL ? copy : step.path());
+    if (!restrictions.isLost(step.path())) {
+      warnIfAccessIsLost(step.item(), side == Side.LOCAL ? copy : step.path());
+    } else if (side == Side.LOCAL) {
+      restrictions.addLost(copy, loser.isDirectory());
+    }
     if (!inPlace) {
       state.remove(step.path());
       pair.apply(side, step.path(), loser, new Operation.Move(copy));
@@ -181,6 +189,7 @@ final class ConflictResolver {
         || !step.item().hasBase()
         || !local.isFile()
         || !remote.isFile()
+        || restrictions.isLost(path)
         || local.attributes().differsInAccess(remote.attributes())
         || Math.max(local.size(), remote.size()) > TextMerge.MAX_BYTES) {
       return false;

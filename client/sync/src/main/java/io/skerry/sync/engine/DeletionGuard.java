@@ -34,7 +34,7 @@ final class DeletionGuard {
   private final Holds holds;
   private final RepositoryWork repositories;
   private final Set<String> held;
-  private final Set<String> withoutAcl = new HashSet<>();
+  private final AccessPolicy access;
 
   /// The recent deletions.
   ///
@@ -55,7 +55,9 @@ final class DeletionGuard {
     }
   }
 
-  DeletionGuard(PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds) {
+  DeletionGuard(
+      PairContext pair, PassTracker tracker, Pass.Mode mode, Holds holds, AccessPolicy access) {
+    this.access = access;
     this.pair = pair;
     this.tracker = tracker;
     this.mode = mode;
@@ -220,14 +222,8 @@ final class DeletionGuard {
 
   private Step undo(Step step) {
     Side emptied = step.target().other();
-    if (step.item().base().on(emptied).attributes().hasAcl()
-        && step.source().isAbsent()
-        && !TreePath.isWithinAny(step.path(), withoutAcl)
-        && withoutAcl.add(step.path())) {
-      tracker.notice(
-          step.path()
-              + ": is restored without the ACL that it had; a default ACL applies, if there is"
-              + " one");
+    if (step.item().base().on(emptied).attributes().hasAcl() && step.source().isAbsent()) {
+      access.restoresWithoutAcl(step.path());
     }
     boolean copies =
         step.kind() == Step.Kind.COPY

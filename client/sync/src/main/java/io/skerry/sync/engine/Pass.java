@@ -33,9 +33,11 @@ final class Pass {
   private final PassTracker tracker;
   private final ContentReader reader;
   private final Journal journal;
+  private final Restrictions restrictions;
   private final AccessPolicy access;
   private final StepExecutor executor;
   private final ConflictResolver conflicts;
+  private final CommandFiles commandFiles;
   private final Holds holds;
   private final DeletionGuard guard;
   private final ExposureGuard exposure;
@@ -81,17 +83,28 @@ final class Pass {
     tracker = new PassTracker(pair, listener);
     reader = new ContentReader(pair, tracker);
     journal = new Journal(pair, tracker);
-    access = new AccessPolicy(pair, tracker, reader);
+    restrictions = new Restrictions(pair, mode != Mode.DRY_RUN);
+    access = new AccessPolicy(pair, tracker, reader, restrictions);
     executor = new StepExecutor(pair, tracker, reader, journal, access);
-    conflicts = new ConflictResolver(pair, tracker, reader);
+    conflicts = new ConflictResolver(pair, tracker, reader, restrictions);
+    commandFiles = new CommandFiles(pair);
     holds = new Holds(pair);
-    guard = new DeletionGuard(pair, tracker, mode, holds);
+    guard = new DeletionGuard(pair, tracker, mode, holds, access);
     exposure = new ExposureGuard(pair, tracker, mode, holds);
   }
 
   /// @param dirty subtrees to scan on both sides
   /// @param whole sides to scan completely; `dirty` must then include all stored problems
   SyncReport run(Set<String> dirty, Set<Side> whole) throws IOException {
+    try {
+      return runAndReport(dirty, whole);
+    } finally {
+      access.reportWithheld();
+      commandFiles.report(tracker);
+    }
+  }
+
+  private SyncReport runAndReport(Set<String> dirty, Set<Side> whole) throws IOException {
     Set<String> scope = new HashSet<>(dirty);
     if (!scope.isEmpty()) {
       scope.addAll(holds.byPath().keySet());
@@ -189,7 +202,9 @@ final class Pass {
       beforeChanges.run();
       exposure.beforeExecution(steps);
       remnants.prepare(steps);
+      commandFiles.beforeSteps(steps);
       executor.execute(steps, conflicts, moves);
+      restrictions.afterChanges(access.withheld());
     }
     exposure.afterExecution(steps);
     for (MoveGuard side : moves.values()) {
@@ -252,7 +267,10 @@ final class Pass {
     if (mode != Mode.DRY_RUN) {
       journal.recover(reader);
     }
-    ItemTree tree = Scanner.scanBoth(pair, exposure.selection(), tracker, scopes);
+    restrictions.startScan();
+    ItemTree tree =
+        Scanner.scanBoth(pair, exposure.selection(), tracker, scopes, restrictions::observe);
+    restrictions.store();
     access.startRound(tree);
     return tree;
   }
@@ -284,6 +302,7 @@ final class Pass {
       } else if (!moves.isEmpty()) {
         beforeChanges.run();
         executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts, Map.of());
+        commandFiles.beforeMoves(moves);
         executor.move(moves).keySet().forEach(failed -> rejectedMoves.add(failed.to().path()));
         Set<String> scope = tracker.followUp();
         moves.forEach(move -> scope.add(move.to().path()));
@@ -292,6 +311,7 @@ final class Pass {
             .forEach(item -> scope.add(item.path()));
         tracker.startRound(scope);
         tree = scan(side -> scope);
+        restrictions.afterChanges(Set.of());
       }
     }
     return tree;

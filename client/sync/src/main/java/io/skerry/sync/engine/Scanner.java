@@ -28,6 +28,7 @@ final class Scanner {
   private final Selection selection;
   private final PassTracker tracker;
   private final Set<String> scope;
+  private final Observer observer;
   private final Map<String, Set<String>> hintedChildren = new HashMap<>();
   private final Map<String, Item> differences = new ConcurrentHashMap<>();
 
@@ -36,9 +37,23 @@ final class Scanner {
   /// @param whole false to visit only the entries that lead to the scope
   private record Visit(String path, Entries base, boolean exists, boolean whole) {}
 
+  /// Sees the selected entries of the remote side, each directory before its entries.
+  interface Observer {
+    Observer NONE = (path, entry) -> {};
+
+    /// @throws IOException to have the entry treated as unreadable
+    void observe(String path, Entry entry) throws IOException;
+  }
+
   /// @param scope the subtrees to scan
   Scanner(
-      PairContext pair, Side side, Selection selection, PassTracker tracker, Set<String> scope) {
+      PairContext pair,
+      Side side,
+      Selection selection,
+      PassTracker tracker,
+      Set<String> scope,
+      Observer observer) {
+    this.observer = observer;
     this.pair = pair;
     this.side = side;
     this.selection = selection;
@@ -57,14 +72,23 @@ final class Scanner {
       PairContext pair,
       Selection selection,
       PassTracker tracker,
-      Function<Side, Set<String>> scopes)
+      Function<Side, Set<String>> scopes,
+      Observer remoteObserver)
       throws IOException {
     List<Map<String, Item>> found =
         pair.workers()
             .map(
                 List.of(Side.LOCAL, Side.REMOTE),
                 2,
-                side -> new Scanner(pair, side, selection, tracker, scopes.apply(side)).scan());
+                side ->
+                    new Scanner(
+                            pair,
+                            side,
+                            selection,
+                            tracker,
+                            scopes.apply(side),
+                            side == Side.REMOTE ? remoteObserver : Observer.NONE)
+                        .scan());
     Map<String, Item> items = found.get(0);
     found
         .get(1)
@@ -154,9 +178,11 @@ final class Scanner {
 
   private Entry select(String path, Entry observed, Entry agreed) throws IOException {
     try {
-      return selection.excludes(path, observed.isAbsent() ? agreed : observed)
-          ? Entry.ignored("")
-          : tracker.unsettled().getOrDefault(path, observed);
+      if (selection.excludes(path, observed.isAbsent() ? agreed : observed)) {
+        return Entry.ignored("");
+      }
+      observer.observe(path, observed);
+      return tracker.unsettled().getOrDefault(path, observed);
     } catch (IOException e) {
       return tracker.unreadable(path, e);
     }

@@ -160,7 +160,8 @@ public final class SyncPair implements SyncLoop.Target {
             Side.LOCAL,
             Selection.read(pair),
             new PassTracker(pair, SyncListener.NONE),
-            scope);
+            scope,
+            Scanner.Observer.NONE);
     List<Entry> changed =
         scanner.scan().values().stream()
             .map(item -> item.on(Side.LOCAL))

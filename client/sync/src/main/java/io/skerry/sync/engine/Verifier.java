@@ -20,7 +20,9 @@ final class Verifier {
   /// @param pair must have an empty state
   static SyncPair.Verification verify(PairContext pair, SyncListener listener) throws IOException {
     PassTracker tracker = new PassTracker(pair, listener);
-    ItemTree scanned = Scanner.scanBoth(pair, Selection.read(pair), tracker, side -> Set.of(""));
+    ItemTree scanned =
+        Scanner.scanBoth(
+            pair, Selection.read(pair), tracker, side -> Set.of(""), Scanner.Observer.NONE);
     List<Problem> differences = new ArrayList<>();
     Set<String> reported = new HashSet<>();
     long files = 0;

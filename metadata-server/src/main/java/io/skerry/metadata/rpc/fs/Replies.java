@@ -87,6 +87,7 @@ public final class Replies {
         .setLinkTarget(inode.linkTarget())
         .setDevice(inode.extras().device())
         .setAcl(inode.extras().acl() != 0 || inode.extras().defaultAcl() != 0)
+        .setAclId(inode.extras().acl())
         .setNoExtendedAttributes(inode.extras().attributeBytes() == 0)
         .build();
   }

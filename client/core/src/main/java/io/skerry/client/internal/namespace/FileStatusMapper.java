@@ -38,7 +38,8 @@ public final class FileStatusMapper {
         attributes.getDevice(),
         attributes.getAcl(),
         !attributes.getNoExtendedAttributes(),
-        attributes.getHoleBytes());
+        attributes.getHoleBytes(),
+        attributes.getAclId());
   }
 
   /// Returns a status with the version that the caller wrote. A response may already include
@@ -73,6 +74,7 @@ public final class FileStatusMapper {
         0,
         false,
         false,
+        0,
         0);
   }
 

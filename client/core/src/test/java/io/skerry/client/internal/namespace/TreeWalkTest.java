@@ -183,6 +183,7 @@ final class TreeWalkTest {
         0,
         false,
         false,
+        0,
         0);
   }
 }
