@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.UUID;
 
@@ -19,6 +20,7 @@ import java.util.UUID;
 /// twins of both.
 final class Scenario {
   private static final int COMMANDS = 25;
+  private static final List<String> PERMISSIONS = List.of("mode", "acl", "default acl");
 
   private final Generator generator;
   private final CliRun cli;
@@ -50,7 +52,7 @@ final class Scenario {
     createTwin(Side.CLUSTER);
     cluster.build(twin(Side.CLUSTER));
     for (Side side : Side.values()) {
-      compareTrees(side, (_, _, _) -> false);
+      compareTrees(side, (_, _, _, _) -> false);
     }
     for (int i = 0; i < COMMANDS && !finished && discrepancies.isEmpty(); i++) {
       execute(generator.invocation(expected));
@@ -113,13 +115,31 @@ final class Scenario {
       discrepancies.add(
           "output: expected %.500s, was %.500s".formatted(wanted.out(), actual.out()));
     }
-    compareTrees(Side.CLUSTER, oracle::tolerates);
+    SortedMap<String, Entry> before = Objects.requireNonNull(expected.get(Side.CLUSTER));
+    boolean copies = List.of("put", "cp").contains(invocation.command());
+    compareTrees(
+        Side.CLUSTER,
+        (path, property, entry, other) ->
+            oracle.tolerates(property, entry, other)
+                || (copies && PERMISSIONS.contains(property) && targetAclDecides(before, path)));
     if (invocation.operands().stream().anyMatch(operand -> operand.side() == Side.LOCAL)) {
-      compareTrees(Side.LOCAL, oracle::tolerates);
+      compareTrees(
+          Side.LOCAL, (_, property, entry, other) -> oracle.tolerates(property, entry, other));
     }
     if (!discrepancies.isEmpty()) {
       discrepancies.addFirst((shown + '\n' + wanted.err() + withTwinPaths(actual.err())).strip());
     }
+  }
+
+  /// Unlike `cp -a`, a copy into the cluster keeps the ACL of what it overwrites and follows a
+  /// default ACL, so that shared files stay shared.
+  private static boolean targetAclDecides(SortedMap<String, Entry> before, String path) {
+    return before.entrySet().stream()
+        .anyMatch(
+            it ->
+                (it.getKey().equals(path) && !it.getValue().acl().isEmpty())
+                    || ((path + '/').startsWith(it.getKey() + '/')
+                        && !it.getValue().defaultAcl().isEmpty()));
   }
 
   private String relativeLocal() {
@@ -146,7 +166,7 @@ final class Scenario {
 
   /// Decides whether a difference in one property is intended.
   private interface Tolerance {
-    boolean test(String property, Entry wanted, Entry actual);
+    boolean test(String path, String property, Entry wanted, Entry actual);
   }
 
   private void compareTrees(Side side, Tolerance tolerance) throws IOException {
@@ -160,14 +180,15 @@ final class Scenario {
           if (other == null) {
             discrepancies.add(side + "/" + path + ": missing " + entry.type());
           } else {
-            compareEntries(side + "/" + path, entry, other, tolerance);
+            compareEntries(side, path, entry, other, tolerance);
           }
         });
     actual.forEach(
         (path, entry) -> discrepancies.add(side + "/" + path + ": extra " + entry.type()));
   }
 
-  private void compareEntries(String path, Entry wanted, Entry actual, Tolerance tolerance) {
+  private void compareEntries(
+      Side side, String path, Entry wanted, Entry actual, Tolerance tolerance) {
     Map<String, String> found = actual.properties();
     wanted
         .properties()
@@ -176,10 +197,10 @@ final class Scenario {
               String other = withTwinPaths(found.getOrDefault(property, ""));
               if (!value.equals(other)) {
                 finished = true;
-                if (!tolerance.test(property, wanted, actual)) {
+                if (!tolerance.test(path, property, wanted, actual)) {
                   discrepancies.add(
                       "%s (%s): %s: expected %s, was %s"
-                          .formatted(path, wanted.type(), property, value, other));
+                          .formatted(side + "/" + path, wanted.type(), property, value, other));
                 }
               }
             });
