@@ -72,6 +72,9 @@ class AdministrationBrowserTest {
     browser.awaitText("of 1 MiB");
 
     try (Skerry bob = cluster.connect("bob")) {
+      assertThrows(SkerryException.class, () -> bob.files().stat("/genomics/runs"));
+      submit("Add grant", "Grant", "grantee", "everybody", "role", "READER");
+      await().ignoreExceptions().until(() -> bob.files().stat("/genomics/runs").isDirectory());
       submit("Remove everybody", "Remove");
       await()
           .untilAsserted(
