@@ -26,6 +26,7 @@
     <module>metadata-server</module>
     <module>storage-node</module>
     <module>client</module>
+    <module>deploy/standalone</module>
     <module>testkit</module>
     <module>deploy</module>
   </modules>
@@ -34,7 +35,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The compiler and the tests always run on JDK 25; proto and client/core lower the release to 17. -->
+    <!-- The compiler and the tests always run on JDK 25; proto and client/lib/core lower the release to 17. -->
     <maven.compiler.release>25</maven.compiler.release>
 
     <!-- format.mode: "check" fails on unformatted files; "apply" (profile "format") rewrites them. format.root

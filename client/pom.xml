@@ -18,15 +18,14 @@
   <description>The Java client library and the front ends built on it.</description>
 
   <modules>
-    <module>core</module>
-    <module>transfer</module>
-    <module>sync</module>
-    <module>fuse</module>
-    <module>localcluster</module>
-    <module>console</module>
-    <module>cli</module>
-    <module>worker</module>
-    <module>standalone</module>
-    <module>hadoop</module>
+    <module>lib/core</module>
+    <module>lib/transfer</module>
+    <module>lib/sync</module>
+    <module>frontends/fuse</module>
+    <module>dev/localcluster</module>
+    <module>services/console</module>
+    <module>frontends/cli</module>
+    <module>services/worker</module>
+    <module>frontends/hadoop</module>
   </modules>
 </project>

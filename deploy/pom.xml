@@ -19,7 +19,7 @@
 
   <properties>
     <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-linux-x86_64.jar</accp.jar>
-    <cli.lib>${maven.multiModuleProjectDirectory}/client/cli/target/lib</cli.lib>
+    <cli.lib>${maven.multiModuleProjectDirectory}/client/frontends/cli/target/lib</cli.lib>
     <metadata.lib>${maven.multiModuleProjectDirectory}/metadata-server/target/lib</metadata.lib>
   </properties>
 

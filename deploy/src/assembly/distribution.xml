@@ -60,7 +60,7 @@
       <fileMode>0644</fileMode>
     </fileSet>
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/client/cli/target/lib</directory>
+      <directory>${maven.multiModuleProjectDirectory}/client/frontends/cli/target/lib</directory>
       <outputDirectory>lib/cli</outputDirectory>
       <excludes>
         <exclude>${accp.jar}</exclude>
@@ -76,7 +76,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/client/cli/target</directory>
+      <directory>${maven.multiModuleProjectDirectory}/client/frontends/cli/target</directory>
       <outputDirectory>lib/cli</outputDirectory>
       <includes>
         <include>skerry-cli-${project.version}.jar</include>
@@ -125,7 +125,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/client/worker/target/lib</directory>
+      <directory>${maven.multiModuleProjectDirectory}/client/services/worker/target/lib</directory>
       <outputDirectory>lib/worker</outputDirectory>
       <excludes>
         <exclude>${accp.jar}</exclude>
@@ -139,7 +139,7 @@
       </includes>
     </fileSet>
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/client/worker/target</directory>
+      <directory>${maven.multiModuleProjectDirectory}/client/services/worker/target</directory>
       <outputDirectory>lib/worker</outputDirectory>
       <includes>
         <include>skerry-worker-${project.version}.jar</include>
@@ -147,7 +147,7 @@
     </fileSet>
     <!-- The launcher adds the jars of the other roles to its class path. -->
     <fileSet>
-      <directory>${maven.multiModuleProjectDirectory}/client/standalone/target</directory>
+      <directory>${maven.multiModuleProjectDirectory}/deploy/standalone/target</directory>
       <outputDirectory>lib/standalone</outputDirectory>
       <includes>
         <include>skerry-standalone-${project.version}.jar</include>

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
 /// Runs the background activities for one placement group of 2,000 chunks on RocksDB, and checks
-/// that their cost does not depend on the other rows. `deploy/checks/background-reads` runs it at
+/// that their cost does not depend on the other rows. `testkit/checks/background-reads` runs it at
 /// full size.
 final class BackgroundReadsTest {
   @Test

@@ -18,6 +18,6 @@ class InstallationTest {
     Prerequisites.programs("ip");
     Transcript.run(
         directory,
-        List.of("'" + Transcript.REPOSITORY + "/deploy/checks/hosts' --timeout-factor 2"));
+        List.of("'" + Transcript.REPOSITORY + "/testkit/checks/hosts' --timeout-factor 2"));
   }
 }

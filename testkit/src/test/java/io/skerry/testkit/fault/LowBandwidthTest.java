@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client keeps waiting for a node while the link is transferring data, even if one frame takes
-/// longer than the inactivity timeout. `deploy/checks/low-bandwidth` covers the equivalent case of
+/// longer than the inactivity timeout. `testkit/checks/low-bandwidth` covers the equivalent case of
 /// many requests on a faster link.
 class LowBandwidthTest {
   @Test

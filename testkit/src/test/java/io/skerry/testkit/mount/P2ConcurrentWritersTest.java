@@ -18,7 +18,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /// P2 for a file shared through two mounts (ADR 0029). Covers interleavings that a test can
-/// control; `deploy/checks/concurrent-writers` covers races.
+/// control; `testkit/checks/concurrent-writers` covers races.
 class P2ConcurrentWritersTest extends MountFixture {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

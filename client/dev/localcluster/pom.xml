@@ -1,0 +1,46 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.skerry</groupId>
+    <artifactId>skerry-client-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>skerry-localcluster</artifactId>
+
+  <name>Skerry Local Cluster</name>
+  <description>Runs a cluster on one machine, for skerry dev and for tests.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-client</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For configuration templates only; keeps Logback out of the command line. -->
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-daemon</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.awaitility</groupId>
+      <artifactId>awaitility</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>

@@ -1,0 +1,43 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.skerry</groupId>
+    <artifactId>skerry</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>skerry-standalone</artifactId>
+
+  <name>Skerry Standalone Server</name>
+  <description>A metadata server, a storage node and a worker in one process.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-metadata-server</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-storage-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-worker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-cli</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>org.slf4j</groupId>
+          <artifactId>slf4j-nop</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+  </dependencies>
+</project>

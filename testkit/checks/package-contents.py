@@ -1,0 +1,67 @@
+"""Verifies that an unpacked archive matches its SBOM, and that the libraries have source and Javadoc jars.
+
+Usage: package-contents.py TREE SOURCE_ROOT
+"""
+
+import hashlib
+import json
+import sys
+import zipfile
+from pathlib import Path
+
+LIBRARIES = ["proto/api", "proto/transport", "client/lib/core", "client/lib/transfer", "client/lib/sync", "client/frontends/hadoop"]
+
+
+def require(condition, problem):
+    if not condition:
+        sys.exit(problem)
+
+
+def flatten(parent):
+    for component in parent.get("components", []):
+        yield component
+        yield from flatten(component)
+
+
+def verify_sbom(tree, sbom):
+    listed = set()
+    for component in flatten(sbom):
+        paths = [it["location"] for it in component.get("evidence", {}).get("occurrences", [])]
+        for path in [component["name"]] if component["type"] == "file" else paths:
+            listed.add((path, component["hashes"][0]["content"]))
+    shipped = {
+        (str(path.relative_to(tree)), hashlib.sha256(path.read_bytes()).hexdigest())
+        for path in [*tree.glob("lib/**/*"), *tree.glob("runtime/**/*")]
+        if path.is_file()
+    }
+    require(listed == shipped, f"the SBOM and the archive differ in {sorted({path for path, _ in listed ^ shipped})}")
+    require(any(it.get("purl", "").startswith("pkg:npm/") for it in flatten(sbom)), "the SBOM lists no web assets")
+    notices = (tree / "THIRD-PARTY-NOTICES").read_text()
+    for it in sbom["components"]:
+        name = f"{it['name']} {it['version']}"
+        require(it.get("group") == "io.skerry" or name in notices, f"the notices omit {name}")
+
+
+def open_jar(module, suffix):
+    jars = list(module.glob(f"target/*-{suffix}.jar"))
+    require(jars, f"{module} has no {suffix} jar")
+    return zipfile.ZipFile(jars[0])
+
+
+def verify_library(module, version):
+    sources = open_jar(module, f"{version}-sources").namelist()
+    require(any(name.endswith(".java") for name in sources), f"the source jar of {module} is empty")
+    # A tool that ignores /// comments still documents the implicit methods of records and enums, but not the classes.
+    classes = open_jar(module, f"{version}-javadoc").read("allclasses-index.html")
+    require(b'<div class="block">' in classes, f"the Javadoc of {module} has no text")
+
+
+def main(tree, source_root):
+    sbom = json.loads((tree / "sbom.cdx.json").read_text())
+    verify_sbom(tree, sbom)
+    for module in LIBRARIES:
+        verify_library(source_root / module, sbom["metadata"]["component"]["version"])
+
+
+if __name__ == "__main__":
+    main(Path(sys.argv[1]), Path(sys.argv[2]))
