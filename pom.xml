@@ -191,6 +191,11 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
+        <artifactId>skerry-mirror</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
         <artifactId>skerry-localcluster</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -23,6 +23,7 @@
     <module>lib/sync</module>
     <module>frontends/fuse</module>
     <module>dev/localcluster</module>
+    <module>services/mirror</module>
     <module>services/console</module>
     <module>frontends/cli</module>
     <module>services/worker</module>

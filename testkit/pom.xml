@@ -69,6 +69,11 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-mirror</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-standalone</artifactId>
       <scope>test</scope>
     </dependency>

@@ -27,7 +27,7 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-sync</artifactId>
+      <artifactId>skerry-mirror</artifactId>
     </dependency>
     <dependency>
       <groupId>org.eclipse.jetty</groupId>

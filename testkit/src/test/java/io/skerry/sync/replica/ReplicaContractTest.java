@@ -1,6 +1,6 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.testkit.sync.EndpointContract;
 import java.io.IOException;
 import java.nio.file.Path;

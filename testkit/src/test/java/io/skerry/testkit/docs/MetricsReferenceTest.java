@@ -16,7 +16,7 @@ import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.Opcode;
 import io.skerry.fuse.protocol.Statistics;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.SyncStatus;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;

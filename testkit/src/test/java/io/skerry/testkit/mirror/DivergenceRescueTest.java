@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.NewEntry;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.sync.endpoint.TreePath;
-import io.skerry.sync.mirror.replication.DivergenceRescue;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.namespace.DivergenceRescue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;

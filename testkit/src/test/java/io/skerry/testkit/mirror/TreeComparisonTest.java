@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.NewEntry;
 import io.skerry.proto.types.FileType;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.mirror.replication.MirrorSide;
-import io.skerry.sync.mirror.replication.TreeComparison;
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Problem;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.namespace.MirrorSide;
+import io.skerry.sync.namespace.TreeComparison;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Instant;

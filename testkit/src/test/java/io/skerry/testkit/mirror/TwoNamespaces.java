@@ -10,7 +10,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.sync.mirror.replication.MirrorSide;
+import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;

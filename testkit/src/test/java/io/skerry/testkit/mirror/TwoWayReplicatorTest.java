@@ -11,21 +11,20 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.sync.cluster.ClusterEndpoint;
-import io.skerry.sync.endpoint.Attributes;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.Operation;
-import io.skerry.sync.endpoint.PosixMetadata;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncOptions;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.mirror.replication.MirrorSide;
-import io.skerry.sync.mirror.replication.TreeComparison;
-import io.skerry.sync.mirror.replication.TwoWayReplicator;
-import io.skerry.sync.plan.ConflictPolicy;
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.ConflictPolicy;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.namespace.MirrorSide;
+import io.skerry.sync.namespace.TreeComparison;
+import io.skerry.sync.namespace.TwoWayReplicator;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,13 +63,13 @@ class TwoWayReplicatorTest extends TwoNamespaces {
 
   /// A file that is named after a conflict policy has that policy.
   private TwoWayReplicator open(MirrorSide branch) throws IOException {
-    SyncOptions options =
-        SyncOptions.defaults("branch")
-            .withConflicts(
-                path ->
-                    path.matches("[A-Z]+")
-                        ? ConflictPolicy.valueOf(path)
-                        : ConflictPolicy.KEEP_BOTH);
+    var options =
+        new TwoWayReplicator.Options(
+            path ->
+                path.matches("[A-Z]+") ? ConflictPolicy.valueOf(path) : ConflictPolicy.KEEP_BOTH,
+            0,
+            "cluster",
+            "branch");
     return TwoWayReplicator.open(
         first,
         branch,
@@ -98,7 +97,7 @@ class TwoWayReplicatorTest extends TwoNamespaces {
   }
 
   private static long changes(TwoWayReplicator replicator) throws IOException {
-    SyncReport report = replicator.sync(SyncPair.Scan.RETRY);
+    SyncReport report = replicator.sync(Scan.RETRY);
     assertEquals(List.of(), report.problems());
     return report.uploaded().changes() + report.downloaded().changes();
   }
@@ -187,7 +186,7 @@ class TwoWayReplicatorTest extends TwoNamespaces {
       edit(a + name, "a\n-\n2\n");
       edit(b + name, "1\n-\nb\n");
     }
-    assertFalse(link.sync(SyncPair.Scan.CHANGES).isComplete());
+    assertFalse(link.sync(Scan.CHANGES).isComplete());
     link.resolve("MANUAL", Conflict.Choice.LOCAL);
     converge();
     for (String name : List.of("both", "REMOTE", copyOf("LOCAL"))) {
@@ -219,11 +218,11 @@ class TwoWayReplicatorTest extends TwoNamespaces {
     converge();
     files.deleteTree(a + "d");
 
-    assertFalse(link.sync(SyncPair.Scan.CHANGES).isComplete());
+    assertFalse(link.sync(Scan.CHANGES).isComplete());
     assertTrue(link.restoreDeletions().isComplete());
     assertEquals("alice 600 x", show(a + "d/0"));
     files.deleteTree(b + "d");
-    assertFalse(link.sync(SyncPair.Scan.CHANGES).isComplete());
+    assertFalse(link.sync(Scan.CHANGES).isComplete());
     assertTrue(link.confirmDeletions().isComplete());
     assertFalse(files.exists(a + "d"));
   }
@@ -315,7 +314,7 @@ class TwoWayReplicatorTest extends TwoNamespaces {
             }
           };
       assertEquals(1, changes(link));
-      SyncReport.Totals next = link.sync(SyncPair.Scan.CHANGES).uploaded();
+      SyncReport.Totals next = link.sync(Scan.CHANGES).uploaded();
       assertEquals(1, next.files());
       assertTrue(next.bytes() < 100, next.toString());
       observer = SyncListener.NONE;

@@ -7,16 +7,17 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.Skerry;
-import io.skerry.sync.cluster.ClusterEndpoint;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncOptions;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncStatus;
-import io.skerry.sync.folder.FolderEndpoint;
-import io.skerry.sync.plan.Direction;
+import io.skerry.sync.Direction;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncStatus;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.engine.SyncOptions;
+import io.skerry.sync.internal.engine.SyncPair;
+import io.skerry.sync.internal.folder.FolderEndpoint;
+import io.skerry.sync.internal.state.SyncState;
 import io.skerry.sync.replica.OfflineReplica;
-import io.skerry.sync.state.SyncState;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -94,7 +95,7 @@ class DeletedNamespaceSyncTest {
         Endpoint remote = new ClusterEndpoint(admin, "/" + name);
         SyncState state = SyncState.inMemory()) {
       SyncPair pair = new SyncPair(local, remote, state, options, SyncListener.NONE);
-      pair.sync(SyncPair.Scan.FULL);
+      pair.sync(Scan.FULL);
       admin.files().touch("/" + name + "/f");
       Endpoint vanishing =
           beforeScan(
@@ -108,13 +109,13 @@ class DeletedNamespaceSyncTest {
                 }
               });
       SyncPair interrupted = new SyncPair(local, vanishing, state, options, SyncListener.NONE);
-      assertThrows(IOException.class, () -> interrupted.sync(SyncPair.Scan.CHANGES));
-      assertThrows(IOException.class, () -> pair.sync(SyncPair.Scan.FULL));
+      assertThrows(IOException.class, () -> interrupted.sync(Scan.CHANGES));
+      assertThrows(IOException.class, () -> pair.sync(Scan.FULL));
       assertThrows(IOException.class, pair::dryRun);
       if (recreate) {
         assertFalse(admin.files().exists("/" + name + "/f"));
         pair.reset();
-        pair.sync(SyncPair.Scan.FULL);
+        pair.sync(Scan.FULL);
         assertEquals(direction == Direction.BOTH, admin.files().exists("/" + name + "/f"));
       }
       assertArrayEquals(CONTENT, Files.readAllBytes(directory.resolve("f")));

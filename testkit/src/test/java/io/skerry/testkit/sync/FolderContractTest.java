@@ -1,7 +1,7 @@
 package io.skerry.testkit.sync;
 
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.folder.FolderEndpoint;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.folder.FolderEndpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;

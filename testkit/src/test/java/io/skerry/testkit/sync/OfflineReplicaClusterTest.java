@@ -9,9 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.CreateOptions;
 import io.skerry.client.Skerry;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncStatus;
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.Problem;
+import io.skerry.sync.SyncStatus;
 import io.skerry.sync.replica.NotSyncedException;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.sync.replica.ReplicaChange;

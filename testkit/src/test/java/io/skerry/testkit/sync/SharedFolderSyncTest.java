@@ -13,13 +13,13 @@ import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
-import io.skerry.sync.FolderSettings;
-import io.skerry.sync.FolderSync;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.plan.Direction;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.Direction;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.sync.folder.FolderSync;
 import io.skerry.sync.replica.OfflineReplica;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -75,7 +75,7 @@ class SharedFolderSyncTest {
 
     SyncReport attempt() throws IOException {
       try (FolderSync sync = open()) {
-        return sync.sync(SyncPair.Scan.RETRY);
+        return sync.sync(Scan.RETRY);
       }
     }
 

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.endpoint.OfflineException;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;

@@ -3,14 +3,15 @@ package io.skerry.testkit.sync;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
-import io.skerry.sync.cluster.ClusterEndpoint;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncOptions;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.folder.FolderEndpoint;
-import io.skerry.sync.state.SyncState;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.engine.SyncOptions;
+import io.skerry.sync.internal.engine.SyncPair;
+import io.skerry.sync.internal.folder.FolderEndpoint;
+import io.skerry.sync.internal.state.SyncState;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ final class SyncedFolder implements AutoCloseable {
 
   SyncReport attempt(SyncListener listener) throws IOException {
     return new SyncPair(local, remote, state, SyncOptions.defaults("test"), listener)
-        .sync(SyncPair.Scan.RETRY);
+        .sync(Scan.RETRY);
   }
 
   /// Runs a pass that must leave no problem.

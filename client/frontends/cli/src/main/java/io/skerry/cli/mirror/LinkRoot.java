@@ -2,7 +2,7 @@ package io.skerry.cli.mirror;
 
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.sync.mirror.LinkDirectory;
+import io.skerry.mirror.LinkDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;

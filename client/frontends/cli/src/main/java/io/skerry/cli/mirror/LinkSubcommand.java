@@ -8,7 +8,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
-import io.skerry.sync.mirror.MirrorOperations;
+import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.file.PathCommand;
 import io.skerry.cli.file.TreeVisitor;
 import io.skerry.cli.shell.Json;
-import io.skerry.sync.plan.ConflictName;
+import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -6,7 +6,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.sync.mirror.MirrorPairing;
+import io.skerry.mirror.MirrorPairing;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
 import java.io.InputStream;

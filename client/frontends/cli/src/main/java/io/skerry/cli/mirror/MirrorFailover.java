@@ -3,7 +3,7 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.sync.mirror.MirrorOperations;
+import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
-import io.skerry.sync.plan.ConflictName;
+import io.skerry.sync.internal.plan.ConflictName;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;

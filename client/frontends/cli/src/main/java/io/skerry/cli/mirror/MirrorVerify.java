@@ -4,7 +4,7 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.sync.mirror.MirrorOperations;
+import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,15 +3,16 @@ package io.skerry.cli.sync;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.sync.FolderSettings;
-import io.skerry.sync.FolderSync;
-import io.skerry.sync.endpoint.OfflineException;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncLoop;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.Backlog;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncLoop;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.SyncStatus;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.sync.folder.FolderSync;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -109,7 +110,7 @@ public final class ContinuousSync implements Closeable {
   /// Skips passes that would only wait for a timeout, during which they would block commands.
   private final class MonitoredFolder implements SyncLoop.Target {
     @Override
-    public SyncReport sync(SyncPair.Scan scan) throws IOException {
+    public SyncReport sync(Scan scan) throws IOException {
       if (monitor.isOffline()) {
         throw new OfflineException(UNREACHABLE, null);
       }
@@ -122,7 +123,7 @@ public final class ContinuousSync implements Closeable {
     }
 
     @Override
-    public SyncPair.Backlog localBacklog() throws IOException {
+    public Backlog localBacklog() throws IOException {
       return folder.localBacklog();
     }
 

@@ -2,7 +2,7 @@ package io.skerry.cli.sync;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

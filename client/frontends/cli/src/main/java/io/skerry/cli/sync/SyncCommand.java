@@ -11,11 +11,11 @@ import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.proto.types.Spelling;
-import io.skerry.sync.FolderSettings;
-import io.skerry.sync.FolderSync;
-import io.skerry.sync.endpoint.OfflineException;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
+import io.skerry.sync.MassDeletion;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.sync.folder.FolderSync;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -176,9 +176,9 @@ public final class SyncCommand extends Subcommand {
       return sync.dryRun();
     }
     if (confirm) {
-      return sync.syncOnce(SyncPair.MassDeletion.CONFIRM);
+      return sync.syncOnce(MassDeletion.CONFIRM);
     }
-    return sync.syncOnce(restore ? SyncPair.MassDeletion.RESTORE : SyncPair.MassDeletion.HOLD);
+    return sync.syncOnce(restore ? MassDeletion.RESTORE : MassDeletion.HOLD);
   }
 
   private void warnOfMissingSubtrees(FolderSettings settings) {

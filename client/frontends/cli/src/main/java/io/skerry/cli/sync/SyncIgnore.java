@@ -2,8 +2,8 @@ package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.sync.DeviceRules;
-import io.skerry.sync.FolderSettings;
+import io.skerry.sync.folder.DeviceRules;
+import io.skerry.sync.folder.FolderSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;

@@ -1,8 +1,8 @@
 package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.CommandException;
-import io.skerry.sync.FolderSettings;
-import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.folder.FolderSettings;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;

@@ -2,13 +2,13 @@ package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.TreePath;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.plan.Problem;
-import io.skerry.sync.plan.Side;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.EntryType;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Side;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -75,7 +75,7 @@ public final class SyncText {
             FolderOptions.label(change.action()),
             change.from().isEmpty() ? "" : change.from() + " -> ",
             change.path(),
-            change.type() == Entry.Type.DIRECTORY ? "/" : "");
+            change.type() == EntryType.DIRECTORY ? "/" : "");
   }
 
   private static String direction(SyncListener.Change change) {

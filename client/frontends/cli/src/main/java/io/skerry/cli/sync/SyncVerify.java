@@ -6,10 +6,10 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.sync.FolderSettings;
-import io.skerry.sync.FolderSync;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Verification;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.sync.folder.FolderSync;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -72,7 +72,7 @@ public final class SyncVerify extends FolderSubcommand {
         settings, remote, FolderSync.Flag.READ_ONLY, folder -> print(folder.verify(), terminal()));
   }
 
-  private int print(SyncPair.Verification result, Terminal terminal) {
+  private int print(Verification result, Terminal terminal) {
     List<Problem> differences = result.differences();
     if (json) {
       terminal.json(

@@ -1,4 +1,4 @@
-/// The endpoint for a folder on a local disk.
+/// Synchronizes a local folder with a cluster. Start at [io.skerry.sync.folder.FolderSync].
 @NullMarked
 package io.skerry.sync.folder;
 

@@ -1,7 +1,7 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.endpoint.TreePath;
-import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,6 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Problem;
 import java.io.IOException;
 import java.util.List;
 

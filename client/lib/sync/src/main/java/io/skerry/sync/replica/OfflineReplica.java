@@ -3,14 +3,15 @@ package io.skerry.sync.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.Skerry;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.TreePath;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.engine.SyncStatus;
-import io.skerry.sync.plan.Problem;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.SyncStatus;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.SyncPair;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -170,7 +171,7 @@ public final class OfflineReplica implements Closeable {
   /// @throws NoSuchFileException if it does not exist
   public InputStream newInputStream(String path) throws IOException {
     checkPath(path);
-    return store.call(() -> new ContentReader(tree, regular(path, existing(path))).stream());
+    return store.call(() -> new ReplicaSource(tree, regular(path, existing(path))).stream());
   }
 
   /// Creates or replaces a file, and creates missing parents. To modify existing content, use
@@ -208,7 +209,7 @@ public final class OfflineReplica implements Closeable {
   private ReplicaEntry writeIf(String path, LongPredicate version, Content content)
       throws IOException {
     checkWritable(path);
-    ContentWriter writer = store.call(() -> new ContentWriter(tree));
+    BlockOutputStream writer = store.call(() -> new BlockOutputStream(tree));
     try {
       content.writeTo(writer);
       return store.call(
@@ -360,7 +361,7 @@ public final class OfflineReplica implements Closeable {
         sync.pass(
             pair -> {
               pair.reset();
-              return pair.sync(SyncPair.Scan.FULL);
+              return pair.sync(Scan.FULL);
             });
     sync.loop().wake();
     return report;

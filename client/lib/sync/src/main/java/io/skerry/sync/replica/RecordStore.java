@@ -2,7 +2,7 @@ package io.skerry.sync.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.sync.state.Database;
+import io.skerry.sync.internal.state.Database;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
 package io.skerry.sync.replica;
 
 import io.skerry.client.Skerry;
-import io.skerry.sync.cluster.ClusterEndpoint;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.endpoint.TreePath;
-import io.skerry.sync.state.Database;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.state.Database;
 import java.io.IOException;
 
 /// The directory with which a replica synchronizes.

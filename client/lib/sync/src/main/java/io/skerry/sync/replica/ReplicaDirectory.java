@@ -2,8 +2,8 @@ package io.skerry.sync.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.sync.endpoint.Digest;
-import io.skerry.sync.state.SyncState;
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.state.SyncState;
 import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;

@@ -2,18 +2,18 @@ package io.skerry.sync.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.skerry.sync.endpoint.Attributes;
-import io.skerry.sync.endpoint.Chunker;
-import io.skerry.sync.endpoint.Digest;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.Layout;
-import io.skerry.sync.endpoint.Operation;
-import io.skerry.sync.endpoint.Outcome;
-import io.skerry.sync.endpoint.Sink;
-import io.skerry.sync.endpoint.Source;
-import io.skerry.sync.endpoint.StaleEntryException;
-import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Chunker;
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Sink;
+import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -85,7 +85,7 @@ final class ReplicaEndpoint implements Endpoint {
     return store.call(
         () -> {
           require(expected.isFile() && tree.stat(path).sameVersion(expected), path);
-          return new ContentReader(tree, expected);
+          return new ReplicaSource(tree, expected);
         });
   }
 
@@ -140,7 +140,7 @@ final class ReplicaEndpoint implements Endpoint {
       return new Outcome.Applied(tree.stat(path), layout);
     } else if (action instanceof Operation.Write write) {
       require(!expected.isDirectory(), path);
-      ContentWriter.put(tree, path, write.content().array(), write.attributes());
+      BlockOutputStream.put(tree, path, write.content().array(), write.attributes());
       layout = Chunker.split(write.content().array());
     } else if (action instanceof Operation.Link link) {
       require(!expected.isDirectory(), path);
@@ -188,7 +188,7 @@ final class ReplicaEndpoint implements Endpoint {
     String name = Digest.of(content).toString().substring(0, 16) + "-" + TreePath.name(path);
     store.run(
         () ->
-            ContentWriter.put(
+            BlockOutputStream.put(
                 tree, TreePath.child(MERGE_INPUTS, name), content, ReplicaTree.modifiedNow(0600)));
   }
 
@@ -236,7 +236,7 @@ final class ReplicaEndpoint implements Endpoint {
     private final Entry expected;
     private final Attributes attributes;
     private final String partial;
-    private final ContentWriter writer;
+    private final BlockOutputStream writer;
     private Chunker chunker = new Chunker();
     private long checkpointAt;
     private boolean committed;
@@ -251,12 +251,12 @@ final class ReplicaEndpoint implements Endpoint {
       writer = resume();
     }
 
-    private ContentWriter resume() throws IOException {
+    private BlockOutputStream resume() throws IOException {
       Entry saved = stat(partial);
       if (saved.isFile()) {
         try (Source source = open(partial, saved)) {
           source.read(0, saved.size()).transferTo(chunker);
-          return store.call(() -> new ContentWriter(tree, saved.stamp(), saved.size()));
+          return store.call(() -> new BlockOutputStream(tree, saved.stamp(), saved.size()));
         } catch (ReplicaDamagedException e) {
           chunker = new Chunker();
         }
@@ -264,7 +264,7 @@ final class ReplicaEndpoint implements Endpoint {
       return store.call(
           () -> {
             discard(TreePath.parent(partial));
-            return new ContentWriter(tree);
+            return new BlockOutputStream(tree);
           });
     }
 
@@ -285,8 +285,8 @@ final class ReplicaEndpoint implements Endpoint {
 
     @Override
     public void skip(long length) throws IOException {
-      for (long left = length; left > 0; left -= ContentWriter.BLOCK_BYTES) {
-        write(ContentWriter.ZEROS, 0, (int) Math.min(left, ContentWriter.BLOCK_BYTES));
+      for (long left = length; left > 0; left -= BlockOutputStream.BLOCK_BYTES) {
+        write(BlockOutputStream.ZEROS, 0, (int) Math.min(left, BlockOutputStream.BLOCK_BYTES));
       }
     }
 
@@ -335,7 +335,7 @@ final class ReplicaEndpoint implements Endpoint {
       }
       closed = true;
       try {
-        if (!committed && position() >= ContentWriter.BLOCK_BYTES) {
+        if (!committed && position() >= BlockOutputStream.BLOCK_BYTES) {
           store.run(() -> writer.checkpoint(partial));
         }
       } finally {

@@ -1,7 +1,8 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.EntryType;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.time.Instant;
 import java.util.List;
 
@@ -13,17 +14,9 @@ import java.util.List;
 /// @param modified the modification time of a file; otherwise the epoch
 /// @param version identifies a file's content for a conditional write. Versions survive restarts,
 ///   are not ordered, and have no meaning in another replica.
-public record ReplicaEntry(String path, Type type, long size, Instant modified, long version) {
+public record ReplicaEntry(String path, EntryType type, long size, Instant modified, long version) {
   /// The version of a file that does not exist.
   public static final long ABSENT = 0;
-
-  /// The kinds of entries.
-  public enum Type {
-    FILE,
-    DIRECTORY,
-    /// A symbolic link from the cluster. It can be moved and deleted, but is never followed.
-    LINK
-  }
 
   /// Returns the last component of the path.
   public String name() {
@@ -33,7 +26,7 @@ public record ReplicaEntry(String path, Type type, long size, Instant modified, 
   static ReplicaEntry of(String path, Entry entry) {
     Instant modified = Instant.EPOCH.plusNanos(entry.attributes().mtime());
     return new ReplicaEntry(
-        path, Type.valueOf(entry.type().name()), entry.size(), modified, entry.stamp());
+        path, entry.type().toEntryType(), entry.size(), modified, entry.stamp());
   }
 
   static List<ReplicaEntry> list(ReplicaTree tree, String directory) {

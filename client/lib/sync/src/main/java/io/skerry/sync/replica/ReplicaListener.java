@@ -1,6 +1,6 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.engine.Conflict;
+import io.skerry.sync.Conflict;
 
 /// Receives the events of a replica in order and at least once, also across restarts.
 ///

@@ -1,6 +1,6 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.plan.ConflictPolicy;
+import io.skerry.sync.ConflictPolicy;
 import java.util.Optional;
 import java.util.function.Function;
 

@@ -1,13 +1,15 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncListener;
-import io.skerry.sync.engine.SyncLoop;
-import io.skerry.sync.engine.SyncOptions;
-import io.skerry.sync.engine.SyncPair;
-import io.skerry.sync.engine.SyncReport;
-import io.skerry.sync.plan.Direction;
-import io.skerry.sync.state.SyncState;
+import io.skerry.sync.Backlog;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.Direction;
+import io.skerry.sync.Scan;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncLoop;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.engine.SyncOptions;
+import io.skerry.sync.internal.engine.SyncPair;
+import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Instant;
@@ -70,8 +72,8 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   }
 
   @Override
-  public SyncReport sync(SyncPair.Scan scan) throws IOException {
-    if (scan != SyncPair.Scan.CHANGES) {
+  public SyncReport sync(Scan scan) throws IOException {
+    if (scan != Scan.CHANGES) {
       local.expire(Instant.now());
     }
     return pass(it -> it.sync(scan));
@@ -87,7 +89,7 @@ final class ReplicaSync implements SyncLoop.Target, SyncListener, Closeable {
   }
 
   @Override
-  public SyncPair.Backlog localBacklog() throws IOException {
+  public Backlog localBacklog() throws IOException {
     return withPair(SyncPair::localBacklog);
   }
 

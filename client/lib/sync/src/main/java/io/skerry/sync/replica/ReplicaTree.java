@@ -1,9 +1,9 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.endpoint.Attributes;
-import io.skerry.sync.endpoint.Endpoint;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.TreePath;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.IOException;
 import java.nio.file.NotDirectoryException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package io.skerry.sync.replica;
 
-import io.skerry.sync.state.RecordCipher;
+import io.skerry.sync.internal.state.RecordCipher;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;

@@ -3,7 +3,7 @@ package io.skerry.sync.replica;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.skerry.client.spi.Ciphers;
-import io.skerry.sync.state.RecordCipher;
+import io.skerry.sync.internal.state.RecordCipher;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Arrays;

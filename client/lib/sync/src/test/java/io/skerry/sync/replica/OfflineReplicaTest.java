@@ -9,16 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.sync.endpoint.Attributes;
-import io.skerry.sync.endpoint.Chunker;
-import io.skerry.sync.endpoint.Entry;
-import io.skerry.sync.endpoint.OfflineException;
-import io.skerry.sync.endpoint.Sink;
-import io.skerry.sync.engine.Conflict;
-import io.skerry.sync.engine.SyncStatus;
-import io.skerry.sync.plan.ConflictPolicy;
-import io.skerry.sync.plan.Problem;
-import io.skerry.sync.state.Database;
+import io.skerry.sync.Conflict;
+import io.skerry.sync.ConflictPolicy;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.Problem;
+import io.skerry.sync.SyncStatus;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Chunker;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Sink;
+import io.skerry.sync.internal.state.Database;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.DirectoryNotEmptyException;
@@ -112,7 +112,7 @@ class OfflineReplicaTest {
         .store()
         .run(
             () ->
-                ContentWriter.put(
+                BlockOutputStream.put(
                     server, path, text.getBytes(UTF_8), ReplicaTree.modifiedNow(0644)));
   }
 

@@ -3,7 +3,7 @@ package io.skerry.console.api;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.console.http.Routes;
-import io.skerry.sync.mirror.MirrorOperations;
+import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.sync.FolderOptions;
-import io.skerry.sync.FolderSettings;
+import io.skerry.sync.folder.FolderSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

@@ -4,7 +4,7 @@ import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.SyncStatus;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.SyncStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -7,7 +7,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.ProtectedPaths;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.SyncStatus;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ReportedSyncJob;
 import io.skerry.client.admin.SyncJobStatus;
-import io.skerry.sync.engine.SyncStatus;
+import io.skerry.sync.SyncStatus;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,5 +1,0 @@
-/// The endpoint for a directory tree in a cluster.
-@NullMarked
-package io.skerry.sync.cluster;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/// Scans two endpoints, executes the planned steps and records what both sides agree on.
-@NullMarked
-package io.skerry.sync.engine;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,97 @@
+package io.skerry.sync.folder;
+
+import io.skerry.client.FileStatus;
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NotDirectoryException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/// Examines and creates the local directory of a sync.
+final class LocalRoot {
+  private LocalRoot() {}
+
+  /// @throws IOException if the path is inaccessible, a dangling link, or not a directory
+  static boolean exists(Path folder) throws IOException {
+    if (Files.notExists(folder, LinkOption.NOFOLLOW_LINKS)) {
+      return false;
+    }
+    if (!Files.readAttributes(folder, BasicFileAttributes.class).isDirectory()) {
+      throw new NotDirectoryException(folder.toString());
+    }
+    return true;
+  }
+
+  /// Returns the mode for a new directory in the cluster that receives the contents of `folder`.
+  static int mode(Path folder) throws IOException {
+    return ((Integer) Files.getAttribute(folder, "unix:mode") & 0777) | 0700;
+  }
+
+  /// Creates `folder` and its parents, granting others no more than `source` does.
+  ///
+  /// @param created receives each new directory, parents first
+  static void create(Path folder, FileStatus source, Consumer<Path> created) throws IOException {
+    // With an ACL, the group bits are a mask and not a grant.
+    int mode = source.hasAcl() ? 0700 : source.mode() | 0700;
+    Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
+    int bit = 0400;
+    for (PosixFilePermission permission : PosixFilePermission.values()) {
+      if ((mode & bit) != 0) {
+        permissions.add(permission);
+      }
+      bit >>= 1;
+    }
+    Path at = existingAncestor(folder);
+    for (Path name : at.relativize(folder)) {
+      at = at.resolve(name);
+      if (!Files.isDirectory(at)) {
+        created.accept(
+            Files.createDirectory(at, PosixFilePermissions.asFileAttribute(permissions)));
+      }
+    }
+  }
+
+  private static Path existingAncestor(Path path) {
+    Path parent = path.getParent();
+    return parent == null || Files.exists(path) ? path : existingAncestor(parent);
+  }
+
+  /// Refuses a folder that overlaps the cluster directory `path` through a mount.
+  static void requireDistinct(Path folder, String path) throws IOException {
+    Path existing = existingAncestor(folder);
+    FileStore store;
+    try {
+      store = Files.getFileStore(existing);
+    } catch (IOException e) {
+      return; // no mount table, as in a chroot
+    }
+    if (!store.type().equals("fuse.skerry")) {
+      return;
+    }
+    Path real = existing.toRealPath();
+    Path mountPoint = real;
+    for (Path at = real; at != null && Files.getFileStore(at).equals(store); at = at.getParent()) {
+      mountPoint = at;
+    }
+    Path mounted =
+        Path.of(store.name().replaceFirst("^skerry:(//[^/]*)?", ""))
+            .resolve(mountPoint.relativize(real))
+            .resolve(existing.relativize(folder));
+    if (mounted.startsWith(path) || Path.of(path).startsWith(mounted)) {
+      throw new IOException(
+          folder
+              + " is a mount of "
+              + mounted
+              + " and overlaps "
+              + path
+              + "; use a local directory");
+    }
+  }
+}

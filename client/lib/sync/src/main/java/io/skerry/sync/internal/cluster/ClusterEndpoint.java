@@ -1,0 +1,426 @@
+package io.skerry.sync.internal.cluster;
+
+import io.skerry.client.ChangeFeed;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Skerry;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Sink;
+import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Modes;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/// A directory tree in a cluster. An entry's ID is its inode, and its stamp is its data version.
+/// Thread-safe.
+///
+/// All observations come from the leader, whatever the client caches. Calls apply to the root that
+/// [#identity] last found, and fail if it is no longer in place.
+public final class ClusterEndpoint implements Endpoint {
+  private static final int CONCURRENT_OPERATIONS = 32;
+  private static final long IDLE_THREAD_SECONDS = 10;
+
+  /// A longer listing may span several requests.
+  private static final int SINGLE_PAGE_ENTRIES = 2_000;
+
+  private final FileSystem files;
+  private final String root;
+  private final boolean exact;
+  private final MergeInputs mergeInputs;
+  private final Observations seen = new Observations();
+  private final List<Thread> watchers = new CopyOnWriteArrayList<>();
+  private final ThreadPoolExecutor executor =
+      new ThreadPoolExecutor(
+          CONCURRENT_OPERATIONS,
+          CONCURRENT_OPERATIONS,
+          IDLE_THREAD_SECONDS,
+          TimeUnit.SECONDS,
+          new LinkedBlockingQueue<>(),
+          task -> daemon(task, "skerry-sync-cluster"));
+  private volatile @Nullable ClusterTree bound;
+  private volatile boolean missingAsEmpty;
+  private volatile boolean missing;
+
+  /// Keeps the inputs of merges outside the cluster.
+  public interface MergeInputs {
+    /// Fails every merge.
+    MergeInputs REFUSED =
+        (path, content) -> {
+          throw new IOException(
+              "a cluster cannot keep the inputs of a merge; use another conflict policy");
+        };
+
+    /// See [Endpoint#retain].
+    void retain(String path, byte[] content) throws IOException;
+  }
+
+  /// Creates an endpoint without contacting the cluster.
+  ///
+  /// @param client remains open when the endpoint is closed
+  /// @param path the root, `/NAMESPACE` or a directory below it; links in this path are followed
+  public ClusterEndpoint(Skerry client, String path) {
+    this(client, path, /* exact= */ false, MergeInputs.REFUSED);
+  }
+
+  private ClusterEndpoint(Skerry client, String path, boolean exact, MergeInputs mergeInputs) {
+    this.exact = exact;
+    this.mergeInputs = mergeInputs;
+    this.files = client.files();
+    this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
+    executor.allowCoreThreadTimeOut(true);
+  }
+
+  /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
+  /// attributes change in one atomic step. A change fails for its path if it names an unknown user
+  /// or group, or an ID that has a name here.
+  ///
+  /// A change never affects the other hard links of a file, and a new entry is stale if its
+  /// directory was replaced since it was observed.
+  ///
+  /// @param client must have the rights of a superuser in the namespace
+  public static ClusterEndpoint exact(Skerry client, String path, MergeInputs mergeInputs) {
+    return new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
+  }
+
+  private static Thread daemon(Runnable task, String name) {
+    Thread thread = new Thread(task, name);
+    thread.setDaemon(true);
+    return thread;
+  }
+
+  /// Makes a missing root read as an empty tree, for a dry run, and returns this endpoint.
+  public ClusterEndpoint missingAsEmpty() {
+    missingAsEmpty = true;
+    return this;
+  }
+
+  /// Returns the ID of the cluster, which a restore keeps. Only the namespace needs to exist. It
+  /// asks about the closest existing directory, because the user may have no access to those above.
+  public String clusterId() throws IOException {
+    for (String at = root; ; at = at.substring(0, at.lastIndexOf('/'))) {
+      try (ChangeFeed feed = files.watch(at)) {
+        return feed.root().cluster();
+      } catch (SkerryException e) {
+        if (!ClusterErrors.isMissing(e) || at.lastIndexOf('/') <= 0) {
+          throw ClusterErrors.ofRoot(e);
+        }
+      }
+    }
+  }
+
+  /// Returns whether the root exists.
+  ///
+  /// @throws IOException if it is inaccessible or not a directory
+  public boolean exists() throws IOException {
+    try {
+      locate();
+      return true;
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND) {
+        throw ClusterErrors.ofRoot(e);
+      }
+      return false;
+    }
+  }
+
+  /// Creates the root and its missing ancestors within an existing namespace.
+  ///
+  /// @param mode permission bits, unless a default ACL applies; the owner always gets all
+  ///   permissions
+  public void createRoot(int mode) throws IOException {
+    try {
+      files.createDirectories(root, ClusterTree.PERMISSIONS, ~mode & Modes.SHARED);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  /// Returns whether the client's user owns an entry.
+  public boolean isOwner(FileStatus status) throws IOException {
+    return status.uid() == tree().user().uid();
+  }
+
+  private ClusterTree locate() throws SkerryException {
+    try (ChangeFeed feed = files.watch(root)) {
+      ClusterTree found = new ClusterTree(files, root, feed.root(), feed.user(), exact, seen);
+      if (!found.equals(bound) && !files.stat(found.confine(root)).isDirectory()) {
+        throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, root);
+      }
+      return found;
+    }
+  }
+
+  private ClusterTree bind() throws IOException {
+    try {
+      ClusterTree found = locate();
+      bound = found;
+      return found;
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  private ClusterTree tree() throws IOException {
+    ClusterTree known = bound;
+    return known != null ? known : bind();
+  }
+
+  private boolean readsAsEmpty() throws IOException {
+    if (missingAsEmpty && !missing && bound == null) {
+      missing = !exists();
+    }
+    return missing;
+  }
+
+  @Override
+  public String identity() throws IOException {
+    return readsAsEmpty() ? clusterId() : FeedHints.identity(bind().identity());
+  }
+
+  /// A namespace or directory that reuses a name may belong to other users, or lack files on
+  /// purpose. A restored cluster is the only replacement that is accepted.
+  @Override
+  public void checkReplacement(String earlier, String current) throws IOException {
+    if (!FeedHints.namespace(earlier).equals(FeedHints.namespace(current))) {
+      throw new IOException(
+          root
+              + " is now in a different namespace with the same name; to upload the local files"
+              + " to it, reset the sync state");
+    }
+    if (FeedHints.incarnation(earlier).equals(FeedHints.incarnation(current))
+        && !earlier.equals(current)) {
+      throw new IOException(
+          root
+              + " was replaced by another directory; move the original back, or reset the sync"
+              + " state to combine the new one with the local files");
+    }
+  }
+
+  @Override
+  public Optional<String> position(String earlier) throws IOException {
+    try (ChangeFeed feed = files.watch(root)) {
+      return earlier.isEmpty() || feed.includes(earlier)
+          ? Optional.of(feed.cursor())
+          : Optional.empty();
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    }
+  }
+
+  @Override
+  public boolean isHashing() {
+    return false;
+  }
+
+  @Override
+  public Hints changes(String cursor) throws IOException {
+    if (readsAsEmpty()) {
+      return new Hints(Set.of(""), "");
+    }
+    try (ChangeFeed feed = files.watch(root)) {
+      return FeedHints.read(feed, root, cursor);
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofRoot(e);
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+  }
+
+  private static IOException interrupted() {
+    Thread.currentThread().interrupt();
+    return new InterruptedIOException("interrupted");
+  }
+
+  @Override
+  public void watch(Runnable onChange) {
+    Thread thread = daemon(new FeedWatcher(files, root, onChange), "skerry-sync-feed");
+    watchers.add(thread);
+    if (!executor.isShutdown()) {
+      thread.start();
+    }
+  }
+
+  @Override
+  public Entry stat(String path) throws IOException {
+    if (readsAsEmpty()) {
+      return Entry.ABSENT;
+    }
+    ClusterTree tree = tree();
+    Optional<String> problem = tree.problem(path);
+    try {
+      return problem.isPresent()
+          ? Entry.unknown(problem.get())
+          : tree.observe(path, files.stat(tree.resolve(path)));
+    } catch (SkerryException e) {
+      if (!ClusterErrors.isMissing(e)) {
+        throw ClusterErrors.ofEntry(e);
+      }
+      return Entry.ABSENT;
+    }
+  }
+
+  @Override
+  public Map<String, Entry> list(String directory) throws IOException {
+    Map<String, Entry> entries = new HashMap<>();
+    if (readsAsEmpty()) {
+      return entries;
+    }
+    ClusterTree tree = tree();
+    // Stored names are valid, so only their depth can be a problem.
+    Optional<Entry> tooDeep = tree.problem(TreePath.child(directory, "x")).map(Entry::unknown);
+    try {
+      String path = tree.resolve(directory);
+      List<FileStatus> detailed = new ArrayList<>();
+      for (FileStatus status :
+          directory.isEmpty() ? files.list(path).toList() : listOneInode(path)) {
+        if (tooDeep.isPresent()) {
+          entries.put(status.name(), tooDeep.get());
+        } else if (tree.needsRequests(status)) {
+          detailed.add(status);
+        } else {
+          entries.put(
+              status.name(), tree.observe(TreePath.child(directory, status.name()), status));
+        }
+      }
+      entries.putAll(observeAll(tree, directory, detailed));
+      return entries;
+    } catch (SkerryException e) {
+      throw ClusterErrors.isMissing(e)
+          ? new StaleEntryException(directory)
+          : ClusterErrors.ofEntry(e);
+    }
+  }
+
+  private Map<String, Entry> observeAll(
+      ClusterTree tree, String directory, List<FileStatus> statuses) throws IOException {
+    Map<String, Entry> entries = new ConcurrentHashMap<>();
+    Queue<IOException> failures = new ConcurrentLinkedQueue<>();
+    try {
+      new ParallelCalls(executor)
+          .forEach(
+              statuses,
+              status -> {
+                try {
+                  if (failures.isEmpty()) {
+                    entries.put(
+                        status.name(),
+                        tree.observe(TreePath.child(directory, status.name()), status));
+                  }
+                } catch (IOException e) {
+                  failures.add(e);
+                }
+              });
+    } catch (InterruptedException e) {
+      throw interrupted();
+    }
+    if (!failures.isEmpty()) {
+      throw failures.remove();
+    }
+    entries.values().removeIf(Entry::isAbsent);
+    return entries;
+  }
+
+  /// Lists a large directory again by its inode, in case it is replaced between two pages.
+  private List<FileStatus> listOneInode(String path) throws SkerryException {
+    List<FileStatus> entries = new ArrayList<>();
+    try {
+      for (FileStatus status : files.list(path)) {
+        if (entries.size() == SINGLE_PAGE_ENTRIES) {
+          return files.list(PinnedPath.of(path, files.stat(path).inode())).toList();
+        }
+        entries.add(status);
+      }
+      return entries;
+    } catch (UncheckedIOException e) {
+      if (e.getCause() instanceof SkerryException cause) {
+        throw cause;
+      }
+      throw e;
+    }
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path) throws IOException {
+    try {
+      return readsAsEmpty() ? Optional.empty() : Optional.of(tree().permissions(path));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path, Entry expected) throws IOException {
+    try {
+      return Optional.of(tree().permissions(path, expected));
+    } catch (SkerryException e) {
+      throw ClusterErrors.ofConditional(path, e);
+    }
+  }
+
+  @Override
+  public Source open(String path, Entry expected) throws IOException {
+    return ClusterSource.open(tree(), path, expected);
+  }
+
+  @Override
+  public Source openLatest(String path, Entry expected) throws IOException {
+    return ClusterSource.open(tree(), path, expected, exact);
+  }
+
+  @Override
+  public Sink create(String path, Entry expected, Attributes attributes, String tag)
+      throws IOException {
+    return new ClusterSink(tree(), path, expected, attributes, tag);
+  }
+
+  @Override
+  public List<Outcome> apply(List<Operation> operations) {
+    try {
+      return new OperationBatch(tree(), operations).execute(new ParallelCalls(executor));
+    } catch (IOException e) {
+      return Collections.nCopies(operations.size(), new Outcome.Failed(e));
+    } catch (InterruptedException e) {
+      return Collections.nCopies(operations.size(), new Outcome.Failed(interrupted()));
+    }
+  }
+
+  /// Does nothing, because every change is durable when it returns.
+  @Override
+  public void flush() {}
+
+  @Override
+  public void retain(String path, byte[] content) throws IOException {
+    mergeInputs.retain(path, content);
+  }
+
+  @Override
+  public void close() {
+    executor.shutdown();
+    watchers.forEach(Thread::interrupt);
+  }
+}

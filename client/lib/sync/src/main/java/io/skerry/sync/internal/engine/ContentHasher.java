@@ -1,0 +1,238 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.ConflictPolicy;
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Chunker;
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.plan.Delta;
+import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.ItemTree;
+import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.TextMerge;
+import io.skerry.sync.internal.state.AgreedContent;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Hashes files where stamps cannot tell whether their content differs, and caches the results.
+/// Thread-safe.
+final class ContentHasher {
+  static final int BUFFER_BYTES = 256 << 10;
+
+  /// Text is retained for merges that no policy has asked for yet while the state is below this
+  /// size.
+  private static final long SPARE_TEXT_BYTES = 64 << 20;
+
+  private final PairContext pair;
+  private final PassTracker tracker;
+  private final Map<Version, Hashed> cache = new ConcurrentHashMap<>();
+  private final AtomicLong spareTextBytes;
+
+  /// The content digest of a file, and its layout on its own side.
+  record Hashed(Digest digest, Layout layout) {}
+
+  private record Version(Side side, String path, long id, long stamp) {}
+
+  interface BlockConsumer {
+    void accept(byte[] bytes, int length) throws IOException;
+  }
+
+  ContentHasher(PairContext pair, PassTracker tracker) throws IOException {
+    this.pair = pair;
+    this.tracker = tracker;
+    spareTextBytes = new AtomicLong(SPARE_TEXT_BYTES - pair.state().size());
+  }
+
+  static byte[] readAll(Endpoint endpoint, String path, Entry entry) throws IOException {
+    try (Source source = endpoint.open(path, entry)) {
+      return readAll(source, path, entry);
+    }
+  }
+
+  static byte[] readAll(Source source, String path, Entry entry) throws IOException {
+    byte[] bytes = new byte[Math.toIntExact(entry.size())];
+    try (InputStream in = source.read(0, bytes.length)) {
+      if (in.readNBytes(bytes, 0, bytes.length) < bytes.length) {
+        throw new StaleEntryException(path);
+      }
+    }
+    source.verify();
+    return bytes;
+  }
+
+  /// Passes a byte range to `consumer`, block by block.
+  void stream(Source source, String path, long offset, long length, BlockConsumer consumer)
+      throws IOException {
+    byte[] buffer = new byte[(int) Math.min(length, BUFFER_BYTES)];
+    try (InputStream in = source.read(offset, length)) {
+      for (long left = length; left > 0; left -= buffer.length) {
+        pair.workers().checkCancelled();
+        int wanted = (int) Math.min(left, buffer.length);
+        if (in.readNBytes(buffer, 0, wanted) < wanted) {
+          throw new StaleEntryException(path);
+        }
+        consumer.accept(buffer, wanted);
+      }
+    }
+  }
+
+  Optional<Hashed> cached(Side side, String path, Entry entry) {
+    return Optional.ofNullable(cache.get(new Version(side, path, entry.id(), entry.stamp())));
+  }
+
+  void clearCache() {
+    cache.clear();
+  }
+
+  Hashed hash(Side side, String path, Entry entry) throws IOException {
+    Optional<Hashed> known = cached(side, path, entry);
+    if (known.isPresent()) {
+      return known.get();
+    }
+    try (Source source = pair.on(side).open(path, entry)) {
+      Chunker chunker = new Chunker();
+      stream(
+          source,
+          path,
+          0,
+          entry.size(),
+          (bytes, length) -> {
+            chunker.write(bytes, 0, length);
+            if (!pair.on(side).isHashing()) {
+              tracker.transfer(side.other(), length);
+            }
+          });
+      Layout pieces = chunker.finish();
+      Hashed hashed = new Hashed(pieces.fingerprint(), source.layout().orElse(pieces));
+      source.verify();
+      cache.put(new Version(side, path, entry.id(), entry.stamp()), hashed);
+      return hashed;
+    }
+  }
+
+  /// Adds the digests that the planner needs. An unreadable file becomes UNKNOWN.
+  ItemTree withDigests(ItemTree tree) throws IOException {
+    List<Item> items =
+        tree.all().stream()
+            .map(item -> inheritDigest(inheritDigest(item, Side.LOCAL), Side.REMOTE))
+            .toList();
+    for (Side side : Side.values()) {
+      List<Item> wanted = new ArrayList<>();
+      List<Item> result = new ArrayList<>();
+      items.forEach(item -> (needsDigest(item, side) ? wanted : result).add(item));
+      tracker.expect(wanted.size(), wanted.stream().mapToLong(item -> item.on(side).size()).sum());
+      result.addAll(pair.workers().map(wanted, pair.threads(side), item -> withDigest(item, side)));
+      items = result;
+    }
+    return new ItemTree(items);
+  }
+
+  private static Item inheritDigest(Item item, Side side) {
+    Entry agreed = item.base().on(side);
+    return agreed.isFile() && item.on(side).sameVersion(agreed)
+        ? item.with(side, item.on(side).withDigest(agreed.digest()))
+        : item;
+  }
+
+  private boolean needsDigest(Item item, Side side) {
+    Entry entry = item.on(side);
+    if (!entry.isFile() || entry.digest() != null) {
+      return false;
+    }
+    boolean contested = item.changed(side.other());
+    return (mayEqual(entry, item.base().on(side)) && (contested || pair.on(side).isHashing()))
+        || (mayEqual(entry, item.on(side.other())) && contested);
+  }
+
+  private static boolean mayEqual(Entry file, Entry other) {
+    return other.isFile() && other.size() == file.size();
+  }
+
+  private Item withDigest(Item item, Side side) throws IOException {
+    Entry entry = item.on(side);
+    try {
+      return item.with(side, entry.withDigest(hash(side, item.path(), entry).digest()));
+    } catch (IOException e) {
+      return item.with(side, tracker.unreadable(item.path(), e));
+    } finally {
+      tracker.advance(1, entry.size());
+    }
+  }
+
+  /// Returns whether a moved file has content in common with the base. Disks reuse inode numbers.
+  boolean confirms(Move move) throws IOException {
+    Side side = move.target().other();
+    Entry entry = move.to().on(side);
+    Entry agreed = move.from().base().on(side);
+    if (!entry.isFile() || entry.sameVersion(agreed) || !pair.on(side).isHashing()) {
+      return true;
+    }
+    try {
+      Hashed hashed = hash(side, move.to().path(), entry);
+      return hashed.digest().equals(agreed.digest())
+          || Delta.between(pair.state().content(move.from().path()).on(side), hashed.layout())
+              .stream()
+              .anyMatch(range -> range.origin() == Delta.Origin.BASIS);
+    } catch (IOException e) {
+      pair.describe(move.to().path(), e);
+      return false;
+    }
+  }
+
+  /// Returns what the base should record for an item whose sides have equal content.
+  AgreedContent agreedContent(Item item) throws IOException {
+    if (!item.on(Side.LOCAL).isFile()) {
+      return AgreedContent.NONE;
+    }
+    AgreedContent content =
+        item.changed(Side.LOCAL)
+            ? AgreedContent.NONE.withText(readText(item, item.on(Side.LOCAL)))
+            : pair.state().content(item.path());
+    for (Side side : Side.values()) {
+      content =
+          content.with(
+              side,
+              cached(side, item.path(), item.on(side))
+                  .map(Hashed::layout)
+                  .orElse(content.on(side)));
+    }
+    return content;
+  }
+
+  /// Reads the local file if the base should retain it for merges.
+  Optional<byte[]> readText(Item item, Entry local) throws IOException {
+    try {
+      return wantsText(item, local.size())
+          ? text(item, readAll(pair.local(), item.path(), local))
+          : Optional.empty();
+    } catch (IOException e) {
+      pair.describe(item.path(), e);
+      return Optional.empty(); // A later merge falls back to keeping both versions.
+    }
+  }
+
+  /// Returns `content` if the base should retain it for merges.
+  Optional<byte[]> text(Item item, byte[] content) {
+    if (!wantsText(item, content.length) || !TextMerge.isText(content)) {
+      return Optional.empty();
+    }
+    spareTextBytes.addAndGet(-content.length);
+    return Optional.of(content);
+  }
+
+  private boolean wantsText(Item item, long size) {
+    return size <= TextMerge.MAX_BYTES
+        && (pair.options().conflicts().apply(item.path()) == ConflictPolicy.MERGE
+            || (pair.local().isHashing() && (item.hasBase() || spareTextBytes.get() > 0)));
+  }
+}

@@ -1,0 +1,263 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Entries;
+import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.Step;
+import io.skerry.sync.internal.state.AgreedContent;
+import io.skerry.sync.internal.state.Intent;
+import io.skerry.sync.internal.state.SyncState;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps the base consistent with changes that a crash or a lost response can interrupt. The order
+/// is always: store the intent, change the endpoint, flush it, then advance the base. Thread-safe.
+final class Journal {
+  private final PairContext pair;
+  private final SyncState state;
+  private final PassTracker tracker;
+
+  /// A step with the content that it transfers.
+  ///
+  /// @param digest null for other types than files, and if only the target will compute it
+  record Prepared(Step step, @Nullable Digest digest, AgreedContent content) {}
+
+  Journal(PairContext pair, PassTracker tracker) {
+    this.pair = pair;
+    this.state = pair.state();
+    this.tracker = tracker;
+  }
+
+  void begin(List<Prepared> changes) throws IOException {
+    pair.flush(); // A power failure must not take a source back behind its copy.
+    state.update(
+        () -> {
+          for (Prepared change : changes) {
+            Step step = change.step();
+            Entry source =
+                step.kind() == Step.Kind.DELETE
+                    ? Entry.ABSENT
+                    : step.source().withDigest(change.digest());
+            state.putIntent(new Intent(step.path(), step.target(), step.expected(), source));
+          }
+        });
+  }
+
+  void finish(List<Prepared> changes, List<Outcome> outcomes) throws IOException {
+    pair.flush();
+    pair.advancePositions();
+    state.update(
+        () -> {
+          for (int i = 0; i < changes.size(); i++) {
+            if (outcomes.get(i) instanceof Outcome.Applied applied) {
+              advance(changes.get(i), applied);
+            } else if (outcomes.get(i) instanceof Outcome.Failed failed
+                && failed.cause() instanceof StaleEntryException) {
+              abandon(changes.get(i).step());
+            }
+          }
+        });
+    for (int i = 0; i < changes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Applied) {
+        tracker.changed(changes.get(i).step());
+      }
+    }
+    tracker.advance(changes.size(), 0);
+    for (int i = 0; i < changes.size(); i++) {
+      if (outcomes.get(i) instanceof Outcome.Failed failed) {
+        tracker.fail(changes.get(i).step().item(), failed.cause());
+      }
+    }
+  }
+
+  void beginMoves(List<Move> moves) throws IOException {
+    pair.flush();
+    state.update(
+        () -> {
+          for (Move move : moves) {
+            Item from = move.from();
+            state.putIntent(
+                new Intent(
+                    from.path(),
+                    move.target(),
+                    from.on(move.target()),
+                    Entry.ABSENT,
+                    move.to().path()));
+          }
+        });
+  }
+
+  /// Records the renames that succeeded. [#recover] examines the others.
+  void finishMoves(List<Move> done) throws IOException {
+    pair.flush();
+    pair.advancePositions();
+    state.update(
+        () -> {
+          for (Move move : done) {
+            state.removeIntent(move.from().path());
+            state.move(move.from().path(), move.to().path());
+          }
+        });
+    done.forEach(tracker::changed);
+  }
+
+  private void advance(Prepared change, Outcome.Applied applied) throws IOException {
+    Step step = change.step();
+    state.removeIntent(step.path());
+    if (step.kind() == Step.Kind.DELETE) {
+      state.remove(step.path());
+      if (!step.source().isAbsent()) {
+        tracker.revisit(step.path());
+      }
+      return;
+    }
+    Entry result = withoutOwnChanges(step, applied.entry());
+    Digest digest =
+        change.digest() == null && result.isFile()
+            ? applied.layout().fingerprint()
+            : change.digest();
+    state.put(
+        step.path(),
+        Entries.of(step.target(), result.withDigest(digest), step.source().withDigest(digest)),
+        step.kind() == Step.Kind.COPY
+            ? change.content().with(step.target(), applied.layout())
+            : change.content());
+  }
+
+  /// Keeps the target's own attribute changes out of the base, so that they travel next.
+  private Entry withoutOwnChanges(Step step, Entry result) {
+    if (step.attributes().equals(step.agreedAttributes())) {
+      return result;
+    }
+    tracker.revisit(step.path());
+    return result.withAttributes(step.agreedAttributes());
+  }
+
+  /// Records that a step was rejected. Its target is hashed again, since it may differ from the
+  /// base although its stamp does not.
+  void abandon(Step step) throws IOException {
+    state.removeIntent(step.path());
+    Entries base = state.base(step.path());
+    if (base.local().isFile() && pair.on(step.target()).isHashing()) {
+      state.put(
+          step.path(),
+          base.with(step.target(), base.on(step.target()).withoutStamp()),
+          state.content(step.path()));
+    }
+  }
+
+  /// Determines the outcome of each stored intent from its target. If the target has changed again,
+  /// the path loses its base, so that neither side is overwritten or deleted. If it is unreadable,
+  /// the intent remains and its paths are left alone.
+  void recover(ContentHasher reader) throws IOException {
+    List<Intent> intents = state.intents();
+    Map<String, Entry> unsettled = new HashMap<>();
+    if (!intents.isEmpty()) {
+      List<Entry> found =
+          pair.workers()
+              .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
+      pair.flush();
+      pair.advancePositions();
+      state.update(
+          () -> {
+            for (int i = 0; i < intents.size(); i++) {
+              Intent intent = intents.get(i);
+              if (found.get(i).type() != Entry.Type.UNKNOWN) {
+                settle(intent, found.get(i), reader);
+                continue;
+              }
+              unsettled.put(intent.path(), found.get(i));
+              if (intent.isMove()) {
+                unsettled.put(intent.movedTo(), found.get(i));
+              }
+            }
+          });
+    }
+    tracker.setUnsettled(unsettled);
+  }
+
+  /// Returns the entry that the change may have produced.
+  private Entry inspect(Intent intent, ContentHasher reader) throws IOException {
+    try {
+      Entry entry = pair.on(intent.target()).stat(intent.path());
+      if (intent.isMove()) {
+        return isSameInode(entry, intent.expected())
+            ? Entry.ABSENT
+            : pair.on(intent.target()).stat(intent.movedTo());
+      }
+      boolean comparable = entry.size() == intent.source().size() && !changesOnlyAttributes(intent);
+      if (!entry.isFile() || !comparable || entry.sameVersion(intent.expected())) {
+        return entry;
+      }
+      ContentHasher.Hashed hashed = reader.hash(intent.target(), intent.path(), entry);
+      Digest ofLayout = hashed.layout().fingerprint();
+      return entry.withDigest(
+          ofLayout.equals(intent.source().digest()) ? ofLayout : hashed.digest());
+    } catch (IOException e) {
+      return tracker.unreadable(intent.path(), e);
+    }
+  }
+
+  private void settle(Intent intent, Entry found, ContentHasher reader) throws IOException {
+    String path = intent.path();
+    Entry expected = intent.expected();
+    state.removeIntent(path);
+    if (intent.isMove()) {
+      if (isSameInode(found, expected) && hasParentInBase(intent.movedTo())) {
+        state.move(path, intent.movedTo());
+      }
+      return;
+    }
+    Item item =
+        new Item(path, state.base(path), Entries.of(intent.target(), expected, intent.source()));
+    if (changesOnlyAttributes(intent)) {
+      Step step = new Step(Step.Kind.ATTRIBUTES, intent.target(), item);
+      if (found.attributes().equals(step.attributes())) {
+        complete(step, expected.withAttributes(found.attributes()), reader);
+      }
+    } else if (found.isPresent()
+        && found.sameContent(intent.source())
+        && !found.attributes().differsInOwner(intent.source().attributes())) {
+      complete(new Step(Step.Kind.COPY, intent.target(), item), found, reader);
+    } else if (!found.sameVersion(expected)) {
+      state.remove(path);
+    }
+  }
+
+  private void complete(Step step, Entry result, ContentHasher reader) throws IOException {
+    // Without its stamp, a source that is cheap to read is hashed again, which restores its layout.
+    boolean rehash = result.isFile() && pair.on(step.target().other()).isHashing();
+    Entry source = rehash ? step.source().withoutStamp() : step.source();
+    if (hasParentInBase(step.path())) {
+      Entry agreed = withoutOwnChanges(step, result);
+      if (result.attributes().hasOwner()) {
+        agreed = result.withAttributes(source.attributes()); // A user may have changed them since.
+      }
+      state.put(
+          step.path(),
+          Entries.of(step.target(), agreed, source),
+          reader.agreedContent(step.item().with(step.target(), result)));
+    }
+  }
+
+  private boolean hasParentInBase(String path) throws IOException {
+    String parent = TreePath.parent(path);
+    return parent.isEmpty() || state.base(parent).local().isDirectory();
+  }
+
+  private static boolean changesOnlyAttributes(Intent intent) {
+    return intent.source().sameContent(intent.expected());
+  }
+
+  private static boolean isSameInode(Entry found, Entry expected) {
+    return found.isPresent() && found.type() == expected.type() && found.id() == expected.id();
+  }
+}

@@ -1,0 +1,105 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.state.Database;
+import io.skerry.sync.internal.state.SyncState;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.util.List;
+import java.util.Objects;
+
+/// The parts of a pair that every stage of a pass uses.
+record PairContext(
+    Endpoint local,
+    Endpoint remote,
+    SyncState state,
+    SyncOptions options,
+    Workers workers,
+    OpenFiles openFiles,
+    List<RollbackGuard> guards) {
+  /// Concurrent requests that hide the latency of a network.
+  static final int NETWORK_THREADS = 16;
+
+  PairContext(
+      Endpoint local, Endpoint remote, SyncState state, SyncOptions options, Workers workers) {
+    this(
+        local,
+        remote,
+        state,
+        options,
+        workers,
+        new OpenFiles(local, System::nanoTime),
+        List.of(
+            new RollbackGuard(Side.LOCAL, local, state),
+            new RollbackGuard(Side.REMOTE, remote, state)));
+  }
+
+  boolean isRolledBack() throws IOException {
+    for (RollbackGuard guard : guards) {
+      if (guard.isRolledBack()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /// Must run between reading or changing an endpoint and recording the result in the base.
+  void advancePositions() throws IOException {
+    for (RollbackGuard guard : guards) {
+      guard.advance();
+    }
+  }
+
+  Endpoint on(Side side) {
+    return side == Side.LOCAL ? local : remote;
+  }
+
+  /// Returns how many reads of a side should run at once.
+  int threads(Side side) {
+    return on(side).isHashing() ? 2 : NETWORK_THREADS;
+  }
+
+  PairContext withState(SyncState other) {
+    return new PairContext(local, remote, other, options, workers);
+  }
+
+  void flush() throws IOException {
+    local.flush();
+    remote.flush();
+  }
+
+  /// Applies one operation and makes it durable.
+  Outcome.Applied apply(Side side, String path, Entry expected, Operation.Action action)
+      throws IOException {
+    Outcome outcome = on(side).apply(List.of(new Operation(path, expected, action))).get(0);
+    if (outcome instanceof Outcome.Failed failed) {
+      throw failed.cause();
+    }
+    flush();
+    return (Outcome.Applied) outcome;
+  }
+
+  /// Returns the message for a failure that affects only `path`, and throws any other failure.
+  String describe(String path, IOException failure) throws IOException {
+    workers.checkCancelled();
+    if (failure instanceof OfflineException
+        || failure instanceof RollbackGuard.RolledBackException
+        || failure instanceof Database.CorruptException) {
+      throw failure;
+    }
+    if (failure instanceof FileSystemException e && e.getReason() != null) {
+      return e.getReason();
+    }
+    if (failure instanceof AccessDeniedException) {
+      return "Permission denied";
+    }
+    String message = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+    return message.startsWith(path + ": ") ? message.substring(path.length() + 2) : message;
+  }
+}

@@ -1,0 +1,384 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.Conflict;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Side;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.ItemTree;
+import io.skerry.sync.internal.plan.Move;
+import io.skerry.sync.internal.plan.MovePlanner;
+import io.skerry.sync.internal.plan.Planner;
+import io.skerry.sync.internal.plan.Step;
+import io.skerry.sync.internal.state.Database;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/// Repeats rounds of scanning, planning and execution until nothing is left to do.
+final class Pass {
+  private static final int MAX_ROUNDS = 6;
+  private static final int MAX_MOVE_ROUNDS = 64;
+
+  private final PairContext pair;
+  private final Mode mode;
+  private final Database.Work beforeChanges;
+  private final PassTracker tracker;
+  private final ContentHasher reader;
+  private final Journal journal;
+  private final Restrictions restrictions;
+  private final AccessPolicy access;
+  private final StepExecutor executor;
+  private final ConflictResolver conflicts;
+  private final CommandFiles commandFiles;
+  private final Holds holds;
+  private final DeletionGuard guard;
+  private final ExposureGuard exposure;
+  private final Set<String> rejectedMoves = new HashSet<>();
+
+  /// Why [#makeRoom] could not rename an entry, by the new path.
+  private final Map<String, String> unmovable = new HashMap<>();
+
+  enum Mode {
+    /// A pass whose report the user may not see.
+    UNATTENDED,
+    /// A pass whose report the user sees.
+    ATTENDED,
+    DRY_RUN,
+    /// Carries out the reported deletions and uploads the reported exposed files.
+    CONFIRM,
+    /// Undoes the reported deletions.
+    RESTORE,
+    /// Carries out the reported deletions or, if there are none, those that the pass finds.
+    CONFIRM_IN_ADVANCE,
+    RESTORE_IN_ADVANCE;
+
+    boolean decides() {
+      return this == CONFIRM || this == RESTORE || decidesInAdvance();
+    }
+
+    boolean decidesInAdvance() {
+      return this == CONFIRM_IN_ADVANCE || this == RESTORE_IN_ADVANCE;
+    }
+
+    boolean restores() {
+      return this == RESTORE || this == RESTORE_IN_ADVANCE;
+    }
+  }
+
+  /// @param beforeChanges runs between a scan and the changes based on it; throws to discard the
+  ///   scan
+  Pass(PairContext pair, SyncListener listener, Mode mode, Database.Work beforeChanges)
+      throws IOException {
+    this.pair = pair;
+    this.mode = mode;
+    this.beforeChanges = beforeChanges;
+    tracker = new PassTracker(pair, listener);
+    reader = new ContentHasher(pair, tracker);
+    journal = new Journal(pair, tracker);
+    restrictions = new Restrictions(pair, mode != Mode.DRY_RUN);
+    access = new AccessPolicy(pair, tracker, reader, restrictions);
+    executor = new StepExecutor(pair, tracker, reader, journal, access);
+    conflicts = new ConflictResolver(pair, tracker, reader, restrictions);
+    commandFiles = new CommandFiles(pair);
+    holds = new Holds(pair);
+    guard = new DeletionGuard(pair, tracker, mode, holds, access);
+    exposure = new ExposureGuard(pair, tracker, mode, holds);
+  }
+
+  /// @param dirty subtrees to scan on both sides
+  /// @param whole sides to scan completely; `dirty` must then include all stored problems
+  SyncReport run(Set<String> dirty, Set<Side> whole) throws IOException {
+    try {
+      return runAndReport(dirty, whole);
+    } finally {
+      access.reportWithheld();
+      commandFiles.report(tracker);
+    }
+  }
+
+  private SyncReport runAndReport(Set<String> dirty, Set<Side> whole) throws IOException {
+    Set<String> scope = new HashSet<>(dirty);
+    if (!scope.isEmpty()) {
+      scope.addAll(holds.byPath().keySet());
+    }
+    runRounds(scope, whole);
+    Set<String> open = pair.openFiles().retain(tracker.problemPaths());
+    if (!open.isEmpty() && (mode == Mode.ATTENDED || mode.decidesInAdvance())) {
+      tracker.notice(open.iterator().next() + ": is still being written; waiting for it");
+      pair.openFiles().await(open);
+      runRounds(tracker.problemPaths(), Set.of());
+      pair.openFiles().retain(tracker.problemPaths());
+    }
+    tracker.expect(0, 0);
+    SyncReport report = tracker.report();
+    exposure.finish(report.problems());
+    return mode == Mode.UNATTENDED
+        ? report.withProblems(holds.queueNew(report.problems()))
+        : report;
+  }
+
+  private void runRounds(Set<String> first, Set<Side> whole) throws IOException {
+    Set<String> scope = first;
+    for (int round = 0; round < MAX_ROUNDS; round++) {
+      runRound(scope, round == 0 ? whole : Set.of());
+      if (mode == Mode.DRY_RUN) {
+        return;
+      }
+      scope = tracker.followUp().isEmpty() ? conflicts.applyDecisions() : tracker.followUp();
+      if (scope.isEmpty()) {
+        break;
+      }
+    }
+    scope.forEach(
+        path ->
+            tracker.problem(
+                new Problem(path, Problem.Kind.BUSY, "changed during synchronization", 0)));
+  }
+
+  /// Scans again if the first scan shows that ignore rules have changed, or that an entry has left
+  /// its path and may thus have moved to one with a problem.
+  private ItemTree scanRound(Set<String> dirty, Set<Side> whole) throws IOException {
+    Set<String> scope = new HashSet<>(dirty);
+    scope.addAll(Selection.directoriesOfIgnoreFiles(pair.options(), dirty));
+    if (!scope.isEmpty()) {
+      scope.addAll(pair.state().properties(MoveGuard.HELD).keySet());
+    }
+    tracker.startRound(scope);
+    ItemTree scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
+    if (MoveGuard.hasDepartures(scanned) && scope.addAll(tracker.problemPaths())) {
+      tracker.startRound(scope);
+      scanned = scan(side -> whole.contains(side) ? Set.of("") : scope);
+    }
+    Set<String> changed = exposure.readChanges(scanned, scope);
+    if (changed.isEmpty()) {
+      return scanned;
+    }
+    scope.addAll(changed);
+    tracker.startRound(scope);
+    return scan(side -> whole.contains(side) ? Set.of("") : scope);
+  }
+
+  private void runRound(Set<String> scope, Set<Side> whole) throws IOException {
+    ItemTree listed = applyMoves(scanRound(scope, whole));
+    ItemTree hashed = reader.withDigests(listed);
+    IgnoredRemnants remnants =
+        new IgnoredRemnants(
+            pair, tracker, exposure.withhold(CopiedRoot.verify(hashed)), exposure.remnantRules());
+    ItemTree tree = remnants.tree();
+    Planner.Plan plan = plan(tree);
+    Set<String> manual = new HashSet<>();
+    for (Problem problem : plan.problems()) {
+      tracker.problem(problem);
+      if (problem.kind() == Problem.Kind.CONFLICT) {
+        manual.add(problem.path());
+        tracker.conflict(new Conflict(problem.path(), Optional.empty(), false));
+      }
+    }
+    for (Item item : tree.all()) {
+      reportSkipped(item);
+      if (mode != Mode.DRY_RUN && manual.contains(item.path())) {
+        conflicts.leaveToUser(item);
+      }
+    }
+    Map<Side, MoveGuard> moves = new EnumMap<>(Side.class);
+    if (MoveGuard.hasDepartures(listed)) {
+      for (Side side : Side.values()) {
+        moves.put(
+            side, new MoveGuard(pair, tracker, reader, side, new MoveGuard.Scan(listed, tree)));
+      }
+    }
+    List<Step> steps = guardDeletions(remnants.spare(plan.steps()), moves);
+    if (mode == Mode.DRY_RUN) {
+      steps.forEach(this::preview);
+    } else if (!steps.isEmpty()) {
+      beforeChanges.run();
+      exposure.beforeExecution(steps);
+      remnants.prepare(steps);
+      commandFiles.beforeSteps(steps);
+      executor.execute(steps, conflicts, moves);
+      restrictions.afterChanges(access.withheld());
+    }
+    exposure.afterExecution(steps);
+    for (MoveGuard side : moves.values()) {
+      makeRoom(side.obstructions());
+    }
+    if (mode != Mode.DRY_RUN) {
+      MoveGuard.forgetCompleted(pair.state(), tracker);
+    }
+    reader.clearCache();
+  }
+
+  /// A rename that must be repeated as copies and deletions is not a mass deletion.
+  private List<Step> guardDeletions(List<Step> planned, Map<Side, MoveGuard> moves)
+      throws IOException {
+    List<Step> moved = new ArrayList<>();
+    List<Step> others = new ArrayList<>();
+    for (Step step : planned) {
+      MoveGuard side = moves.get(step.target());
+      (side != null && side.completesMove(step) ? moved : others).add(step);
+    }
+    List<Step> steps = new ArrayList<>(guard.filter(others));
+    steps.addAll(moved);
+    return steps;
+  }
+
+  /// Renames entries that cannot be removed before their content has arrived under their own name.
+  /// Each gets one attempt per pass.
+  private void makeRoom(List<Move> wanted) throws IOException {
+    if (wanted.isEmpty()) {
+      return;
+    }
+    journal.recover(reader); // Settles failed attempts to create the destinations.
+    List<Move> moves = new ArrayList<>();
+    for (Move move : wanted) {
+      String to = move.to().path();
+      if (exposure.selection().excludes(to, move.from().on(move.target())) || needsCopy(move)) {
+        unmovable.put(to, "that would change which files are ignored");
+      } else if (isSettled(move) && !unmovable.containsKey(to)) {
+        moves.add(move);
+        tracker.revisit(move.from().path()); // Even a rename that fails may have taken effect.
+        tracker.revisit(to);
+      }
+    }
+    if (!moves.isEmpty()) {
+      beforeChanges.run();
+      executor.move(moves).forEach((move, reason) -> unmovable.put(move.to().path(), reason));
+    }
+    for (Move move : wanted) {
+      String reason = unmovable.get(move.to().path());
+      if (reason != null) {
+        String message =
+            "cannot be renamed to %s to make room for a move: %s"
+                .formatted(move.to().path(), reason);
+        tracker.problem(move.from().problem(Problem.Kind.ERROR, message));
+      }
+    }
+  }
+
+  private ItemTree scan(Function<Side, Set<String>> scopes) throws IOException {
+    if (mode != Mode.DRY_RUN) {
+      journal.recover(reader);
+    }
+    restrictions.startScan();
+    ItemTree tree =
+        Scanner.scanBoth(pair, exposure.selection(), tracker, scopes, restrictions::observe);
+    restrictions.store();
+    access.startRound(tree);
+    return tree;
+  }
+
+  private Planner.Plan plan(ItemTree tree) {
+    return Planner.plan(tree, pair.options().direction(), conflicts::policy);
+  }
+
+  private void reportSkipped(Item item) {
+    for (Side side : Side.values()) {
+      if (item.on(side).type() == Entry.Type.IGNORED && !item.on(side).detail().isEmpty()) {
+        tracker.notice(item.path() + ": " + item.on(side).detail());
+      }
+    }
+  }
+
+  /// Repeats renames on the other side and returns the differences that remain.
+  private ItemTree applyMoves(ItemTree scanned) throws IOException {
+    ItemTree tree = scanned;
+    for (int round = 0; round < MAX_MOVE_ROUNDS; round++) {
+      List<Move> planned = MovePlanner.plan(tree, pair.options().direction(), rejectedMoves);
+      List<Move> moves = planned.isEmpty() ? breakCycles(tree) : confirmed(planned);
+      if (planned.isEmpty() && moves.isEmpty()) {
+        break;
+      }
+      if (mode == Mode.DRY_RUN) {
+        moves.forEach(tracker::changed);
+        tree = tree.after(moves);
+      } else if (!moves.isEmpty()) {
+        beforeChanges.run();
+        executor.execute(plan(MovePlanner.parents(tree, moves)).steps(), conflicts, Map.of());
+        commandFiles.beforeMoves(moves);
+        executor.move(moves).keySet().forEach(failed -> rejectedMoves.add(failed.to().path()));
+        Set<String> scope = tracker.followUp();
+        moves.forEach(move -> scope.add(move.to().path()));
+        tree.all().stream()
+            .filter(item -> !item.current().equals(item.base()))
+            .forEach(item -> scope.add(item.path()));
+        tracker.startRound(scope);
+        tree = scan(side -> scope);
+        restrictions.afterChanges(Set.of());
+      }
+    }
+    return tree;
+  }
+
+  private List<Move> confirmed(List<Move> planned) throws IOException {
+    List<Move> moves = new ArrayList<>();
+    for (Move move : planned) {
+      if (isSettled(move) && reader.confirms(move) && !needsCopy(move)) {
+        moves.add(move);
+      } else {
+        rejectedMoves.add(move.to().path());
+      }
+    }
+    return moves;
+  }
+
+  private boolean isSettled(Move move) {
+    return tracker.unsettled().keySet().stream()
+        .noneMatch(
+            path -> TreePath.isWithin(path, move.from().path()) || path.equals(move.to().path()));
+  }
+
+  /// A rename does not apply a default ACL. Another device's rename must not carry a local file out
+  /// of the reach of its ignore rule.
+  private boolean needsCopy(Move move) throws IOException {
+    try {
+      return access.adoptsDefaults(move) || exposure.forbids(move);
+    } catch (IOException e) {
+      pair.describe(move.from().path(), e);
+      return true;
+    }
+  }
+
+  private List<Move> breakCycles(ItemTree tree) throws IOException {
+    List<Move> moves = new ArrayList<>();
+    for (List<Move> cycle : MovePlanner.cycles(tree, pair.options().direction())) {
+      Move aside = MovePlanner.aside(cycle.get(0));
+      if (rejectedMoves.add(aside.to().path()) // Each cycle gets one attempt.
+          && !exposure.selection().excludes(aside.to().path(), aside.from().on(aside.target()))
+          && confirmed(cycle).size() == cycle.size()) {
+        moves.add(aside);
+      }
+    }
+    return moves;
+  }
+
+  private void preview(Step step) {
+    switch (step.kind()) {
+      case AGREE, FORGET -> {}
+      case MAKE_DIRECTORY, ATTRIBUTES, DELETE -> tracker.changed(step);
+      case COPY -> {
+        tracker.changed(step);
+        tracker.count(step.target(), step.source().size());
+      }
+      case CONFLICT, MERGE -> {
+        tracker.conflict(
+            new Conflict(
+                step.path(),
+                Optional.of(conflicts.copyName(step, 0)),
+                step.target() == Side.LOCAL));
+        tracker.count(step.target(), step.source().size());
+        tracker.count(step.target().other(), step.expected().size());
+      }
+    }
+  }
+}

@@ -1,0 +1,60 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.state.SyncState;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicLong;
+
+/// Detects that an endpoint has lost changes that the base records, which would otherwise look like
+/// deletions and edits. The stored position is never older than the base. Thread-safe.
+final class RollbackGuard {
+  private static final String GROUP = "positions";
+
+  private final Side side;
+  private final Endpoint endpoint;
+  private final SyncState state;
+  private final AtomicLong requested = new AtomicLong();
+
+  /// The last request that the stored position covers. Guarded by this.
+  private long covered;
+
+  /// Ends a pass whose base has become invalid.
+  static final class RolledBackException extends IOException {
+    RolledBackException() {
+      super("one side was replaced or restored during the pass; run the sync again");
+    }
+  }
+
+  RollbackGuard(Side side, Endpoint endpoint, SyncState state) {
+    this.side = side;
+    this.endpoint = endpoint;
+    this.state = state;
+  }
+
+  boolean isRolledBack() throws IOException {
+    String stored = stored();
+    return !stored.isEmpty() && endpoint.position(stored).isEmpty();
+  }
+
+  /// Stores a position that includes everything read or written before this call. Concurrent calls
+  /// share a request.
+  void advance() throws IOException {
+    long request = requested.incrementAndGet();
+    synchronized (this) {
+      if (covered < request) {
+        long latest = requested.get();
+        String stored = stored();
+        String current = endpoint.position(stored).orElseThrow(RolledBackException::new);
+        if (!current.equals(stored)) {
+          state.setProperty(GROUP, side.name(), current);
+        }
+        covered = latest;
+      }
+    }
+  }
+
+  private String stored() throws IOException {
+    return state.properties(GROUP).getOrDefault(side.name(), "");
+  }
+}

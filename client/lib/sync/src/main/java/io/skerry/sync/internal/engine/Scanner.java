@@ -1,0 +1,211 @@
+package io.skerry.sync.internal.engine;
+
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.Entries;
+import io.skerry.sync.internal.plan.Item;
+import io.skerry.sync.internal.plan.ItemTree;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/// Finds the paths at which one side differs from the base. Memory use is proportional to the
+/// differences, not to the size of the tree.
+final class Scanner {
+  /// Above this number of hinted entries, listing their directory is cheaper than looking up each.
+  private static final int MAX_LOOKUPS = 64;
+
+  private final PairContext pair;
+  private final Side side;
+  private final Selection selection;
+  private final PassTracker tracker;
+  private final Set<String> scope;
+  private final Observer observer;
+  private final Map<String, Set<String>> hintedChildren = new HashMap<>();
+  private final Map<String, Item> differences = new ConcurrentHashMap<>();
+
+  /// A directory of the side or of the base.
+  ///
+  /// @param whole false to visit only the entries that lead to the scope
+  private record Visit(String path, Entries base, boolean exists, boolean whole) {}
+
+  /// Sees the selected entries of the remote side, each directory before its entries.
+  interface Observer {
+    Observer NONE = (path, entry) -> {};
+
+    /// @throws IOException to have the entry treated as unreadable
+    void observe(String path, Entry entry) throws IOException;
+  }
+
+  /// @param scope the subtrees to scan
+  Scanner(
+      PairContext pair,
+      Side side,
+      Selection selection,
+      PassTracker tracker,
+      Set<String> scope,
+      Observer observer) {
+    this.observer = observer;
+    this.pair = pair;
+    this.side = side;
+    this.selection = selection;
+    this.tracker = tracker;
+    this.scope = scope;
+    for (String path : scope) {
+      for (String at = path; !at.isEmpty(); at = TreePath.parent(at)) {
+        hintedChildren.computeIfAbsent(TreePath.parent(at), parent -> new TreeSet<>()).add(at);
+      }
+    }
+  }
+
+  /// Scans both sides. Outside its scope, a side is taken to equal the base, which is safe because
+  /// every change is conditional.
+  static ItemTree scanBoth(
+      PairContext pair,
+      Selection selection,
+      PassTracker tracker,
+      Function<Side, Set<String>> scopes,
+      Observer remoteObserver)
+      throws IOException {
+    List<Map<String, Item>> found =
+        pair.workers()
+            .map(
+                List.of(Side.LOCAL, Side.REMOTE),
+                2,
+                side ->
+                    new Scanner(
+                            pair,
+                            side,
+                            selection,
+                            tracker,
+                            scopes.apply(side),
+                            side == Side.REMOTE ? remoteObserver : Observer.NONE)
+                        .scan());
+    Map<String, Item> items = found.get(0);
+    found
+        .get(1)
+        .forEach(
+            (path, item) ->
+                items.merge(
+                    path,
+                    item,
+                    (local, remote) -> local.with(Side.REMOTE, remote.on(Side.REMOTE))));
+    for (String path : List.copyOf(items.keySet())) {
+      for (String at = TreePath.parent(path);
+          !at.isEmpty() && !items.containsKey(at);
+          at = TreePath.parent(at)) {
+        Entries base = pair.state().base(at);
+        items.put(at, new Item(at, base, base));
+      }
+    }
+    return new ItemTree(items.values());
+  }
+
+  /// Returns the differences by path.
+  Map<String, Item> scan() throws IOException {
+    List<Visit> level = List.of(new Visit("", Entries.ABSENT, true, scope.contains("")));
+    while (!level.isEmpty()) {
+      level =
+          pair.workers().map(level, pair.threads(side), this::visit).stream()
+              .flatMap(List::stream)
+              .toList();
+    }
+    return differences;
+  }
+
+  private List<Visit> visit(Visit directory) throws IOException {
+    Set<String> hinted = hintedChildren.getOrDefault(directory.path(), Set.of());
+    if (!directory.whole() && hinted.size() <= MAX_LOOKUPS) {
+      return pair
+          .workers()
+          .map(
+              List.copyOf(hinted),
+              pair.threads(side),
+              path -> compare(path, pair.state().base(path), stat(path), false))
+          .stream()
+          .flatMap(Optional::stream)
+          .toList();
+    }
+    Map<String, Entry> entries;
+    try {
+      entries = directory.exists() ? list(directory.path()) : new HashMap<>();
+    } catch (IOException e) {
+      if (directory.path().isEmpty()) {
+        throw e;
+      }
+      compare(directory.path(), directory.base(), tracker.unreadable(directory.path(), e), false);
+      return List.of();
+    }
+    Map<String, Entries> bases = pair.state().children(directory.path());
+    bases.keySet().forEach(path -> entries.putIfAbsent(path, Entry.ABSENT));
+    List<Visit> next = new ArrayList<>();
+    for (Map.Entry<String, Entry> entry : entries.entrySet()) {
+      String path = entry.getKey();
+      if (directory.whole() || hinted.contains(path)) {
+        compare(path, bases.getOrDefault(path, Entries.ABSENT), entry.getValue(), directory.whole())
+            .ifPresent(next::add);
+      }
+    }
+    return next;
+  }
+
+  private Entry stat(String path) throws IOException {
+    try {
+      return pair.on(side).stat(path);
+    } catch (IOException e) {
+      return tracker.unreadable(path, e);
+    }
+  }
+
+  private Map<String, Entry> list(String directory) throws IOException {
+    Map<String, Entry> entries = new HashMap<>();
+    for (Map.Entry<String, Entry> entry : pair.on(side).list(directory).entrySet()) {
+      if (!TreePath.isValidName(entry.getKey())) {
+        throw new IOException("the directory listing has an invalid name");
+      }
+      entries.put(TreePath.child(directory, entry.getKey()), entry.getValue());
+    }
+    return entries;
+  }
+
+  private Entry select(String path, Entry observed, Entry agreed) throws IOException {
+    try {
+      if (selection.excludes(path, observed.isAbsent() ? agreed : observed)) {
+        return Entry.ignored("");
+      }
+      observer.observe(path, observed);
+      return tracker.unsettled().getOrDefault(path, observed);
+    } catch (IOException e) {
+      return tracker.unreadable(path, e);
+    }
+  }
+
+  private Optional<Visit> compare(String path, Entries base, Entry observed, boolean whole)
+      throws IOException {
+    Entry agreed = base.on(side);
+    Entry entry = select(path, observed, agreed);
+    // Mirrored entries that met without a base still differ if setting their permissions failed.
+    if (!entry.matches(agreed)
+        || agreed.attributes().differsInAccess(base.on(side.other()).attributes())) {
+      differences.put(path, new Item(path, base, base.with(side, entry)));
+    }
+    if (entry.isDirectory() || (agreed.isDirectory() && (entry.isPresent() || entry.isAbsent()))) {
+      // A displaced directory is removed first. A later round scans the one that took its place.
+      return Optional.of(
+          new Visit(
+              path,
+              base,
+              entry.isDirectory() && !entry.displaces(agreed),
+              whole || scope.contains(path) || !entry.sameVersion(agreed)));
+    }
+    return Optional.empty();
+  }
+}

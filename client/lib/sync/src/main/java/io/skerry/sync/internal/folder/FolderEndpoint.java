@@ -1,0 +1,319 @@
+package io.skerry.sync.internal.folder;
+
+import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
+
+import com.sun.jna.Platform;
+import io.skerry.client.AclEntry;
+import io.skerry.client.Umask;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.Sink;
+import io.skerry.sync.internal.endpoint.Source;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/// A directory on a Linux file system. Thread-safe, but must not be closed during another call.
+///
+/// Replaced and deleted files remain in `.skerry-sync/kept` for 30 days, up to 1 GiB in total. One
+/// that is written during or after its replacement returns to the folder as a conflict copy.
+public final class FolderEndpoint implements Endpoint {
+
+  /// The file in the state directory that holds the device's own ignore rules.
+  public static final String RULES_FILE = "ignore";
+
+  private static final int MAX_RULE_BYTES = 128 << 10;
+
+  /// A file that is open for writing is quiet when it has not changed for this long.
+  private static final Duration QUIET_PERIOD = Duration.ofSeconds(5);
+
+  private static final WatchFilter EVERYTHING =
+      new WatchFilter() {
+        @Override
+        public boolean holdsRules(String path) {
+          return false;
+        }
+
+        @Override
+        public Predicate<String> skipped() {
+          return path -> false;
+        }
+      };
+
+  private final Path root;
+  private final Consumer<String> notices;
+
+  /// Null if the endpoint is read-only and the root is missing.
+  private final @Nullable FolderTree tree;
+
+  /// Null if the endpoint is read-only.
+  private final @Nullable FolderWriter writer;
+
+  private volatile @Nullable FolderWatcher watcher;
+
+  private FolderEndpoint(
+      Path root,
+      @Nullable FolderTree tree,
+      @Nullable FolderWriter writer,
+      Consumer<String> notices) {
+    this.root = root.toAbsolutePath();
+    this.tree = tree;
+    this.writer = writer;
+    this.notices = notices;
+  }
+
+  /// Opens an existing directory, creates and locks its state directory, and recovers from a crash.
+  ///
+  /// @param device appears in the names of conflict copies
+  /// @param notices receives messages for the user, on any thread
+  /// @throws FolderBusyException if another endpoint has the folder open
+  /// @throws IOException if the folder is inside another synced folder, if its state directory
+  ///   belongs to another user, or if the superuser opens another user's folder
+  public static FolderEndpoint open(Path root, String device, Consumer<String> notices)
+      throws IOException {
+    FolderTree tree = openTree(root);
+    try {
+      return new FolderEndpoint(
+          root, tree, FolderWriter.open(root, tree, device, notices), notices);
+    } catch (IOException | RuntimeException e) {
+      tree.root().close();
+      throw e;
+    }
+  }
+
+  /// Opens a folder without creating or locking anything. All changes fail, and a missing root is
+  /// an empty tree.
+  public static FolderEndpoint openReadOnly(Path root) throws IOException {
+    return new FolderEndpoint(
+        root, Files.notExists(root) ? null : openTree(root), null, notice -> {});
+  }
+
+  private static FolderTree openTree(Path root) throws IOException {
+    if (!Platform.isLinux() || !Platform.is64Bit()) {
+      throw new IOException("folder synchronization requires 64-bit Linux");
+    }
+    Descriptor top = Descriptor.openRoot(root);
+    try {
+      for (Path above = root.toRealPath().getParent(); above != null; above = above.getParent()) {
+        if (Files.isDirectory(above.resolve(STATE_DIRECTORY))) {
+          throw new IOException(
+              root
+                  + ": is inside the synced folder "
+                  + above
+                  + "; synced folders cannot be nested");
+        }
+      }
+      return new FolderTree(top);
+    } catch (IOException e) {
+      top.close();
+      throw e;
+    }
+  }
+
+  /// Returns the private directory for the folder's state. The endpoint uses the names `lock`,
+  /// `staging`, `partial`, `kept` and `ignore` in it.
+  public Path stateDirectory() {
+    return root.resolve(STATE_DIRECTORY);
+  }
+
+  @Override
+  public String identity() throws IOException {
+    if (tree == null) {
+      return "missing";
+    }
+    try (Descriptor current = Descriptor.openRoot(root)) {
+      Statx status = current.status();
+      if (!status.isSameInode(tree.root().status())) {
+        throw new IOException(root + ": the folder was replaced or its disk was disconnected");
+      }
+      if (writer != null) {
+        Statx state = current.status(STATE_DIRECTORY);
+        if (!state.exists() || !state.isSameInode(writer.state().status())) {
+          throw new IOException(stateDirectory() + ": was removed or replaced");
+        }
+        writer.kept().recover();
+      }
+      return Long.toHexString(status.id());
+    }
+  }
+
+  @Override
+  public boolean isHashing() {
+    return true;
+  }
+
+  @Override
+  public Hints changes(String cursor) throws IOException {
+    if (writer != null) {
+      writer.kept().recover();
+      writer.kept().maintain();
+      writer.partials().expire();
+    }
+    FolderWatcher current = watcher;
+    return current == null ? new Hints(Set.of(""), "") : current.changes(cursor);
+  }
+
+  @Override
+  public void watch(Runnable onChange) {
+    watch(onChange, EVERYTHING);
+  }
+
+  @Override
+  public synchronized void watch(Runnable onChange, WatchFilter filter) {
+    if (watcher != null) {
+      watcher.close();
+    }
+    if (tree != null) {
+      FolderWatcher started = new FolderWatcher(tree, notices, onChange, filter);
+      started.start();
+      watcher = started;
+    }
+  }
+
+  @Override
+  public String deviceRules() throws IOException {
+    return readRules(root);
+  }
+
+  /// Returns the text of a folder's [#RULES_FILE]; empty if there is none.
+  public static String readRules(Path root) throws IOException {
+    Path file = root.resolve(STATE_DIRECTORY).resolve(RULES_FILE);
+    if (Files.notExists(file)) {
+      return "";
+    }
+    if (!Files.isRegularFile(file) || Files.size(file) > MAX_RULE_BYTES) {
+      throw new IOException(file + ": must be a readable regular file of at most 128 KiB");
+    }
+    return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+  }
+
+  @Override
+  public boolean isBeingWritten(String path) {
+    try (Descriptor parent = tree(path).openParent(path)) {
+      Statx status = parent.status(TreePath.name(path));
+      long age = System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(status.ctime());
+      return status.isFile()
+          && Math.abs(age) < QUIET_PERIOD.toMillis()
+          && parent.hasWriter(TreePath.name(path));
+    } catch (IOException e) {
+      return false; // Reading the file reports the error.
+    }
+  }
+
+  @Override
+  public Entry stat(String path) throws IOException {
+    return tree == null ? Entry.ABSENT : tree.stat(path);
+  }
+
+  @Override
+  public Map<String, Entry> list(String directory) throws IOException {
+    return tree == null && directory.isEmpty() ? Map.of() : tree(directory).list(directory);
+  }
+
+  @Override
+  public Optional<Attributes> permissions(String path) throws IOException {
+    try (Descriptor parent = tree(path).openDirectory(TreePath.parent(path));
+        Descriptor file = parent.open(path.isEmpty() ? "." : TreePath.name(path))) {
+      List<AclEntry> acl = PosixMetadata.beyondMode(PosixAcl.read(file, PosixAcl.ACCESS));
+      if (acl.isEmpty()) {
+        return Optional.empty();
+      }
+      String metadata = new PosixMetadata("", "", acl, List.of(), Map.of()).encode();
+      return Optional.of(new Attributes(file.status().mode() & 0777, 0, metadata));
+    } catch (ErrnoException e) {
+      throw e.isMissing() ? new StaleEntryException(path) : e;
+    }
+  }
+
+  @Override
+  public int umask() {
+    return Umask.ofProcess();
+  }
+
+  @Override
+  public Source open(String path, Entry expected) throws IOException {
+    try (Descriptor parent = tree(path).openParent(path)) {
+      FileSource source = FileSource.open(parent, TreePath.name(path), expected);
+      try {
+        if (writer != null) {
+          writer.changed().add(source.file());
+          writer.changed().add(parent);
+        }
+        return source;
+      } catch (IOException e) {
+        source.close();
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public Sink create(String path, Entry expected, Attributes attributes, String tag)
+      throws IOException {
+    return writer().create(path, expected, attributes, tag);
+  }
+
+  @Override
+  public List<Outcome> apply(List<Operation> operations) {
+    try {
+      return writer().newBatch().apply(operations);
+    } catch (IOException e) {
+      return operations.stream().<Outcome>map(operation -> new Outcome.Failed(e)).toList();
+    }
+  }
+
+  @Override
+  public void flush() throws IOException {
+    if (writer != null) {
+      writer.changed().flush();
+    }
+  }
+
+  @Override
+  public void retain(String path, byte[] content) throws IOException {
+    writer().kept().retain(path, content);
+  }
+
+  private FolderTree tree(String path) throws StaleEntryException {
+    if (tree == null) {
+      throw new StaleEntryException(path);
+    }
+    return tree;
+  }
+
+  private FolderWriter writer() throws IOException {
+    if (writer == null) {
+      throw new IOException(root + ": is open for reading only");
+    }
+    return writer;
+  }
+
+  @Override
+  public synchronized void close() {
+    if (watcher != null) {
+      watcher.close();
+    }
+    if (writer != null) {
+      writer.close();
+    }
+    if (tree != null) {
+      tree.root().close();
+    }
+  }
+}

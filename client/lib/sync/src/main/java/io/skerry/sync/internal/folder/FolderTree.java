@@ -1,0 +1,218 @@
+package io.skerry.sync.internal.folder;
+
+import static io.skerry.sync.internal.endpoint.TreePath.STATE_DIRECTORY;
+
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.transfer.linux.Libc;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Resolves and observes paths without leaving the folder. Thread-safe.
+final class FolderTree {
+  private static final String NOT_UTF8 = "the name is not valid UTF-8";
+  private static final String RESERVED = "the name is reserved for the state of a synced folder";
+
+  private final Descriptor root;
+  private final Statx rootStatus;
+
+  FolderTree(Descriptor root) throws IOException {
+    this.root = root;
+    this.rootStatus = root.status();
+  }
+
+  Descriptor root() {
+    return root;
+  }
+
+  static void validate(String path) throws IOException {
+    if (!FileNames.isEncodable(path)) {
+      throw new FileSystemException(path, null, "invalid path");
+    }
+    for (String name : path.split("/", -1)) {
+      if (!TreePath.isValidName(name)) {
+        throw new FileSystemException(path, null, "invalid path");
+      }
+      if (FileNames.isReserved(name)) {
+        throw new FileSystemException(path, null, RESERVED);
+      }
+    }
+  }
+
+  /// Opens a directory, or throws [StaleEntryException] if the path does not name one.
+  Descriptor openDirectory(String path) throws IOException {
+    if (!path.isEmpty()) {
+      validate(path);
+    }
+    return walk(path);
+  }
+
+  Descriptor openParent(String path) throws IOException {
+    validate(path);
+    return walk(TreePath.parent(path));
+  }
+
+  private Descriptor walk(String path) throws IOException {
+    Descriptor current = root.openDirectory(".");
+    if (!path.isEmpty()) {
+      for (String name : path.split("/", -1)) {
+        try (Descriptor parent = current) {
+          current = enter(parent, name);
+        }
+      }
+    }
+    return current;
+  }
+
+  private Descriptor enter(Descriptor parent, String name) throws IOException {
+    Descriptor child;
+    try {
+      child = parent.openDirectory(name);
+    } catch (ErrnoException e) {
+      throw e.isMissing() || e.is(Libc.ENAMETOOLONG)
+          ? new StaleEntryException(parent.pathOf(name))
+          : e;
+    }
+    try {
+      if (!FileNames.isExact(parent, name)) {
+        throw new StaleEntryException(parent.pathOf(name));
+      }
+      Entry entry = describe(child, "", child.status());
+      if (entry.isAbsent()) {
+        throw new StaleEntryException(parent.pathOf(name));
+      }
+      if (!entry.isDirectory()) {
+        throw new FileSystemException(parent.pathOf(name), null, entry.detail());
+      }
+      return child;
+    } catch (IOException e) {
+      child.close();
+      throw e;
+    }
+  }
+
+  Entry stat(String path) throws IOException {
+    try (Descriptor parent = openParent(path)) {
+      String name = TreePath.name(path);
+      Entry entry = stat(parent, name);
+      // A pass looks up the escaped names that it has reported.
+      boolean invalid =
+          entry.isAbsent()
+              && name.contains("\\x")
+              && parent.children().stream().anyMatch(it -> !it.valid() && it.name().equals(name));
+      return invalid ? Entry.unknown(NOT_UTF8) : entry;
+    } catch (StaleEntryException e) {
+      return Entry.ABSENT;
+    } catch (FileSystemException e) {
+      return Entry.unknown(String.valueOf(e.getReason()));
+    }
+  }
+
+  Entry stat(Descriptor parent, String name) throws IOException {
+    Statx status = parent.status(name);
+    return status.exists() && FileNames.isExact(parent, name)
+        ? describe(parent, name, status)
+        : Entry.ABSENT;
+  }
+
+  Map<String, Entry> list(String path) throws IOException {
+    try (Descriptor directory = openDirectory(path)) {
+      Map<String, Entry> entries = new HashMap<>();
+      Statx before = directory.status();
+      boolean racy = before.isRacy();
+      List<Descriptor.Child> children = directory.children();
+      if (racy || directory.status().ctime() != before.ctime()) {
+        // A read can miss a name that is replaced concurrently, which would look like a deletion.
+        children.addAll(directory.children());
+      }
+      for (Descriptor.Child child : children) {
+        String name = child.name();
+        if (!child.valid()) {
+          entries.put(name, Entry.unknown(NOT_UTF8));
+        } else if (!name.equals(STATE_DIRECTORY) && !entries.containsKey(name)) {
+          Entry entry = describeListed(directory, name);
+          if (!entry.isAbsent()) {
+            entries.put(name, entry);
+          }
+        }
+      }
+      return entries;
+    } catch (ErrnoException e) {
+      throw e.isMissing() ? new StaleEntryException(path) : e;
+    }
+  }
+
+  private Entry describeListed(Descriptor directory, String name) {
+    try {
+      return FileNames.isReserved(name)
+          ? Entry.unknown(RESERVED)
+          : describe(directory, name, directory.status(name));
+    } catch (ErrnoException e) {
+      return Entry.unknown(String.valueOf(e.getReason()));
+    }
+  }
+
+  Entry describe(Descriptor parent, String name, Statx status) throws ErrnoException {
+    if (!status.exists()) {
+      return Entry.ABSENT;
+    }
+    // On overlayfs, only directories report the device of the mount.
+    if (status.mount() != rootStatus.mount()
+        || (status.isDirectory() && status.device() != rootStatus.device())) {
+      return Entry.unknown("is on another file system");
+    }
+    if (status.isFile()) {
+      return status.toFile();
+    }
+    if (status.isDirectory()) {
+      return parent
+              .status(TreePath.child(/* directory= */ name, /* name= */ STATE_DIRECTORY))
+              .isDirectory()
+          ? Entry.unknown("is a synced folder of its own: it contains " + STATE_DIRECTORY)
+          : Entry.directory(status.id(), new Attributes(status.mode() & 0777, 0, ""));
+    }
+    if (status.isLink()) {
+      return FileNames.decode(parent.readLink(name))
+          .map(target -> Entry.link(status.id(), target, Attributes.NONE))
+          .orElseGet(() -> Entry.unknown("the link target is not valid UTF-8"));
+    }
+    return Entry.ignored("sockets, FIFOs and devices are not synchronized");
+  }
+
+  /// Runs a change to directories. If it is denied, repeats it while their owner may write them.
+  <T> T modify(DiskCall<T> change, Descriptor... directories) throws IOException {
+    try {
+      return change.call();
+    } catch (ErrnoException e) {
+      if (!e.is(Libc.EACCES)) {
+        throw e;
+      }
+      return modifyReadOnly(change, directories);
+    }
+  }
+
+  private synchronized <T> T modifyReadOnly(DiskCall<T> change, Descriptor... directories)
+      throws IOException {
+    List<Descriptor> unlocked = new ArrayList<>();
+    try {
+      for (Descriptor directory : directories) {
+        int mode = directory.status().mode();
+        if ((mode & 0200) == 0) {
+          directory.setMode(mode | 0200);
+          unlocked.add(directory);
+        }
+      }
+      return change.call();
+    } finally {
+      for (Descriptor directory : unlocked) {
+        directory.setMode(directory.status().mode() & ~0200);
+      }
+    }
+  }
+}

@@ -1,0 +1,337 @@
+package io.skerry.sync.internal.folder;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.StaleEntryException;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.ConflictName;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// Retains replaced and deleted files, and returns them to the folder if they hold an edit.
+/// Thread-safe.
+///
+/// Each batch of changes has a directory `staging/TIME_RANDOM`, in which new files are prepared and
+/// into which old files are moved. One rename to `kept/TIME_RANDOM_BYTES` completes the batch, so a
+/// directory that remains in `staging` needs recovery.
+final class KeptFiles {
+  static final String STAGING = "staging";
+  static final String KEPT = "kept";
+  private static final String MERGE = "-merge";
+  private static final Duration MAX_AGE = Duration.ofDays(30);
+  private static final long MAX_BYTES = 1L << 30;
+  private static final long OVERHEAD_BYTES = 4096;
+  private static final long MIN_RECLAIM_BYTES = 16 << 20;
+  private static final int RECENT_FILES = 256;
+  private static final Duration FULL_CHECK_INTERVAL = Duration.ofMinutes(30);
+  private static final Pattern BATCH_NAME = Pattern.compile("[-\\dT.]+Z_[-a-z\\d]+_\\d{1,18}");
+  private static final DateTimeFormatter TIME =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH-mm-ss.SSS'Z'", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  /// An open directory in `staging`.
+  record Batch(String name, Descriptor directory) {}
+
+  private final FolderTree tree;
+  private final Descriptor state;
+  private final FlushSet changed;
+  private final String device;
+  private final Consumer<String> notices;
+  private final Set<String> unfinished = new HashSet<>();
+  private final Set<String> reported = new HashSet<>();
+  private final NavigableMap<String, Long> sizes = new TreeMap<>();
+  private long nextFullCheck = System.nanoTime();
+
+  KeptFiles(
+      FolderTree tree, Descriptor state, FlushSet changed, String device, Consumer<String> notices)
+      throws IOException {
+    this.tree = tree;
+    this.state = state;
+    this.changed = changed;
+    this.device = device;
+    this.notices = notices;
+    try (Descriptor staging = state.openOrCreateDirectory(STAGING);
+        Descriptor kept = state.openOrCreateDirectory(KEPT)) {
+      unfinished.addAll(staging.names());
+      for (String name : kept.names()) {
+        if (BATCH_NAME.matcher(name).matches()) {
+          sizes.put(name, Long.parseLong(name.substring(name.lastIndexOf('_') + 1)));
+        }
+      }
+    }
+  }
+
+  Batch begin() throws IOException {
+    return begin("");
+  }
+
+  private Batch begin(String suffix) throws IOException {
+    String name =
+        TIME.format(Instant.now())
+            + "_"
+            + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt())
+            + suffix;
+    try (Descriptor staging = state.openOrCreateDirectory(STAGING)) {
+      return new Batch(name, withSpace(() -> staging.openOrCreateDirectory(name)));
+    }
+  }
+
+  /// Durably records which entries a batch is about to displace.
+  void announce(Batch batch, List<Displacement> intents) throws IOException {
+    withSpace(DiskCall.of(() -> Displacement.writeIndex(batch.directory(), intents)));
+    try (Descriptor staging = state.openDirectory(STAGING)) {
+      staging.sync();
+    }
+  }
+
+  /// Closes a batch. If that fails, [#recover] tries again.
+  ///
+  /// @param completed the slots of the operations that have taken effect
+  void finish(Batch batch, Set<Integer> completed) {
+    try (Descriptor directory = batch.directory()) {
+      archive(batch.name(), settle(directory, completed));
+    } catch (IOException e) {
+      synchronized (this) {
+        unfinished.add(batch.name());
+      }
+    }
+  }
+
+  /// Finishes interrupted batches. Until this succeeds, a scan could find false deletions.
+  synchronized void recover() throws IOException {
+    for (String name : List.copyOf(unfinished)) {
+      try (Descriptor staging = state.openOrCreateDirectory(STAGING)) {
+        if (staging.status(name).isDirectory()) {
+          try (Descriptor batch = staging.openDirectory(name)) {
+            archive(name, withSpace(() -> settle(batch, Set.of())));
+          }
+        }
+      }
+      unfinished.remove(name);
+    }
+  }
+
+  /// Leaves only unedited old files in a batch, and returns the bytes that they occupy.
+  private long settle(Descriptor batch, Set<Integer> completed) throws IOException {
+    Set<String> names = new HashSet<>(batch.names());
+    long bytes = 0;
+    for (Displacement intent : Displacement.readIndex(batch)) {
+      boolean done = completed.contains(intent.slot());
+      for (String name : List.of(intent.removedName(), intent.exchangedName())) {
+        if (!names.remove(name)) {
+          continue;
+        }
+        boolean removed = name.equals(intent.removedName());
+        if (!done && removed && restore(batch, name, intent.path())) {
+          continue;
+        }
+        if (!done && !removed && Displacement.content(batch, name).equals(intent.newContent())) {
+          batch.remove(name);
+        } else if (intent.isEdited(batch, name, true)) {
+          rescue(batch, name, intent.path());
+        } else if (batch.status(name).links() > 1) {
+          batch.remove(name); // The file still has a name, and edits through it are no conflicts.
+        } else {
+          bytes += batch.status(name).size() + OVERHEAD_BYTES;
+        }
+      }
+    }
+    names.remove(Displacement.INDEX);
+    for (String name : names) {
+      batch.remove(name);
+    }
+    if (bytes == 0) {
+      batch.remove(Displacement.INDEX);
+    }
+    return bytes;
+  }
+
+  private void archive(String name, long bytes) throws IOException {
+    try (Descriptor staging = state.openDirectory(STAGING);
+        Descriptor kept = state.openOrCreateDirectory(KEPT)) {
+      if (bytes == 0) {
+        staging.removeDirectory(name);
+        return;
+      }
+      long total = bytes + 2 * OVERHEAD_BYTES;
+      String keptName = name + "_" + total;
+      withSpace(DiskCall.of(() -> staging.rename(name, kept, keptName)));
+      kept.sync();
+      synchronized (this) {
+        sizes.put(keptName, total);
+      }
+    }
+  }
+
+  /// Moves an entry into the folder, or returns false if the name is taken or has no parent.
+  private boolean restore(Descriptor batch, String name, String path) throws IOException {
+    try (Descriptor parent = tree.openParent(path)) {
+      boolean moved =
+          tree.modify(() -> batch.renameIfAbsent(name, parent, TreePath.name(path), true), parent);
+      parent.sync();
+      return moved;
+    } catch (StaleEntryException e) {
+      return false;
+    }
+  }
+
+  /// Makes an entry a conflict copy in the closest directory that still exists.
+  private void rescue(Descriptor batch, String name, String path) throws IOException {
+    String directory = TreePath.parent(path);
+    while (!directory.isEmpty() && !tree.stat(directory).isDirectory()) {
+      directory = TreePath.parent(directory);
+    }
+    if (!directory.equals(TreePath.parent(path)) && batch.status(name).isFile()) {
+      try (Descriptor file = batch.open(name)) {
+        file.setMode(file.status().mode() & 0700); // Its directory may have been private.
+      }
+    }
+    // The file may still be growing, so its content does not identify it.
+    Digest unique = Digest.of(batch.pathOf(name).getBytes(UTF_8));
+    String original = TreePath.child(directory, TreePath.name(path));
+    for (int attempt = 0; attempt < 10; attempt++) {
+      String copy = ConflictName.of(original, device, unique);
+      if (restore(batch, name, copy)) {
+        notices.accept(path + ": edited while it was replaced or deleted; kept as " + copy);
+        return;
+      }
+      unique = Digest.of(unique.toBytes());
+    }
+    throw new IOException(path + ": cannot create a conflict copy of " + batch.pathOf(name));
+  }
+
+  void retain(String path, byte[] content) throws IOException {
+    FolderTree.validate(path);
+    Batch batch = begin(MERGE);
+    try (Descriptor directory = batch.directory();
+        Descriptor file = withSpace(() -> directory.create(Displacement.fileName(0, path)))) {
+      withSpace(DiskCall.of(() -> file.write(0, content)));
+      file.sync();
+      directory.sync();
+      archive(batch.name(), content.length + OVERHEAD_BYTES);
+    } catch (IOException e) {
+      synchronized (this) {
+        unfinished.add(batch.name());
+      }
+      throw e;
+    }
+  }
+
+  /// Rescues files that were written through a descriptor that was still open, and applies the age
+  /// and size limits.
+  synchronized void maintain() {
+    boolean full = System.nanoTime() - nextFullCheck >= 0;
+    if (full) {
+      nextFullCheck = System.nanoTime() + FULL_CHECK_INTERVAL.toNanos();
+    }
+    int checked = 0;
+    for (String name = sizes.isEmpty() ? null : sizes.lastKey();
+        name != null && (full || checked < RECENT_FILES);
+        name = sizes.lowerKey(name)) {
+      checked += 1 + inspect(name, false);
+    }
+    for (String name :
+        List.copyOf(sizes.headMap(TIME.format(Instant.now().minus(MAX_AGE))).keySet())) {
+      inspect(name, true);
+    }
+    evict(sizes.values().stream().mapToLong(Long::longValue).sum() - MAX_BYTES);
+  }
+
+  /// Runs an operation, evicting kept files for as long as it finds the disk full.
+  <T> T withSpace(DiskCall<T> operation) throws IOException {
+    while (true) {
+      try {
+        return operation.call();
+      } catch (ErrnoException e) {
+        if (!e.isDiskFull() || !evict(MIN_RECLAIM_BYTES)) {
+          throw e;
+        }
+        changed.flush(); // Closes descriptors that may refer to the evicted files.
+        state.syncFileSystem(); // Some file systems release space only when they commit.
+      }
+    }
+  }
+
+  /// Evicts oversized batches, then the oldest; merge inputs only if nothing else can be evicted.
+  private synchronized boolean evict(long bytes) {
+    if (bytes <= 0) {
+      return false;
+    }
+    List<String> order = new ArrayList<>(sizes.keySet());
+    order.sort(
+        Comparator.comparing((String name) -> name.contains(MERGE))
+            .thenComparing(name -> sizes.getOrDefault(name, 0L) <= MAX_BYTES));
+    long freed = 0;
+    for (String name : order) {
+      if (freed >= bytes || (freed > 0 && name.contains(MERGE))) {
+        break;
+      }
+      long size = sizes.getOrDefault(name, 0L);
+      inspect(name, true);
+      // A batch that is in use counts as well, so that it does not push out all the others.
+      freed += sizes.containsKey(name) && size <= MAX_BYTES ? 0 : size;
+    }
+    return sizes.size() < order.size();
+  }
+
+  /// Rescues the edited files of a kept batch and returns the number of files checked.
+  ///
+  /// @param evict whether to remove the batch too, unless one of its files is open for writing
+  private int inspect(String batchName, boolean evict) {
+    try (Descriptor kept = state.openOrCreateDirectory(KEPT)) {
+      if (!kept.status(batchName).isDirectory()) {
+        sizes.remove(batchName);
+        return 0;
+      }
+      try (Descriptor batch = kept.openDirectory(batchName)) {
+        boolean remove = evict && !hasWriter(batch);
+        List<Displacement> intents = Displacement.readIndex(batch);
+        for (Displacement intent : intents) {
+          for (String name : List.of(intent.removedName(), intent.exchangedName())) {
+            if (intent.isEdited(batch, name, remove)) {
+              rescue(batch, name, intent.path());
+            }
+          }
+        }
+        if (remove) {
+          for (String name : batch.names()) {
+            batch.remove(name);
+          }
+          kept.removeDirectory(batchName);
+          sizes.remove(batchName);
+        }
+        return intents.size();
+      }
+    } catch (IOException e) {
+      if (reported.add(batchName)) {
+        notices.accept("cannot check kept files: " + e.getMessage());
+      }
+      return 0;
+    }
+  }
+
+  private static boolean hasWriter(Descriptor batch) throws IOException {
+    for (String name : batch.names()) {
+      if (batch.status(name).isFile() && batch.hasWriter(name)) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

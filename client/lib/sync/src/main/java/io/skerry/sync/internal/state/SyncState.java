@@ -1,0 +1,366 @@
+package io.skerry.sync.internal.state;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skerry.sync.Problem;
+import io.skerry.sync.Side;
+import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.plan.ConflictName;
+import io.skerry.sync.internal.plan.Entries;
+import io.skerry.sync.internal.plan.RepositoryLayout;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The base of a sync pair, with its intents, problems and properties. Thread-safe. Each change is
+/// durable on return, or at the end of the enclosing [#update].
+///
+/// Losing the state loses no files: the next pass forms the union of both sides.
+public final class SyncState implements Closeable {
+  private static final int FORMAT = 1;
+  private static final List<String> SCHEMA =
+      List.of(
+          "CREATE TABLE base (parent, name, file, conflict, value, PRIMARY KEY (parent, name))"
+              + " WITHOUT ROWID",
+          "CREATE INDEX base_conflict ON base (conflict) WHERE conflict = 1",
+          "CREATE TABLE content (path PRIMARY KEY, local, remote, value)",
+          "CREATE INDEX content_local ON content (local) WHERE local IS NOT NULL",
+          "CREATE INDEX content_remote ON content (remote) WHERE remote IS NOT NULL",
+          "CREATE TABLE record (kind, name, value, PRIMARY KEY (kind, name)) WITHOUT ROWID");
+  private static final String BASE = "base";
+  private static final String CONTENT = "content";
+  private static final String INTENT = "intent";
+  private static final String PROBLEM = "problem";
+
+  private final Optional<Path> file;
+  private final RecordCipher cipher;
+  private volatile Database database;
+  private volatile boolean wasDamaged;
+
+  private SyncState(Optional<Path> file, RecordCipher cipher) throws IOException {
+    this.file = file;
+    this.cipher = cipher;
+    Database opened;
+    try {
+      opened = Database.open(file, FORMAT, SCHEMA);
+    } catch (Database.CorruptException e) {
+      opened = replace(file);
+      wasDamaged = true;
+    }
+    database = opened;
+  }
+
+  /// Opens or creates the state. A damaged file is renamed to `NAME.damaged` and replaced.
+  ///
+  /// @throws IOException if the file is inaccessible or was written by an incompatible build
+  public static SyncState open(Path file, RecordCipher cipher) throws IOException {
+    return new SyncState(Optional.of(file), cipher);
+  }
+
+  /// Returns an empty state that ends when it is closed.
+  public static SyncState inMemory() throws IOException {
+    return new SyncState(Optional.empty(), RecordCipher.NONE);
+  }
+
+  /// Returns whether [#open] replaced a damaged file.
+  public boolean wasDamaged() {
+    return wasDamaged;
+  }
+
+  /// Starts afresh after a [Database.CorruptException]. No other call may be in progress.
+  public void replaceDamaged() throws IOException {
+    database.close();
+    database = replace(file);
+  }
+
+  private static Database replace(Optional<Path> file) throws IOException {
+    if (file.isPresent()) {
+      Files.move(file.get(), Path.of(file.get() + ".damaged"), StandardCopyOption.REPLACE_EXISTING);
+      Files.deleteIfExists(Path.of(file.get() + "-wal"));
+    }
+    return Database.open(file, FORMAT, SCHEMA);
+  }
+
+  /// Makes several changes atomically.
+  public void update(Database.Work work) throws IOException {
+    database.transaction(work);
+  }
+
+  /// Removes everything but the properties of the given groups.
+  public void clear(String... keptGroups) throws IOException {
+    String kept = String.join(", ", Collections.nCopies(keptGroups.length, "?"));
+    update(
+        () -> {
+          database.execute("DELETE FROM " + BASE);
+          database.execute("DELETE FROM " + CONTENT);
+          database.execute(
+              "DELETE FROM record WHERE kind NOT IN (" + kept + ")", (Object[]) keptGroups);
+        });
+  }
+
+  /// Returns the base at a path; [Entries#ABSENT] if there is none.
+  public Entries base(String path) throws IOException {
+    return selectBase("parent = ? AND name = ?", key(TreePath.parent(path)), nameKey(path))
+        .getOrDefault(path, Entries.ABSENT);
+  }
+
+  /// Returns the base of a directory's entries, by path.
+  public Map<String, Entries> children(String directory) throws IOException {
+    return selectBase("parent = ?", key(directory));
+  }
+
+  /// Returns the paths in the base that are named like conflict copies.
+  public Set<String> conflictCopies() throws IOException {
+    return selectBase("conflict = 1").keySet();
+  }
+
+  /// Returns the number of files and links in the base, without the metadata of repositories.
+  public long fileCount() throws IOException {
+    return database.number("SELECT count(*) FROM base WHERE file = 1");
+  }
+
+  /// Returns the used size of the database in bytes.
+  public long size() throws IOException {
+    return (database.number("PRAGMA page_count") - database.number("PRAGMA freelist_count"))
+        * database.number("PRAGMA page_size");
+  }
+
+  private Map<String, Entries> selectBase(String condition, Object... arguments)
+      throws IOException {
+    Map<String, Entries> result = new HashMap<>();
+    for (RecordCodec row : select(BASE, "base WHERE " + condition, arguments)) {
+      result.put(row.text(), new Entries(row.entry(), row.entry()));
+    }
+    return result;
+  }
+
+  /// Sets the base at a path. Unless it is a directory, everything below it is removed.
+  public void put(String path, Entries entries, AgreedContent content) throws IOException {
+    update(
+        () -> {
+          if (!entries.local().isDirectory()) {
+            for (String child : children(path).keySet()) {
+              remove(child);
+            }
+          }
+          if (entries.local().isAbsent()) {
+            database.execute(
+                "DELETE FROM base WHERE parent = ? AND name = ?",
+                key(TreePath.parent(path)),
+                nameKey(path));
+          } else {
+            database.execute(
+                "INSERT OR REPLACE INTO base VALUES (?, ?, ?, ?, ?)",
+                key(TreePath.parent(path)),
+                nameKey(path),
+                !entries.local().isDirectory() && !RepositoryLayout.isMetadata(path),
+                ConflictName.original(path).isPresent(),
+                encrypt(
+                    BASE,
+                    RecordCodec.writer().put(path).put(entries.local()).put(entries.remote())));
+          }
+          putContent(path, content);
+        });
+  }
+
+  /// Removes a subtree from the base.
+  public void remove(String path) throws IOException {
+    put(path, Entries.ABSENT, AgreedContent.NONE);
+  }
+
+  /// Moves a subtree of the base to a path that has none.
+  public void move(String from, String to) throws IOException {
+    update(
+        () -> {
+          put(to, base(from), content(from));
+          for (String child : children(from).keySet()) {
+            move(child, TreePath.child(to, TreePath.name(child)));
+          }
+          remove(from);
+        });
+  }
+
+  private void putContent(String path, AgreedContent content) throws IOException {
+    if (content.equals(AgreedContent.NONE)) {
+      database.execute("DELETE FROM content WHERE path = ?", key(path));
+      return;
+    }
+    RecordCodec value =
+        RecordCodec.writer()
+            .put(path)
+            .put(content.local().toBytes())
+            .put(content.remote().toBytes())
+            .put(content.text().orElse(new byte[0]));
+    database.execute(
+        "INSERT OR REPLACE INTO content VALUES (?, ?, ?, ?)",
+        key(path),
+        layoutKey(content.local()),
+        layoutKey(content.remote()),
+        encrypt(CONTENT, value));
+  }
+
+  /// Returns what is known about the content of a file in the base.
+  public AgreedContent content(String path) throws IOException {
+    for (RecordCodec row : select(CONTENT, "content WHERE path = ?", key(path))) {
+      if (row.text().equals(path)) {
+        return new AgreedContent(
+            Layout.parse(row.bytes()),
+            Layout.parse(row.bytes()),
+            Optional.of(row.bytes()).filter(text -> text.length > 0));
+      }
+    }
+    return AgreedContent.NONE;
+  }
+
+  /// Returns a few paths in the base that probably have this layout on `side`.
+  public List<String> pathsWith(Side side, Layout layout) throws IOException {
+    return select(CONTENT, "content WHERE " + side.name() + " = ? LIMIT 3", layoutKey(layout))
+        .stream()
+        .map(RecordCodec::text)
+        .toList();
+  }
+
+  /// Returns the stored intents, parents first.
+  public List<Intent> intents() throws IOException {
+    return records(INTENT).stream()
+        .map(
+            row ->
+                new Intent(
+                    row.text(), Side.valueOf(row.text()), row.entry(), row.entry(), row.text()))
+        .sorted(Comparator.comparing(Intent::path))
+        .toList();
+  }
+
+  /// Stores an intent, replacing any for the same path.
+  public void putIntent(Intent intent) throws IOException {
+    putRecord(
+        INTENT,
+        intent.path(),
+        RecordCodec.writer()
+            .put(intent.path())
+            .put(intent.target().name())
+            .put(intent.expected())
+            .put(intent.source())
+            .put(intent.movedTo()));
+  }
+
+  /// Removes the intent for a path, if any.
+  public void removeIntent(String path) throws IOException {
+    removeProperty(INTENT, path);
+  }
+
+  /// Returns the stored problems by path.
+  public NavigableMap<String, Problem> problems() throws IOException {
+    NavigableMap<String, Problem> problems = new TreeMap<>();
+    for (RecordCodec row : records(PROBLEM)) {
+      String path = row.text();
+      problems.put(
+          path, new Problem(path, Problem.Kind.valueOf(row.text()), row.text(), row.number()));
+    }
+    return problems;
+  }
+
+  /// Replaces the stored problems, writing only the differences.
+  public void setProblems(Collection<Problem> problems) throws IOException {
+    update(
+        () -> {
+          Map<String, Problem> old = problems();
+          for (Problem problem : problems) {
+            if (!problem.equals(old.remove(problem.path()))) {
+              putRecord(
+                  PROBLEM,
+                  problem.path(),
+                  RecordCodec.writer()
+                      .put(problem.path())
+                      .put(problem.kind().name())
+                      .put(problem.message())
+                      .put(problem.bytes()));
+            }
+          }
+          for (String path : old.keySet()) {
+            removeProperty(PROBLEM, path);
+          }
+        });
+  }
+
+  /// Returns the properties of a group by name. Group names are not encrypted.
+  public Map<String, String> properties(String group) throws IOException {
+    Map<String, String> properties = new HashMap<>();
+    records(group).forEach(row -> properties.put(row.text(), row.text()));
+    return properties;
+  }
+
+  /// Sets a property.
+  public void setProperty(String group, String name, String value) throws IOException {
+    putRecord(group, name, RecordCodec.writer().put(name).put(value));
+  }
+
+  /// Removes a property, if it exists.
+  public void removeProperty(String group, String name) throws IOException {
+    database.execute("DELETE FROM record WHERE kind = ? AND name = ?", group, key(name));
+  }
+
+  private List<RecordCodec> records(String kind) throws IOException {
+    return select(kind, "record WHERE kind = ?", kind);
+  }
+
+  private void putRecord(String kind, String name, RecordCodec value) throws IOException {
+    database.execute(
+        "INSERT OR REPLACE INTO record VALUES (?, ?, ?)", kind, key(name), encrypt(kind, value));
+  }
+
+  private List<RecordCodec> select(String kind, String from, @Nullable Object... arguments)
+      throws IOException {
+    byte[] id = kind.getBytes(UTF_8);
+    List<RecordCodec> rows = new ArrayList<>();
+    for (byte[] stored :
+        database.query("SELECT ifnull(value, 0) FROM " + from, row -> row.getBytes(1), arguments)) {
+      try {
+        rows.add(RecordCodec.reader(cipher.decrypt(id, stored)));
+      } catch (IOException e) {
+        throw new Database.CorruptException("the sync state has a damaged record", e);
+      }
+    }
+    return rows;
+  }
+
+  /// Every value starts with its own key, so binding it to its kind is sufficient.
+  private byte[] encrypt(String kind, RecordCodec value) {
+    return cipher.encrypt(kind.getBytes(UTF_8), value.finish());
+  }
+
+  private byte[] key(String path) {
+    return cipher.blind(("/" + path).getBytes(UTF_8));
+  }
+
+  private byte[] nameKey(String path) {
+    return key(cipher.equals(RecordCipher.NONE) ? TreePath.name(path) : path);
+  }
+
+  private @Nullable Long layoutKey(Layout layout) {
+    return layout.segments().isEmpty()
+        ? null
+        : ByteBuffer.wrap(cipher.blind(layout.fingerprint().toBytes())).getLong();
+  }
+
+  @Override
+  public void close() throws IOException {
+    database.close();
+  }
+}

@@ -1,5 +1,0 @@
-/// Mirror links between clusters: pairing, the service, and changes of role.
-@NullMarked
-package io.skerry.sync.mirror;
-
-import org.jspecify.annotations.NullMarked;

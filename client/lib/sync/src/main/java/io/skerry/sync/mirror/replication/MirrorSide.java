@@ -1,9 +1,0 @@
-package io.skerry.sync.mirror.replication;
-
-import io.skerry.client.Skerry;
-
-/// A namespace in one cluster.
-///
-/// @param client has full rights in the namespace
-/// @param namespace its name, without a slash
-public record MirrorSide(Skerry client, String namespace) {}

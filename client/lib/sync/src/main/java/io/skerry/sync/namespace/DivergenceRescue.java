@@ -1,0 +1,295 @@
+package io.skerry.sync.namespace;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.SnapshotDiff;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.FileType;
+import io.skerry.sync.OfflineException;
+import io.skerry.sync.internal.cluster.ClusterEndpoint;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Operation;
+import io.skerry.sync.internal.endpoint.Outcome;
+import io.skerry.sync.internal.endpoint.Sink;
+import io.skerry.sync.internal.endpoint.TreePath;
+import io.skerry.sync.internal.engine.BandwidthLimiter;
+import io.skerry.sync.internal.plan.AttributeMerge;
+import io.skerry.sync.internal.plan.ConflictName;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+
+/// Saves what only a former primary wrote as conflict copies at the new primary, before a failback
+/// overwrites it. It only adds entries.
+///
+/// A copy keeps its owner, permissions and extended attributes, and missing directories are created
+/// with theirs. If a directory has become something else, or admits more users than it did, its
+/// copies go into a conflict copy of the directory.
+public final class DivergenceRescue {
+  private static final int BUFFER_BYTES = 256 << 10;
+  private static final int MAX_NAMES = 100;
+  private static final int OWNER = 0700;
+
+  private final TreeView old;
+  private final TreeView primary;
+  private final ClusterEndpoint target;
+  private final String label;
+  private final TaskGroup tasks = new TaskGroup();
+  private final Map<String, String> copies = new ConcurrentHashMap<>();
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+  private final List<SnapshotDiff.Change> unapplied =
+      Collections.synchronizedList(new ArrayList<>());
+
+  /// The destination of each old directory. Guarded by this.
+  private final Map<String, String> directories = new HashMap<>(Map.of("", ""));
+
+  /// Whether the new root admits more users than the old one did.
+  private volatile boolean widerRoot;
+
+  /// What the former primary had changed.
+  ///
+  /// @param copies the conflict copy of each saved path, including those of earlier attempts;
+  ///   sorted, and relative to the namespace
+  /// @param unapplied deletions, renames, attribute changes, and new special files and directories
+  ///   without a saved file
+  public record Result(Map<String, String> copies, List<SnapshotDiff.Change> unapplied) {}
+
+  private DivergenceRescue(TreeView old, TreeView primary, ClusterEndpoint target, String label) {
+    this.old = old;
+    this.primary = primary;
+    this.target = target;
+    this.label = label;
+  }
+
+  /// Saves each file and symbolic link that was created, written or renamed between two snapshots,
+  /// unless the new primary has the same content and owner at its path. Idempotent. An interrupt
+  /// cancels it.
+  ///
+  /// @param common the last snapshot of `old` that the new primary received; empty if there is
+  ///   none, in which case all files are examined
+  /// @param last a snapshot of the final state of `old`
+  /// @param label names the former primary in conflict copies
+  /// @throws IOException if anything could not be saved, after saving the rest
+  public static Result run(
+      MirrorSide old, String common, String last, MirrorSide primary, String label)
+      throws IOException {
+    try (ClusterEndpoint target =
+        ClusterEndpoint.exact(
+            primary.client(), "/" + primary.namespace(), ClusterEndpoint.MergeInputs.REFUSED)) {
+      var rescue =
+          new DivergenceRescue(
+              TreeView.of(old, Optional.of(last)), TreeView.live(primary), target, label);
+      rescue.tasks.run(() -> rescue.saveChanges(common, last));
+      return rescue.result();
+    }
+  }
+
+  private void saveChanges(String common, String last) throws IOException {
+    widerRoot = admitsMore(primary.attributes(primary.stat("")), old.attributes(old.stat("")));
+    if (common.isEmpty()) {
+      saveTree("", old.stat(""));
+      return;
+    }
+    SnapshotDiff diff = old.files().snapshots().diff(old.namespace(), common, Optional.of(last));
+    Set<String> saved = new HashSet<>();
+    while (diff.hasNext()) {
+      SnapshotDiff.Change change = diff.next();
+      boolean written = change.kind() == SnapshotDiff.Kind.CREATED || change.dataChanged();
+      // An atomic save can write its temporary file before the snapshot and rename it afterward.
+      if (hasData(change.type())
+          && (written || change.kind() == SnapshotDiff.Kind.RENAMED)
+          && saved.add(change.path())) {
+        tasks.fork(() -> save(old.relative(change.path())));
+      }
+      if (!hasData(change.type()) || !written) {
+        tasks.fork(() -> list(change, old.at(common)));
+      }
+    }
+    if (diff.isIncomplete()) {
+      throw new IOException(old.namespace() + ": not permitted to list all changes");
+    }
+  }
+
+  /// Omits a directory of which only the times changed, as they do with each new entry.
+  private void list(SnapshotDiff.Change change, TreeView before) throws SkerryException {
+    String path = old.relative(change.path());
+    if (change.type() == FileType.DIRECTORY && change.kind() == SnapshotDiff.Kind.MODIFIED) {
+      Optional<FileStatus> earlier = before.find(path);
+      if (earlier.isPresent()
+          && before.attributes(earlier.get()).equals(old.attributes(old.stat(path)))) {
+        return;
+      }
+    }
+    unapplied.add(change);
+  }
+
+  private static boolean hasData(FileType type) {
+    return type == FileType.REGULAR || type == FileType.SYMBOLIC_LINK;
+  }
+
+  private void saveTree(String path, FileStatus status) throws IOException {
+    if (status.isDirectory()) {
+      for (FileStatus entry : old.list(status)) {
+        tasks.fork(() -> saveTree(TreePath.child(path, entry.name()), entry));
+      }
+    } else if (hasData(status.type())) {
+      save(path);
+    }
+  }
+
+  private synchronized Result result() throws IOException {
+    if (!failures.isEmpty()) {
+      String path = Collections.min(failures.keySet());
+      throw new IOException(
+          "cannot save %d of the files that only the former primary has; %s: %s"
+              .formatted(failures.size(), path, failures.get(path)));
+    }
+    unapplied.removeIf(
+        change ->
+            change.kind() == SnapshotDiff.Kind.CREATED
+                && directories.containsKey(old.relative(change.path())));
+    unapplied.sort(
+        Comparator.comparing(SnapshotDiff.Change::path).thenComparing(SnapshotDiff.Change::kind));
+    return new Result(new TreeMap<>(copies), unapplied);
+  }
+
+  private void save(String path) throws IOException {
+    try {
+      FileStatus file = old.stat(path);
+      if (!isSame(file, primary.find(path))) {
+        copies.put(path, copy(path, file));
+      }
+    } catch (OfflineException | InterruptedIOException e) {
+      throw e;
+    } catch (IOException e) {
+      failures.put(path, TreeView.describe(e, old, primary));
+    }
+  }
+
+  private boolean isSame(FileStatus file, Optional<FileStatus> found) throws IOException {
+    FileStatus other = found.orElse(null);
+    if (other == null
+        || other.type() != file.type()
+        || other.size() != file.size()
+        || !other.owner().equals(file.owner())) {
+      return false;
+    }
+    if (file.isSymbolicLink()) {
+      return file.linkTarget().equals(other.linkTarget());
+    }
+    try (FileReader one = old.open(file);
+        FileReader two = primary.open(other)) {
+      return new ContentComparison(one, two).sameBytes(new BandwidthLimiter(0));
+    }
+  }
+
+  /// Returns the path of the copy.
+  private String copy(String path, FileStatus file) throws IOException {
+    String beside = TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
+    for (int attempt = 0; ; attempt++) {
+      String copy = conflictName(beside, path + file.versionId(), attempt);
+      Optional<FileStatus> found = primary.find(copy);
+      if (found.isEmpty()) {
+        write(copy, file);
+        return copy;
+      }
+      if (isSame(file, found)) {
+        return copy;
+      }
+    }
+  }
+
+  private String conflictName(String path, String unique, int attempt) throws IOException {
+    if (attempt == MAX_NAMES) {
+      throw new IOException("other entries occupy all names for a conflict copy of " + path);
+    }
+    return ConflictName.of(path, label, Digest.of((unique + "/" + attempt).getBytes(UTF_8)));
+  }
+
+  private void write(String copy, FileStatus file) throws IOException {
+    Attributes attributes = attributes(file);
+    if (file.isSymbolicLink()) {
+      create(copy, new Operation.Link(file.linkTarget().orElseThrow(), attributes));
+      return;
+    }
+    String tag = file.versionId() + "@" + file.ctime();
+    byte[] buffer = new byte[(int) Math.min(file.size(), BUFFER_BYTES)];
+    try (FileReader reader = old.open(file);
+        Sink sink = target.create(copy, Entry.ABSENT, attributes, tag)) {
+      while (sink.position() < file.size()) {
+        long data = reader.nextData(sink.position());
+        sink.skip(data - sink.position());
+        try (InputStream in = reader.stream(data, reader.nextHole(data) - data)) {
+          for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+            sink.write(buffer, 0, count);
+          }
+        }
+      }
+      sink.commit();
+    }
+  }
+
+  /// The root cannot have a conflict copy, so what it protected becomes private to its owner.
+  private Attributes attributes(FileStatus status) throws SkerryException {
+    Attributes attributes = old.attributes(status);
+    return widerRoot && status.isRegular()
+        ? attributes.withMode(attributes.mode() & OWNER)
+        : attributes;
+  }
+
+  /// Returns the directory for the copies from an old one, creating it if necessary.
+  private synchronized String directory(String path) throws IOException {
+    String known = directories.get(path);
+    if (known != null) {
+      return known;
+    }
+    String original = TreePath.child(directory(TreePath.parent(path)), TreePath.name(path));
+    Attributes wanted = attributes(old.stat(path));
+    String candidate = original;
+    for (int attempt = 0; !provide(candidate, wanted); attempt++) {
+      candidate = conflictName(original, path, attempt);
+    }
+    directories.put(path, candidate);
+    return candidate;
+  }
+
+  /// Creates a missing directory, and returns whether the path now has a suitable one.
+  private boolean provide(String path, Attributes wanted) throws IOException {
+    Entry found = target.stat(path);
+    if (found.isAbsent()) {
+      create(path, new Operation.MakeDirectory(wanted));
+      return true;
+    }
+    return found.isDirectory()
+        && !found.attributes().differsInOwner(wanted)
+        && !admitsMore(found.attributes(), wanted);
+  }
+
+  private static boolean admitsMore(Attributes now, Attributes then) {
+    int readAndSearch = 5;
+    return (AttributeMerge.everyone(then) & readAndSearch) != readAndSearch
+        && !AttributeMerge.includes(then, now);
+  }
+
+  private void create(String path, Operation.Action action) throws IOException {
+    if (target.apply(List.of(new Operation(path, Entry.ABSENT, action))).get(0)
+        instanceof Outcome.Failed failed) {
+      throw failed.cause();
+    }
+  }
+}

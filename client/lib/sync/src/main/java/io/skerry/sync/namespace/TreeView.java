@@ -1,0 +1,90 @@
+package io.skerry.sync.namespace;
+
+import io.skerry.client.DirectoryListing;
+import io.skerry.client.FileReader;
+import io.skerry.client.FileStatus;
+import io.skerry.client.FileSystem;
+import io.skerry.client.Timestamps;
+import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Reads a live namespace or a snapshot by relative paths, without caches and without following
+/// symbolic links. Thread-safe.
+record TreeView(FileSystem files, String namespace, String root) {
+  static TreeView live(MirrorSide side) {
+    String namespace = "/" + side.namespace();
+    return new TreeView(side.client().files(), namespace, namespace);
+  }
+
+  static TreeView of(MirrorSide side, Optional<String> snapshot) {
+    return snapshot.isPresent() ? live(side).at(snapshot.get()) : live(side);
+  }
+
+  TreeView at(String snapshot) {
+    return new TreeView(files, namespace, namespace + "/.snapshots/" + snapshot);
+  }
+
+  String confined(String path) throws SkerryException {
+    return confine(root + "/" + path);
+  }
+
+  /// Returns the relative form of a path from a change feed or a snapshot diff.
+  String relative(String absolute) {
+    return absolute.substring(Math.min(absolute.length(), namespace.length() + 1));
+  }
+
+  String pinned(FileStatus status) throws SkerryException {
+    return confine(PinnedPath.of(status));
+  }
+
+  private String confine(String absolute) throws SkerryException {
+    return PinnedPath.beneath(absolute, namespace, InodeId.ROOT.value());
+  }
+
+  FileStatus stat(String path) throws SkerryException {
+    return files.stat(confined(path));
+  }
+
+  Optional<FileStatus> find(String path) throws SkerryException {
+    try {
+      return Optional.of(stat(path));
+    } catch (SkerryException e) {
+      if (e.errorCode() != ErrorCode.NOT_FOUND && e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
+        throw e;
+      }
+      return Optional.empty();
+    }
+  }
+
+  FileReader open(FileStatus file) throws SkerryException {
+    return files.open(pinned(file));
+  }
+
+  DirectoryListing list(FileStatus directory) throws SkerryException {
+    return files.list(pinned(directory));
+  }
+
+  /// Returns the attributes as an exact endpoint reports them.
+  Attributes attributes(FileStatus status) throws SkerryException {
+    return new Attributes(
+        status.isSymbolicLink() ? 0 : status.mode(),
+        status.isRegular() ? Timestamps.toNanos(status.path(), status.mtime()) : 0,
+        PosixMetadata.read(files, status, pinned(status)).encode());
+  }
+
+  /// Returns the message for a failure of one entry, such as a file without a reachable replica.
+  ///
+  /// @throws IOException if a whole tree is unavailable
+  static String describe(IOException failure, TreeView... trees) throws IOException {
+    for (TreeView tree : trees) {
+      tree.stat("");
+    }
+    return String.valueOf(failure.getMessage());
+  }
+}

@@ -1,5 +1,0 @@
-/// Pure functions that turn two observed trees and their common base into steps.
-@NullMarked
-package io.skerry.sync.plan;
-
-import org.jspecify.annotations.NullMarked;

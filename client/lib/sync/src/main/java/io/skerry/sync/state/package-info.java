@@ -1,5 +1,0 @@
-/// The durable state of a sync pair, stored in SQLite.
-@NullMarked
-package io.skerry.sync.state;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,100 @@
+package io.skerry.sync.internal.engine;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import java.io.IOException;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Intermediate states of a pair of two clusters, whose entries have owners.
+class ClusterPairTest {
+  private final MemoryTree hub = MemoryTree.cluster();
+  private final MemoryTree branch = MemoryTree.cluster();
+  private SimulatedClient link;
+
+  @BeforeEach
+  void open() throws IOException {
+    hub.user = "alice";
+    branch.user = "alice";
+    link = new SimulatedClient("branch", branch, hub);
+  }
+
+  @AfterEach
+  void close() throws IOException {
+    link.close();
+  }
+
+  /// Runs a pass during which others can never read `d/secret` at the hub.
+  private void syncWithoutExposure() throws IOException {
+    link.remote.interceptor =
+        (call, path) ->
+            assertEquals(
+                0,
+                hub.entry("d").attributes().mode() & hub.entry("d/secret").attributes().mode() & 4,
+                call + " " + path);
+    link.sync();
+    assertEquals(branch.contents(), hub.contents());
+    assertEquals(branch.entry("d").attributes(), hub.entry("d").attributes());
+  }
+
+  @Test
+  void aDirectoryIsRestrictedFirstAndOpenedLast() throws IOException {
+    hub.makeDirectories("d");
+    branch.write("d/secret", "x");
+    branch.chmod("d", 0700);
+    syncWithoutExposure();
+    branch.delete("d/secret");
+    branch.chmod("d", 0755);
+    syncWithoutExposure();
+  }
+
+  @Test
+  void aFileIsRestrictedBeforeItEntersAnotherDirectory() throws IOException {
+    branch.makeDirectories("d");
+    branch.write("private/secret", "x");
+    link.sync();
+    branch.chmod("private/secret", 0600);
+    branch.rename("private/secret", "d/secret");
+    syncWithoutExposure();
+  }
+
+  @Test
+  void aLargeCopyIsRecognizedAfterACrashAlthoughItsSourceHasGrown() throws IOException {
+    String content = SimulatedUser.filler(1, 300_000);
+    branch.write("log", content);
+    link.remote.interceptor =
+        (call, path) -> {
+          if (call.equals("applied")) {
+            throw new SimulatedClient.Crash();
+          }
+        };
+    assertThrows(SimulatedClient.Crash.class, link::sync);
+    link.remote.interceptor = (call, path) -> {};
+    link.restart(link.options);
+    branch.write("log", content + "more");
+    assertEquals(0, link.sync().conflicts());
+    assertEquals(content + "more", hub.read("log"));
+  }
+
+  @Test
+  void aRollbackAfterAnUnfinishedFirstPassDeletesNothing() throws IOException {
+    branch.write("f", "x");
+    branch.write("large", "y".repeat(2 << 20));
+    int position = Integer.parseInt(hub.position("").orElseThrow());
+    link.remote.interceptor =
+        (call, path) -> {
+          if (hub.entry("large").isFile()) {
+            throw new SimulatedClient.Crash();
+          }
+        };
+    assertThrows(SimulatedClient.Crash.class, link::sync);
+    link.remote.interceptor = (call, path) -> {};
+    link.restart(link.options);
+    hub.rollBack(Map.of(), position);
+    link.sync();
+    assertEquals("x", hub.read("f"));
+  }
+}

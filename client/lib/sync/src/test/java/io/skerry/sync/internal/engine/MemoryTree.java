@@ -1,0 +1,321 @@
+package io.skerry.sync.internal.engine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.skerry.sync.internal.endpoint.Attributes;
+import io.skerry.sync.internal.endpoint.Chunker;
+import io.skerry.sync.internal.endpoint.Digest;
+import io.skerry.sync.internal.endpoint.Endpoint;
+import io.skerry.sync.internal.endpoint.Entry;
+import io.skerry.sync.internal.endpoint.Layout;
+import io.skerry.sync.internal.endpoint.PosixMetadata;
+import io.skerry.sync.internal.endpoint.TreePath;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// A simulated disk or cluster, as its users see it. Content is a string with one character per
+/// byte. The engine accesses it through a [MemoryEndpoint]. Not thread-safe.
+final class MemoryTree {
+  record Node(Entry entry, String content, Layout layout) {
+    static final Node ABSENT = new Node(Entry.ABSENT, "", Layout.EMPTY);
+  }
+
+  private static final AtomicInteger TREES = new AtomicInteger();
+
+  final boolean isDisk;
+  boolean ignoresCase;
+  boolean givesHints = true;
+  boolean mounted = true;
+
+  /// The user who creates entries; empty if the tree has no owners.
+  String user = "";
+
+  int umask = 022;
+
+  private TreeMap<String, Node> nodes = new TreeMap<>();
+  private final Set<Long> unreadable = new HashSet<>();
+  private final List<TreeMap<String, Node>> unflushed = new ArrayList<>();
+  private final Deque<Long> freeInodes = new ArrayDeque<>();
+  private final List<String> feed = new ArrayList<>();
+  private int feedStart;
+  private int rolledBackAt;
+  private int retainedUpTo;
+  private int incarnation;
+  private long clock;
+  private final int chunkSpace = TREES.incrementAndGet();
+
+  private MemoryTree(boolean isDisk) {
+    this.isDisk = isDisk;
+  }
+
+  /// Returns a tree that reuses inode numbers and whose stamps include the ctime.
+  static MemoryTree disk() {
+    return new MemoryTree(true);
+  }
+
+  /// Returns a tree whose files consist of chunks and whose changes are durable at once.
+  static MemoryTree cluster() {
+    return new MemoryTree(false);
+  }
+
+  Node node(String path) {
+    return nodes.getOrDefault(path, Node.ABSENT);
+  }
+
+  Entry entry(String path) {
+    return node(path).entry();
+  }
+
+  String read(String path) {
+    return Objects.requireNonNull(nodes.get(path), path).content();
+  }
+
+  boolean isDirectory(String path) {
+    return path.isEmpty() || entry(path).isDirectory();
+  }
+
+  boolean isReadable(String path) {
+    return !unreadable.contains(entry(path).id());
+  }
+
+  /// Returns whether another entry occupies the name because the tree ignores case.
+  boolean collides(String path) {
+    return ignoresCase
+        && !nodes.containsKey(path)
+        && nodes.keySet().stream().anyMatch(path::equalsIgnoreCase);
+  }
+
+  /// Returns a copy of the nodes at and below a path.
+  SortedMap<String, Node> subtree(String path) {
+    SortedMap<String, Node> copy = new TreeMap<>(nodes);
+    copy.keySet().removeIf(other -> !TreePath.isWithin(other, path));
+    return copy;
+  }
+
+  /// Returns, by path, the content of a file, `/` for a directory and `-> target` for a link.
+  SortedMap<String, String> contents() {
+    SortedMap<String, String> contents = new TreeMap<>();
+    nodes.forEach(
+        (path, node) ->
+            contents.put(
+                path,
+                switch (node.entry().type()) {
+                  case DIRECTORY -> "/";
+                  case LINK -> "-> " + node.entry().detail();
+                  default -> node.content();
+                }));
+    return contents;
+  }
+
+  /// Writes a file in place, creating it and its parents if necessary.
+  void write(String path, String content) {
+    makeDirectories(TreePath.parent(path));
+    Attributes attributes =
+        entry(path).isFile() ? entry(path).attributes() : created(0666 & ~umask);
+    putFile(path, content, attributes.withMtime(++clock), chunk(content.length()), true);
+  }
+
+  void makeDirectories(String path) {
+    if (!isDirectory(path)) {
+      makeDirectories(TreePath.parent(path));
+      putDirectory(path, created(0777 & ~umask));
+    }
+  }
+
+  void chmod(String path, int mode) {
+    Attributes old = entry(path).attributes();
+    setAttributes(path, old.withMode(mode | (old.mode() & Attributes.ACL)));
+  }
+
+  /// Gives a file an ACL that denies all access to [MemoryEndpoint#excluded] users.
+  void addAcl(String path) {
+    Attributes old = entry(path).attributes();
+    setAttributes(path, old.withMode(old.mode() | Attributes.ACL));
+  }
+
+  /// Returns the attributes of a new entry of [#user].
+  Attributes created(int mode) {
+    return new Attributes(
+        mode,
+        0,
+        user.isEmpty()
+            ? ""
+            : new PosixMetadata(user, user, List.of(), List.of(), Map.of()).encode());
+  }
+
+  Node link(String path, String target) {
+    return link(path, target, created(0));
+  }
+
+  Node link(String path, String target, Attributes attributes) {
+    return put(path, new Node(Entry.link(newInode(), target, attributes), "", Layout.EMPTY));
+  }
+
+  Node putDirectory(String path, Attributes attributes) {
+    return put(path, new Node(Entry.directory(newInode(), attributes), "", Layout.EMPTY));
+  }
+
+  Node putFile(String path, String content, Attributes attributes, Layout chunks, boolean inPlace) {
+    long id =
+        inPlace && entry(path).isFile() && !entry(path).attributes().differsInOwner(attributes)
+            ? entry(path).id()
+            : newInode();
+    Layout layout = isDisk ? Chunker.split(content.getBytes(ISO_8859_1)) : chunks;
+    Entry entry = Entry.file(id, ++clock, content.length(), attributes);
+    return put(path, new Node(entry, content, layout));
+  }
+
+  /// Returns the layout of newly written bytes in a cluster.
+  Layout chunk(int length) {
+    Digest id = new Digest(1, chunkSpace, 0, ++clock);
+    return length == 0 ? Layout.EMPTY : new Layout(List.of(new Layout.Segment(id, 0, length)));
+  }
+
+  Node setAttributes(String path, Attributes attributes) {
+    return put(path, withNewCtime(node(path), attributes));
+  }
+
+  /// Changes content without any trace, as a second write within one clock tick does.
+  void overwriteKeepingStamp(String path, String content) {
+    Layout layout = isDisk ? Chunker.split(content.getBytes(ISO_8859_1)) : node(path).layout();
+    nodes.put(path, new Node(entry(path), content, layout));
+  }
+
+  /// Deletes a subtree.
+  void delete(String path) {
+    beginChange(path);
+    subtree(path).keySet().forEach(this::unlink);
+  }
+
+  /// Renames a subtree, replacing a file or link.
+  void rename(String from, String to) {
+    beginChange(from);
+    feed.add(to);
+    SortedMap<String, Node> moved = subtree(from);
+    moved.put(from, withNewCtime(node(from), entry(from).attributes()));
+    nodes.keySet().removeAll(moved.keySet());
+    unlink(to);
+    moved.forEach((path, node) -> nodes.put(to + path.substring(from.length()), node));
+  }
+
+  void denyAccess(String path) {
+    unreadable.add(entry(path).id());
+    feed.add(path);
+  }
+
+  /// Makes everything readable without a hint, as a change of group membership does.
+  void allowAccess() {
+    unreadable.clear();
+  }
+
+  void flush() {
+    unflushed.clear();
+  }
+
+  /// Undoes all but the first `surviving` unflushed changes.
+  void cutPower(int surviving) {
+    if (surviving < unflushed.size()) {
+      nodes = unflushed.get(surviving);
+    }
+    flush();
+    freeInodes.clear();
+    trimFeed();
+  }
+
+  /// Expires all cursors.
+  void trimFeed() {
+    feed.add("");
+    feedStart = feed.size();
+  }
+
+  /// Replaces all nodes, and the identity of the root.
+  void restore(Map<String, Node> backup) {
+    incarnation++;
+    replaceNodes(backup);
+  }
+
+  /// Replaces all nodes so that only the feed reveals it.
+  void rollBack(Map<String, Node> backup) {
+    rollBack(backup, 0);
+  }
+
+  /// @param position the last position that remains valid
+  void rollBack(Map<String, Node> backup, int position) {
+    retainedUpTo = position;
+    replaceNodes(backup);
+    rolledBackAt = feedStart;
+  }
+
+  String identity() {
+    return "root-" + incarnation;
+  }
+
+  Endpoint.Hints changes(String cursor) {
+    int from = cursor.isEmpty() ? -1 : Integer.parseInt(cursor);
+    return new Endpoint.Hints(
+        givesHints && from >= feedStart
+            ? new TreeSet<>(feed.subList(from, feed.size()))
+            : Set.of(""),
+        Integer.toString(feed.size()));
+  }
+
+  Optional<String> position(String earlier) {
+    int at = earlier.isEmpty() ? 0 : Integer.parseInt(earlier);
+    return at > retainedUpTo && at < rolledBackAt
+        ? Optional.empty()
+        : Optional.of(Integer.toString(feed.size()));
+  }
+
+  private void replaceNodes(Map<String, Node> backup) {
+    cutPower(0);
+    nodes = new TreeMap<>(backup);
+  }
+
+  private Node withNewCtime(Node node, Attributes attributes) {
+    Entry old = node.entry();
+    Entry entry =
+        isDisk && old.isFile()
+            ? Entry.file(old.id(), ++clock, old.size(), attributes)
+            : old.withAttributes(attributes);
+    return new Node(entry, node.content(), node.layout());
+  }
+
+  private Node put(String path, Node node) {
+    beginChange(path);
+    if (entry(path).id() != node.entry().id()) {
+      unlink(path);
+    }
+    nodes.put(path, node);
+    return node;
+  }
+
+  private void unlink(String path) {
+    Node old = nodes.remove(path);
+    if (old != null && isDisk) {
+      unreadable.remove(old.entry().id());
+      freeInodes.push(old.entry().id());
+    }
+  }
+
+  private long newInode() {
+    return freeInodes.isEmpty() ? ++clock : freeInodes.pop();
+  }
+
+  private void beginChange(String path) {
+    feed.add(path);
+    if (isDisk) {
+      unflushed.add(new TreeMap<>(nodes));
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.skerry.mirror;
+
+import io.skerry.client.config.ClientConfig;
+import io.skerry.client.config.LeaderHintFile;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorAccount;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import java.util.Properties;
+
+/// The private directory of one link on the host of its service: an identity for each cluster, and
+/// the state database. Immutable; [#read] it again to see the identities of a new pairing.
+///
+/// @param id the link's ID
+/// @param local the side whose administrator paired the link
+/// @param remote the side that issued the token
+public record LinkDirectory(Path path, String id, String name, Side local, Side remote) {
+  private static final String DESCRIPTION = "link.properties";
+
+  /// The identity in one cluster.
+  ///
+  /// @param identity the directory of its certificate and key
+  /// @param servers the metadata servers at the time of pairing, as host:port
+  public record Side(String cluster, MirrorAccount account, Path identity, List<String> servers) {
+    public Side {
+      servers = List.copyOf(servers);
+    }
+
+    public String namespace() {
+      return account.namespace();
+    }
+
+    public String principal() {
+      return account.principal();
+    }
+
+    /// Returns a configuration that follows certificate renewals and remembers new servers.
+    ///
+    /// @throws SkerryException UNAUTHENTICATED if the identity is unreadable or has expired
+    public ClientConfig config() throws SkerryException {
+      ClientConfig config = ClientConfig.ofIdentity(identity, servers);
+      if (config.tls().chain().get(0).getNotAfter().toInstant().isBefore(Instant.now())) {
+        throw new SkerryException(
+            ErrorCode.UNAUTHENTICATED,
+            "",
+            "the certificate of "
+                + principal()
+                + " has expired; pair the link again with skerry mirror token and skerry mirror"
+                + " create");
+      }
+      return config.withLeaderHints(new LeaderHintFile(identity.resolve("hints")));
+    }
+  }
+
+  /// Returns whether the directory holds a link.
+  public static boolean exists(Path path) {
+    return Files.exists(path.resolve(DESCRIPTION));
+  }
+
+  /// Returns the links under `root`, ordered by name; none if it does not exist.
+  public static List<LinkDirectory> list(Path root) throws IOException {
+    List<LinkDirectory> links = new ArrayList<>();
+    for (Path path : PrivateFiles.list(root)) {
+      if (exists(path)) {
+        links.add(read(path));
+      }
+    }
+    return links;
+  }
+
+  /// Reads a link's description.
+  ///
+  /// @throws IOException if it is missing or damaged
+  public static LinkDirectory read(Path path) throws IOException {
+    Path file = path.resolve(DESCRIPTION);
+    Properties values = new Properties();
+    try (Reader reader = Files.newBufferedReader(file)) {
+      values.load(reader);
+      return new LinkDirectory(
+          path,
+          get(values, "id"),
+          get(values, "name"),
+          side(path, values, "local"),
+          side(path, values, "remote"));
+    } catch (IllegalArgumentException | NoSuchElementException | CharacterCodingException e) {
+      throw new IOException(file + " is damaged; remove its directory and pair the link again", e);
+    }
+  }
+
+  private static Side side(Path path, Properties values, String side) {
+    MirrorAccount account = MirrorAccount.parse(get(values, side + ".account")).orElseThrow();
+    return new Side(
+        get(values, side + ".cluster"),
+        account,
+        path.resolve(account.name()),
+        List.of(get(values, side + ".servers").split(",")));
+  }
+
+  private static String get(Properties values, String key) {
+    return Optional.ofNullable(values.getProperty(key)).orElseThrow();
+  }
+
+  /// Stores the description atomically, and then removes the identities of earlier pairings.
+  void write() throws IOException {
+    PrivateFiles.write(
+        path.resolve(DESCRIPTION),
+        "id=" + id + "\nname=" + name + '\n' + text("local", local) + text("remote", remote));
+    for (Path entry : PrivateFiles.list(path)) {
+      if (isLeftByPairing(entry)
+          && !entry.equals(local.identity())
+          && !entry.equals(remote.identity())) {
+        PrivateFiles.delete(entry);
+      }
+    }
+  }
+
+  /// Returns whether an entry is an identity or a temporary file.
+  static boolean isLeftByPairing(Path entry) {
+    String name = String.valueOf(entry.getFileName());
+    return MirrorAccount.parse(name).isPresent() || name.matches("\\.\\d+\\.tmp");
+  }
+
+  private static String text(String key, Side side) {
+    return "%1$s.cluster=%2$s\n%1$s.account=%3$s\n%1$s.servers=%4$s\n"
+        .formatted(key, side.cluster(), side.account().name(), String.join(",", side.servers()));
+  }
+
+  /// Returns the path of the state database, which may not exist yet.
+  public Path stateFile() {
+    return path.resolve("state.db");
+  }
+
+  /// Removes the directory with its identities and state.
+  public void delete() throws IOException {
+    Files.deleteIfExists(path.resolve(DESCRIPTION));
+    PrivateFiles.delete(path);
+  }
+}

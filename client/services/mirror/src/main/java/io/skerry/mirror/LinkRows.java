@@ -1,0 +1,44 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.sync.Side;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// The two sides of a link, as last read from their clusters.
+record LinkRows(MirrorLink local, MirrorLink remote) {
+  MirrorLink on(Side side) {
+    return side == Side.LOCAL ? local : remote;
+  }
+
+  /// Returns the first side that matches.
+  Optional<Side> find(Predicate<MirrorLink> test) {
+    return Stream.of(Side.values()).filter(side -> test.test(on(side))).findFirst();
+  }
+
+  Optional<Side> find(Role role) {
+    return find(row -> row.role() == role);
+  }
+
+  /// Returns the newer settings. A pause wins a tie.
+  Settings settings() {
+    long order = local.settings().version() - remote.settings().version();
+    return (order > 0 || (order == 0 && local.settings().paused()) ? local : remote).settings();
+  }
+
+  /// Describes a side for users of either cluster.
+  String name(Side side) {
+    return peerOf(on(side.other()));
+  }
+
+  static String peerOf(MirrorLink row) {
+    MirrorLink.Peer peer = row.peer();
+    return "/"
+        + peer.namespace()
+        + " at "
+        + (peer.address().isEmpty() ? "cluster " + peer.clusterId() : peer.address());
+  }
+}

@@ -1,0 +1,137 @@
+package io.skerry.mirror;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.RecoveryPoint;
+import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.client.admin.MirrorReport;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.MirrorAccount;
+import io.skerry.sync.namespace.MirrorSide;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/// A client's access to one row of a link. Thread-safe. Calls that return the row run one at a
+/// time, so an older response never replaces a newer one.
+final class LinkSide {
+  private static final int MAX_ATTEMPTS = 20;
+
+  private final Skerry client;
+  private final Mirrors mirrors;
+  private final String namespace;
+  private final String id;
+  private volatile Optional<MirrorLink> cached = Optional.empty();
+
+  LinkSide(Skerry client, String namespace, String id) {
+    this.client = client;
+    this.mirrors = client.cluster().mirrors();
+    this.namespace = namespace;
+    this.id = id;
+  }
+
+  Skerry client() {
+    return client;
+  }
+
+  MirrorSide tree() {
+    return new MirrorSide(client, namespace);
+  }
+
+  /// Returns the row of the last response, without blocking.
+  Optional<MirrorLink> cached() {
+    return cached;
+  }
+
+  MirrorLink row() {
+    return cached.orElseThrow();
+  }
+
+  private MirrorLink remember(MirrorLink row) {
+    cached = Optional.of(row);
+    return row;
+  }
+
+  synchronized MirrorLink refresh() throws SkerryException {
+    return remember(mirrors.get(namespace, id));
+  }
+
+  synchronized MirrorLink acquire() throws SkerryException {
+    return remember(mirrors.acquire(namespace, id));
+  }
+
+  synchronized MirrorLink update(MirrorLink changed) throws SkerryException {
+    return remember(mirrors.update(changed));
+  }
+
+  /// Computes a changed row, or refuses the change.
+  interface Change {
+    MirrorLink apply(MirrorLink row) throws IOException;
+  }
+
+  /// Applies a change to the current row, and repeats that if another client changed it first.
+  MirrorLink modify(Change change) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      MirrorLink row = refresh();
+      MirrorLink changed = change.apply(row);
+      try {
+        return changed.equals(row) ? row : update(changed);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /// Ends a request unless it has been replaced or has ended.
+  void finish(Request request, Request.State state, String result) throws IOException {
+    modify(row -> Requests.with(row, request, state, result));
+  }
+
+  synchronized void commit(RecoveryPoint point, Set<String> retained) throws SkerryException {
+    remember(mirrors.commitRecoveryPoint(namespace, id, point, retained));
+  }
+
+  void report(MirrorReport report) throws SkerryException {
+    mirrors.report(namespace, id, report);
+  }
+
+  RecoveryPoint createSnapshot(Set<String> retained) throws SkerryException {
+    return mirrors.createSnapshot(namespace, id, retained);
+  }
+
+  boolean hasSnapshot(String name) throws SkerryException {
+    return client.files().snapshots().list(namespace).stream()
+        .anyMatch(it -> it.name().equals(name));
+  }
+
+  /// Takes an ordinary snapshot, which the service cannot delete, unless it has already done so.
+  void preserve(String name) throws SkerryException {
+    if (client.files().snapshots().list(namespace).stream()
+        .noneMatch(it -> it.name().equals(name) && MirrorAccount.parse(it.creator()).isPresent())) {
+      client.files().snapshots().create(namespace, name);
+    }
+  }
+
+  /// Returns whether the live tree differs from a snapshot.
+  boolean differsFrom(RecoveryPoint point) throws IOException {
+    try {
+      return client
+          .files()
+          .snapshots()
+          .diff(namespace, point.snapshot(), Optional.empty())
+          .hasNext();
+    } catch (UncheckedIOException e) {
+      throw Objects.requireNonNull(e.getCause());
+    }
+  }
+
+  void delete() throws SkerryException {
+    mirrors.delete(namespace, id);
+  }
+}

@@ -1,0 +1,280 @@
+package io.skerry.mirror;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.client.admin.MirrorSpec;
+import io.skerry.client.admin.Mirrors;
+import io.skerry.client.auth.JoinKey;
+import io.skerry.client.error.SkerryException;
+import io.skerry.transport.security.MirrorToken;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Creates a mirror link, or gives an existing link new identities and revokes the old ones.
+///
+/// The key with which the token is redeemed stays on disk until the pairing is complete. After a
+/// refusal or a crash, the same token therefore works again on this machine until it expires.
+public final class MirrorPairing {
+  private static final Duration LOCAL_TOKEN_TTL = Duration.ofMinutes(10);
+
+  /// The direction of a link, as seen from the local cluster.
+  public enum Mode {
+    PUSH(Role.PRIMARY, Role.REPLICA),
+    PULL(Role.REPLICA, Role.PRIMARY),
+    TWO_WAY(Role.PEER, Role.PEER);
+
+    private final Role localRole;
+    private final Role remoteRole;
+
+    Mode(Role localRole, Role remoteRole) {
+      this.localRole = localRole;
+      this.remoteRole = remoteRole;
+    }
+
+    Role localRole() {
+      return localRole;
+    }
+  }
+
+  /// What to pair.
+  ///
+  /// @param namespace an existing namespace of the local cluster
+  /// @param token the result of [Mirrors#createToken] at the other cluster
+  /// @param name empty for the name of the existing link, or else of the namespace
+  /// @param mode for an existing link, its current direction
+  /// @param settings empty for those of the existing link, or else the defaults
+  /// @param allowSiteBound whether to mirror a namespace that is bound to sites
+  public record Request(
+      String namespace,
+      String token,
+      Optional<String> name,
+      Mode mode,
+      Optional<Settings> settings,
+      boolean allowSiteBound) {
+    /// Omits the token.
+    @Override
+    public String toString() {
+      return "Request[" + mode + " /" + namespace + ']';
+    }
+  }
+
+  /// A paired link.
+  ///
+  /// @param link the local side
+  /// @param existed whether the link existed before the call
+  public record Result(MirrorLink link, LinkDirectory directory, boolean existed) {}
+
+  private final Mirrors mirrors;
+  private final PairingPlan plan;
+  private final String namespace;
+  private final Path directory;
+  private final Path pending;
+
+  private MirrorPairing(Mirrors mirrors, PairingPlan plan, Path root) {
+    this.mirrors = mirrors;
+    this.plan = plan;
+    this.namespace = plan.request().namespace();
+    this.directory = root.resolve(plan.name());
+    this.pending = root.resolve(".pairing-" + plan.token().account().id());
+  }
+
+  /// Pairs two namespaces. Changes no files in either. Idempotent and thread-safe.
+  ///
+  /// @param admin a client of the local cluster's administrator
+  /// @param root the parent of this machine's link directories; created if it is missing
+  /// @throws IOException with a message for the user
+  public static synchronized Result pair(Skerry admin, Path root, Request request)
+      throws IOException {
+    PairingPlan plan = PairingPlan.of(admin, request);
+    PrivateFiles.createDirectories(root);
+    try (FileChannel lock =
+        FileChannel.open(
+            root.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      if (lock.tryLock() == null) {
+        throw new IOException("another process is pairing a mirror in " + root + "; try again");
+      }
+      return new MirrorPairing(admin.cluster().mirrors(), plan, root).run();
+    }
+  }
+
+  private Result run() throws IOException {
+    Optional<LinkDirectory> previous = previous();
+    boolean stored =
+        previous.stream()
+            .flatMap(it -> Stream.of(it.local(), it.remote()))
+            .anyMatch(side -> side.account().equals(plan.token().account()));
+    boolean existed = stored || connect(previous);
+    LinkDirectory link = LinkDirectory.read(directory);
+    long version = 0;
+    for (LinkDirectory.Side side : List.of(link.local(), link.remote())) {
+      try (Skerry client = Skerry.connect(side.config())) {
+        Mirrors own = client.cluster().mirrors();
+        version = Math.max(version, own.get(side.namespace(), link.id()).settings().version());
+        own.endPairing();
+      }
+    }
+    PrivateFiles.delete(pending);
+    MirrorLink row = mirrors.get(namespace, plan.id());
+    if (existed && plan.request().settings().isPresent()) {
+      Settings wanted = plan.request().settings().get();
+      row =
+          mirrors.update(
+              row.withSettings(
+                  new Settings(
+                      version + 1,
+                      row.settings().paused(),
+                      wanted.interval(),
+                      wanted.bytesPerSecond(),
+                      wanted.options())));
+    }
+    return new Result(row, link, existed);
+  }
+
+  /// Returns this link's directory from an earlier pairing. Refuses one with other contents, which
+  /// would be deleted with the link, or mistaken for its state.
+  private Optional<LinkDirectory> previous() throws IOException {
+    if (!LinkDirectory.exists(directory)) {
+      if (!PrivateFiles.list(directory).stream().allMatch(LinkDirectory::isLeftByPairing)) {
+        throw new IOException(directory + " is not empty; remove it or choose another --name");
+      }
+      return Optional.empty();
+    }
+    LinkDirectory link = LinkDirectory.read(directory);
+    if (!link.id().equals(plan.id())) {
+      throw new IOException(
+          directory
+              + " belongs to another link; choose another --name or, if that link was deleted,"
+              + " remove the directory");
+    }
+    return Optional.of(link);
+  }
+
+  /// Obtains both identities, enters them in the rows and stores them.
+  ///
+  /// @return whether the link existed
+  private boolean connect(Optional<LinkDirectory> previous) throws IOException {
+    try (PairingIdentity local = joinLocal();
+        PairingIdentity remote = PairingIdentity.join(plan.token(), remoteKey())) {
+      boolean existed = link(local, remote);
+      LinkDirectory.Side first = local.store(directory);
+      LinkDirectory.Side second = remote.store(directory);
+      // The state database depends on the order of the sides.
+      boolean reversed =
+          previous
+              .map(LinkDirectory::remote)
+              .filter(
+                  it -> it.cluster().equals(first.cluster()) && it.namespace().equals(namespace))
+              .isPresent();
+      new LinkDirectory(
+              directory,
+              plan.id(),
+              plan.name(),
+              reversed ? second : first,
+              reversed ? first : second)
+          .write();
+      return existed;
+    } catch (IOException e) {
+      try {
+        revokeUnusedLocal();
+      } catch (IOException suppressed) {
+        e.addSuppressed(suppressed);
+      }
+      throw e;
+    }
+  }
+
+  private PairingIdentity joinLocal() throws IOException {
+    revokeUnusedLocal();
+    MirrorToken token = MirrorToken.parse(mirrors.createToken(namespace, LOCAL_TOKEN_TTL));
+    PrivateFiles.write(pending.resolve("local"), token.account().principal());
+    return PairingIdentity.join(token, JoinKey.create());
+  }
+
+  /// Revokes the local identity of the latest attempt, unless it has reached the link's row.
+  private void revokeUnusedLocal() throws IOException {
+    Path file = pending.resolve("local");
+    if (Files.exists(file)) {
+      String principal = Files.readString(file);
+      if (mirrors.list(namespace).stream().noneMatch(it -> it.principal().equals(principal))) {
+        PairingIdentity.revokeIfKnown(mirrors, principal);
+      }
+      Files.delete(file);
+    }
+  }
+
+  private JoinKey remoteKey() throws IOException {
+    Path file = pending.resolve("key.pem");
+    if (!Files.exists(file)) {
+      PrivateFiles.write(file, JoinKey.create().pem());
+    }
+    return JoinKey.parse(Files.readString(file));
+  }
+
+  private boolean link(PairingIdentity local, PairingIdentity remote) throws IOException {
+    Optional<MirrorLink> here = local.find(plan.id());
+    Optional<MirrorLink> there = remote.find(plan.id());
+    if (here.isPresent() && there.isPresent()) {
+      PairingPlan.requireNoFailover(there.get());
+      remote.takeOver(there.get());
+      local.takeOver(here.get());
+      return true;
+    }
+    if (plan.established()) {
+      throw new IOException(
+          "the other side of mirror %1$s does not exist; first run: skerry mirror delete %1$s"
+              .formatted(plan.name()));
+    }
+    deleteRows(remote);
+    try {
+      createRows(local, remote);
+      return false;
+    } catch (SkerryException e) {
+      String advice = "nothing was changed, and the same token works again on this machine";
+      try {
+        deleteRows(remote);
+      } catch (SkerryException suppressed) {
+        e.addSuppressed(suppressed);
+        advice = "one side of the link may remain: repeat the command, or delete the mirror";
+      }
+      throw new SkerryException(e.errorCode(), "", e.getMessage() + " (" + advice + ')', e);
+    }
+  }
+
+  /// Creates the leaf last, so that concurrent pairings cannot close a cycle.
+  private void createRows(PairingIdentity local, PairingIdentity remote) throws SkerryException {
+    Mode mode = plan.request().mode();
+    MirrorSpec here = plan.spec(local, mode.localRole, remote, plan.isLocalLeaf());
+    MirrorSpec there = plan.spec(remote, mode.remoteRole, local, !plan.isLocalLeaf());
+    if (there.leaf()) {
+      mirrors.create(here);
+    }
+    try {
+      remote.mirrors().create(there);
+    } catch (SkerryException e) {
+      throw new SkerryException(
+          e.errorCode(), "", "at " + here.peer().address() + ": " + e.getMessage(), e);
+    }
+    if (here.leaf()) {
+      mirrors.create(here);
+    }
+  }
+
+  /// Deletes the rows of an incomplete attempt.
+  private void deleteRows(PairingIdentity remote) throws SkerryException {
+    if (mirrors.list(namespace).stream().anyMatch(it -> it.id().equals(plan.id()))) {
+      mirrors.delete(namespace, plan.id());
+    }
+    if (remote.find(plan.id()).isPresent()) {
+      remote.mirrors().delete(remote.account().namespace(), plan.id());
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.FreezeReason;
+import io.skerry.client.admin.MirrorLink.RecoveryPoint;
+import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.sync.Side;
+import java.time.Instant;
+import java.util.Locale;
+import java.util.Optional;
+
+/// Decides the next step of a link from its two rows alone, so that any process can continue after
+/// a crash. A step changes at most one row, by compare-and-set. See ADR 0036.
+final class MirrorPlanner {
+  /// The work of a step.
+  enum Action {
+    /// Stores the changed row.
+    UPDATE,
+    /// Runs rounds from the side until they are short, and then stores the changed row.
+    CATCH_UP,
+    /// Runs one round from the frozen side, and then stores the changed row.
+    LAST_ROUND,
+    /// Preserves what only the frozen side has, and then stores the changed row.
+    RESCUE,
+    /// Runs a round from the side whenever one is due.
+    ONE_WAY,
+    /// Runs a two-way pass whenever one is due.
+    TWO_WAY,
+    PAUSED,
+    /// Waits for an administrator. The message says what to do.
+    BLOCKED
+  }
+
+  /// @param changed the side's row after the step
+  record Step(Action action, Side side, MirrorLink changed, String message) {}
+
+  private final LinkRows rows;
+  private final String name;
+
+  /// The side with a pending switchover or failback.
+  private final Optional<Side> requester;
+
+  private MirrorPlanner(LinkRows rows) {
+    this.rows = rows;
+    name = rows.local().name();
+    requester =
+        rows.find(row -> row.promoted() && Requests.changesRoles(row))
+            .or(() -> rows.find(Requests::changesRoles));
+  }
+
+  static Step next(LinkRows rows) {
+    return new MirrorPlanner(rows).plan();
+  }
+
+  /// Returns the row after the next step of a failover. A PROMOTING side must equal its recovery
+  /// point before it takes that step.
+  static MirrorLink failoverStep(MirrorLink row) {
+    MirrorLink next = Requests.with(row, Request.State.FAILED, "canceled by a failover");
+    return row.role() == Role.REPLICA || isFrozen(row, FreezeReason.RESTORED_REPLICA)
+        ? next.withRole(Role.PROMOTING, row.epoch())
+        : next.withRole(Role.PRIMARY, row.epoch() + 1);
+  }
+
+  /// Returns whether a source that lacks the target's recovery point may overwrite the target:
+  /// either an administrator has promoted it since, or the target is the side that lost changes.
+  static boolean mayOverwrite(MirrorLink source, MirrorLink target) {
+    return source.epoch() > target.epoch() || timeOf(source).isAfter(timeOf(target));
+  }
+
+  private static Instant timeOf(MirrorLink row) {
+    return row.recoveryPoint().map(RecoveryPoint::sourceTime).orElse(Instant.MIN);
+  }
+
+  static String rollbackMessage(LinkRows rows, Side source) {
+    // A second failover would leave both sides promoted.
+    String keep =
+        rows.on(source).promoted()
+            ? "delete the link at both sides and merge them with a two-way link"
+            : "run skerry mirror failover %1$s and then skerry mirror failback %1$s at the replica"
+                .formatted(rows.local().name());
+    return ("%s was restored or rolled back, and its replica %s may have newer data. To keep"
+            + " that data, %s; to discard it, run skerry mirror failover --force %s at the source")
+        .formatted(rows.name(source), rows.name(source.other()), keep, rows.local().name());
+  }
+
+  static boolean isFrozen(MirrorLink row, FreezeReason reason) {
+    return row.freezeReason().equals(Optional.of(reason));
+  }
+
+  private Step plan() {
+    Optional<Side> promoting = rows.find(Role.PROMOTING);
+    if (promoting.isPresent()) {
+      return blocked(
+          ("a failover to %s is in progress; if it was interrupted, repeat"
+                  + " skerry mirror failover %s there")
+              .formatted(rows.name(promoting.get()), name));
+    }
+    return rows.find(row -> !row.settings().equals(rows.settings()))
+        .map(side -> update(side, rows.on(side).withSettings(rows.settings()), ""))
+        .or(() -> rows.find(Role.PEER).map(this::withPeer))
+        .or(() -> rows.find(Role.PRIMARY).map(this::withPrimary))
+        .or(
+            () ->
+                rows.find(row -> isFrozen(row, FreezeReason.RESTORED_REPLICA))
+                    .map(this::resumeReplica))
+        .or(() -> rows.find(Role.REPLICA).map(this::withoutPrimary))
+        .orElseGet(this::noPrimary);
+  }
+
+  private Step withPeer(Side peer) {
+    return rows.on(peer.other()).role() == Role.PEER
+        ? steady(Action.TWO_WAY, peer)
+        : blocked("only one side of the link is two-way; run skerry mirror delete " + name);
+  }
+
+  private Step withPrimary(Side primary) {
+    MirrorLink other = rows.on(primary.other());
+    if (other.role() == Role.REPLICA) {
+      return mirroring(primary);
+    } else if (isFrozen(other, FreezeReason.RESTORED_REPLICA)) {
+      return resumeReplica(primary.other());
+    } else if (other.role() == Role.PRIMARY || isFrozen(other, FreezeReason.SWITCHOVER)) {
+      long order = other.epoch() - rows.on(primary).epoch();
+      boolean otherWins = order > 0 || (order == 0 && other.promoted());
+      return supersede(other.role() == Role.PRIMARY && otherWins ? primary : primary.other());
+    }
+    return diverged(primary);
+  }
+
+  private Step resumeReplica(Side side) {
+    return assign(side, Role.REPLICA, rows.on(side).epoch());
+  }
+
+  private Step supersede(Side old) {
+    if (isProtected(old)) {
+      return splitBrain();
+    }
+    MirrorLink frozen =
+        rows.on(old).withRole(Role.PRIMARY, latestEpoch()).withFrozen(FreezeReason.SUPERSEDED);
+    return update(old, frozen, rows.name(old) + " is frozen because the other side was promoted");
+  }
+
+  private Step diverged(Side primary) {
+    Side old = primary.other();
+    if (rows.on(old).promoted() && rows.on(primary).promoted()) {
+      return splitBrain();
+    } else if (!isRequested(Request.Kind.FAILBACK) || isProtected(primary) || isProtected(old)) {
+      return blocked(
+          ("%s is frozen and may have changes that the primary lacks; run skerry"
+                  + " mirror failback %s as an administrator of %s")
+              .formatted(rows.name(old), name, rows.name(rows.on(old).promoted() ? old : primary)));
+    } else if (rows.settings().paused()) {
+      return blocked(pausedMessage(name));
+    }
+    return after(Action.RESCUE, assign(old, Role.REPLICA, latestEpoch()));
+  }
+
+  private Step mirroring(Side primary) {
+    MirrorLink source = rows.on(primary);
+    MirrorLink target = rows.on(primary.other());
+    if (source.epoch() < target.epoch()) {
+      return assign(primary, Role.PRIMARY, target.epoch());
+    } else if (requester.isEmpty()) {
+      return steady(Action.ONE_WAY, primary);
+    } else if (!isAskedToYield(primary)) {
+      String preserved = isRequested(Request.Kind.FAILBACK) ? request().result() : "";
+      return finish(
+          Request.State.SUCCEEDED,
+          "%s is the primary (epoch %d)%s"
+              .formatted(rows.name(primary), source.epoch(), preserved));
+    } else if (rows.settings().paused()) {
+      return blocked(pausedMessage(name));
+    } else if (source.epoch() != target.epoch()) {
+      return blocked(
+          "the primary was promoted after the last round; repeat the command when skerry mirror"
+              + " status shows no lag");
+    } else if (isProtected(primary)) {
+      return blocked(
+          "a failover promoted %s, so its administrator must run skerry mirror failback %s"
+              .formatted(rows.name(primary), name));
+    }
+    return new Step(
+        Action.CATCH_UP,
+        primary,
+        source.withFrozen(FreezeReason.SWITCHOVER),
+        rows.name(primary) + " is frozen for the switchover");
+  }
+
+  private Step withoutPrimary(Side replica) {
+    Side side = replica.other();
+    MirrorLink row = rows.on(side);
+    MirrorLink target = rows.on(replica);
+    boolean samePoint = row.recoveryPoint().equals(target.recoveryPoint());
+    if (row.role() == Role.REPLICA) {
+      // A switchover raises the epoch of the side that it demotes, which identifies the other.
+      return samePoint && Math.abs(row.epoch() - target.epoch()) == 1
+          ? assign(row.epoch() < target.epoch() ? side : replica, Role.PRIMARY, latestEpoch())
+          : noPrimary();
+    } else if (isFrozen(row, FreezeReason.RESTORED) && !samePoint) {
+      return blocked(rollbackMessage(rows, side));
+    } else if (isFrozen(row, FreezeReason.SUPERSEDED)) {
+      return noPrimary();
+    } else if (isFrozen(row, FreezeReason.SWITCHOVER)
+        && isAskedToYield(side)
+        && !isProtected(side)
+        && !rows.settings().paused()) {
+      return after(Action.LAST_ROUND, assign(side, Role.REPLICA, latestEpoch() + 1));
+    }
+    return assign(side, Role.PRIMARY, row.epoch());
+  }
+
+  private boolean isAskedToYield(Side primary) {
+    if (isRequested(Request.Kind.SWITCHOVER)) {
+      return request().result().equals(Requests.TO_PEER) == (requester.orElseThrow() == primary);
+    }
+    return isRequested(Request.Kind.FAILBACK) && rows.on(primary).promoted();
+  }
+
+  /// After a failover, the service changes the promoted side only at its administrator's request.
+  private boolean isProtected(Side side) {
+    return rows.on(side).promoted() && !Requests.changesRoles(rows.on(side));
+  }
+
+  private boolean isRequested(Request.Kind kind) {
+    return requester.isPresent() && request().kind() == kind;
+  }
+
+  private Request request() {
+    return rows.on(requester.orElseThrow()).request().orElseThrow();
+  }
+
+  private long latestEpoch() {
+    return Math.max(rows.local().epoch(), rows.remote().epoch());
+  }
+
+  static String pausedMessage(String name) {
+    return "the link is paused; run skerry mirror resume " + name;
+  }
+
+  private Step splitBrain() {
+    return blocked(
+        "both sides were promoted, accept writes and may diverge; run skerry mirror delete "
+            + name
+            + ", which keeps all files, and then create a two-way link to merge them");
+  }
+
+  private Step noPrimary() {
+    Side newer = timeOf(rows.remote()).isAfter(timeOf(rows.local())) ? Side.REMOTE : Side.LOCAL;
+    return blocked(
+        "neither side is writable; run skerry mirror failover "
+            + name
+            + " at the cluster that should be the primary"
+            + (timeOf(rows.remote()).equals(timeOf(rows.local()))
+                ? ""
+                : "; " + rows.name(newer) + " has the newer recovery point"));
+  }
+
+  private Step steady(Action action, Side side) {
+    return new Step(rows.settings().paused() ? Action.PAUSED : action, side, rows.on(side), "");
+  }
+
+  private Step blocked(String message) {
+    return requester.filter(side -> rows.on(side).role() != Role.PROMOTING).isPresent()
+        ? finish(Request.State.FAILED, message)
+        : new Step(Action.BLOCKED, Side.LOCAL, rows.local(), message);
+  }
+
+  private Step finish(Request.State state, String result) {
+    Side side = requester.orElseThrow();
+    return update(side, Requests.with(rows.on(side), state, result), "");
+  }
+
+  private Step assign(Side side, Role role, long epoch) {
+    return update(
+        side,
+        rows.on(side).withRole(role, epoch),
+        "%s is now the %s".formatted(rows.name(side), role.name().toLowerCase(Locale.ROOT)));
+  }
+
+  private static Step after(Action work, Step update) {
+    return new Step(work, update.side(), update.changed(), update.message());
+  }
+
+  private static Step update(Side side, MirrorLink changed, String message) {
+    return new Step(Action.UPDATE, side, changed, message);
+  }
+}

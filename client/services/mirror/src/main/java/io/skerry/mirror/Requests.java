@@ -1,0 +1,48 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.Request;
+import java.util.Optional;
+
+/// Interprets the request in a link's row. While a request is pending, its result field holds its
+/// argument, or what a failback has preserved so far.
+final class Requests {
+  /// Marks a switchover that promotes the other side instead of the one that holds the request.
+  static final String TO_PEER = "to-peer";
+
+  /// Marks a confirmation that undoes the mass deletion.
+  static final String RESTORE = "restore";
+
+  private static final int MAX_RESULT_CHARS = 16_000;
+
+  private Requests() {}
+
+  static Optional<Request> pending(MirrorLink row) {
+    return row.request().filter(request -> request.state() == Request.State.PENDING);
+  }
+
+  static Optional<Request> pending(MirrorLink row, Request.Kind kind) {
+    return pending(row).filter(request -> request.kind() == kind);
+  }
+
+  /// Returns whether a switchover or failback is pending.
+  static boolean changesRoles(MirrorLink row) {
+    return pending(row, Request.Kind.SWITCHOVER).isPresent()
+        || pending(row, Request.Kind.FAILBACK).isPresent();
+  }
+
+  /// Returns the row with its pending request changed; the same row if it has none.
+  static MirrorLink with(MirrorLink row, Request.State state, String result) {
+    String text = result.substring(0, Math.min(result.length(), MAX_RESULT_CHARS));
+    return pending(row)
+        .map(it -> row.withRequest(new Request(it.id(), it.kind(), state, text)))
+        .orElse(row);
+  }
+
+  /// Returns the row with `request` changed; the same row if that is no longer pending.
+  static MirrorLink with(MirrorLink row, Request request, Request.State state, String result) {
+    return pending(row).filter(it -> it.id().equals(request.id())).isPresent()
+        ? with(row, state, result)
+        : row;
+  }
+}

@@ -1,0 +1,122 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.RecoveryPoint;
+import io.skerry.client.admin.MirrorLink.Request;
+import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.sync.Side;
+import io.skerry.sync.namespace.DivergenceRescue;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Executes the planner's steps that end by changing a row. Not thread-safe.
+final class RoleChanges {
+  private static final Duration SHORT_ROUND = Duration.ofSeconds(1);
+  private static final int MAX_CATCH_UP_ROUNDS = 10;
+  private static final int MAX_LISTED = 50;
+
+  private final Link link;
+  private final Rounds rounds;
+
+  RoleChanges(Link link, Rounds rounds) {
+    this.link = link;
+    this.rounds = rounds;
+  }
+
+  /// Does a step's work and stores its row, unless that has changed since the step was planned.
+  void execute(Step step) throws IOException {
+    MirrorLink changed = step.changed();
+    switch (step.action()) {
+      case CATCH_UP -> catchUp(step.side());
+      case LAST_ROUND -> lastRound(step.side());
+      case RESCUE -> changed = recordRescue(step, rescue(step.side()));
+      default -> {}
+    }
+    link.on(step.side()).update(changed);
+    if (!step.message().isEmpty()) {
+      link.log().accept(step.message());
+    }
+  }
+
+  /// Each round copies what was written during the previous one. Stops when they cease to shrink.
+  private void catchUp(Side source) throws IOException {
+    Duration previous = ChronoUnit.FOREVER.getDuration();
+    for (int i = 0; i < MAX_CATCH_UP_ROUNDS; i++) {
+      Stopwatch round = new Stopwatch();
+      rounds.copy(source);
+      if (!round.exceeds(SHORT_ROUND) || round.exceeds(previous)) {
+        return;
+      }
+      previous = round.elapsed();
+    }
+  }
+
+  private void lastRound(Side source) throws IOException {
+    rounds.copy(source);
+    if (link.on(source).differsFrom(link.on(source.other()).row().recoveryPoint().orElseThrow())) {
+      throw new IOException("the source changed during the last round");
+    }
+  }
+
+  /// Returns the part of the failback's result that tells where the old primary's data is.
+  private String rescue(Side side) throws IOException {
+    LinkSide old = link.on(side);
+    LinkSide primary = link.on(side.other());
+    // A frozen side cannot change without a new epoch, so a repetition can use the same snapshot.
+    String last = "before-failback-" + old.row().id() + '-' + old.row().epoch();
+    old.preserve(last);
+    Optional<RecoveryPoint> common = primary.row().recoveryPoint();
+    if (common.isPresent() && old.hasSnapshot(common.get().snapshot())) {
+      old.commit(common.get(), Set.of());
+    }
+    // After a restore, the old side's own recovery point is one that the primary has received only
+    // if the primary's is not older.
+    String base =
+        old.row()
+            .recoveryPoint()
+            .filter(
+                own -> common.isPresent() && !own.sourceTime().isAfter(common.get().sourceTime()))
+            .map(RecoveryPoint::snapshot)
+            .orElse("");
+    DivergenceRescue.Result result =
+        DivergenceRescue.run(old.tree(), base, last, primary.tree(), "failback");
+    return "\nthe old primary's files remain in its snapshot "
+        + last
+        + section("conflict copies", result.copies().values().stream().toList())
+        + section(
+            "changes that were not applied",
+            result.unapplied().stream()
+                .map(it -> it.kind().name().toLowerCase(Locale.ROOT) + ' ' + it.path())
+                .toList());
+  }
+
+  private static String section(String title, List<String> lines) {
+    return "\n"
+        + title
+        + ": "
+        + lines.size()
+        + lines.stream()
+            .limit(MAX_LISTED)
+            .map(line -> "\n  " + line.replace('\n', '?'))
+            .collect(Collectors.joining())
+        + (lines.size() > MAX_LISTED ? "\n  ..." : "");
+  }
+
+  /// Stores the summary in the request, where it survives a crash. Returns the step's row.
+  private MirrorLink recordRescue(Step step, String summary) throws IOException {
+    link.on(step.side().other()).modify(row -> withSummary(row, summary));
+    return withSummary(step.changed(), summary);
+  }
+
+  private static MirrorLink withSummary(MirrorLink row, String summary) {
+    return row.request().filter(it -> it.kind() == Request.Kind.FAILBACK).isPresent()
+        ? Requests.with(row, Request.State.PENDING, summary)
+        : row;
+  }
+}

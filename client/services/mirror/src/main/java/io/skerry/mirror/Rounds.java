@@ -1,0 +1,317 @@
+package io.skerry.mirror;
+
+import io.skerry.client.admin.MirrorLink;
+import io.skerry.client.admin.MirrorLink.RecoveryPoint;
+import io.skerry.client.admin.MirrorLink.Role;
+import io.skerry.client.admin.MirrorLink.Settings;
+import io.skerry.mirror.MirrorPlanner.Step;
+import io.skerry.sync.ConflictRules;
+import io.skerry.sync.Problem;
+import io.skerry.sync.Scan;
+import io.skerry.sync.Side;
+import io.skerry.sync.SyncListener;
+import io.skerry.sync.SyncReport;
+import io.skerry.sync.Verification;
+import io.skerry.sync.namespace.SnapshotReplicator;
+import io.skerry.sync.namespace.TreeComparison;
+import io.skerry.sync.namespace.TwoWayReplicator;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+
+/// Runs the one-way rounds or two-way passes of a link. One thread runs them; any thread may cancel
+/// a round, compare the sides or report divergent paths.
+final class Rounds implements Closeable {
+  /// What an open replicator was configured with.
+  private record Setup(Side source, long bytesPerSecond, Map<String, String> options) {
+    static Setup of(Side source, Settings settings) {
+      return new Setup(source, settings.bytesPerSecond(), settings.options());
+    }
+  }
+
+  private final Link link;
+  private final LinkProgress progress;
+  private final Set<String> divergent = ConcurrentHashMap.newKeySet();
+
+  /// Held while a recovery point is replaced or pinned.
+  private final Object retention = new Object();
+
+  private volatile Set<String> pinned = Set.of();
+  private Optional<String> attempted = Optional.empty();
+
+  // Guarded by this. The setup is null after a cancellation.
+  private @Nullable Setup setup;
+  private @Nullable SnapshotReplicator oneWay;
+  private @Nullable TwoWayReplicator twoWay;
+
+  Rounds(Link link, LinkProgress progress) {
+    this.link = link;
+    this.progress = progress;
+  }
+
+  /// Copies a new snapshot of `from`. If that is complete, it becomes the recovery point.
+  ///
+  /// @throws IOException also if a path could not be copied
+  SyncReport copy(Side from) throws IOException {
+    LinkSide source = link.on(from);
+    LinkSide target = link.on(from.other());
+    SnapshotReplicator replicator = openOneWay(from);
+    Optional<String> common = target.row().recoveryPoint().map(RecoveryPoint::snapshot);
+    Set<String> retained = new HashSet<>(pinned);
+    common.ifPresent(retained::add);
+    attempted.ifPresent(retained::add);
+    progress.roundStarted();
+    RecoveryPoint point = source.createSnapshot(retained);
+    attempted = Optional.of(point.snapshot());
+    // Checked after the snapshot was taken, because a rollback can happen between any two calls.
+    if (common.isPresent() && !source.hasSnapshot(common.get())) {
+      prepareOverwrite(from, common.get());
+      common = Optional.empty();
+    }
+    if (needsRepair()) {
+      replicator.invalidate(takeDivergent());
+    }
+    SyncReport report = replicator.replicate(point.snapshot(), common);
+    if (report.isComplete()) {
+      commit(source, target, point);
+    }
+    progress.roundEnded(report.problems(), 0);
+    requireNone(report.problems());
+    return report;
+  }
+
+  private void prepareOverwrite(Side from, String recoveryPoint) throws IOException {
+    LinkSide target = link.on(from.other());
+    if (!MirrorPlanner.mayOverwrite(link.on(from).refresh(), target.refresh())) {
+      throw new IOException(MirrorPlanner.rollbackMessage(link.rows(), from));
+    }
+    String name = "before-resync-" + recoveryPoint;
+    target.preserve(name);
+    link.log()
+        .accept(
+            "the sides have no common snapshot; comparing all files. The replica's files remain in"
+                + " its snapshot "
+                + name);
+  }
+
+  private void commit(LinkSide source, LinkSide target, RecoveryPoint point) throws IOException {
+    synchronized (retention) {
+      target.commit(point, pinned);
+      source.commit(point, pinned);
+    }
+    long epoch = source.row().epoch();
+    MirrorLink row = target.row();
+    if (row.role() == Role.REPLICA && row.epoch() < epoch) {
+      target.update(row.withRole(Role.REPLICA, epoch));
+    }
+  }
+
+  /// Runs a two-way pass. See [#failures] for the paths that it could not synchronize.
+  ///
+  /// @param retry whether to include the paths that failed earlier
+  SyncReport merge(boolean retry) throws IOException {
+    TwoWayReplicator replicator = openTwoWay();
+    Scan scan = retry ? Scan.RETRY : Scan.CHANGES;
+    progress.roundStarted();
+    SyncReport report = replicator.sync(takeDivergent().isEmpty() ? scan : Scan.FULL);
+    progress.roundEnded(failures(report), replicator.conflicts().size());
+    return report;
+  }
+
+  /// Leaves out conflicts, which are counted separately, and files that changed during the pass.
+  static List<Problem> failures(SyncReport report) {
+    return report.problems().stream()
+        .filter(it -> it.kind() != Problem.Kind.CONFLICT && it.kind() != Problem.Kind.BUSY)
+        .toList();
+  }
+
+  static void requireNone(List<Problem> problems) throws IOException {
+    if (!problems.isEmpty()) {
+      throw new IOException(describe(problems));
+    }
+  }
+
+  static String describe(List<Problem> problems) {
+    List<Problem> held =
+        problems.stream().filter(it -> it.kind() == Problem.Kind.DELETION).toList();
+    if (!held.isEmpty()) {
+      return "a mass deletion is held back ("
+          + held.get(0).path()
+          + (held.size() > 1 ? " and " + (held.size() - 1) + " more" : "")
+          + "); carry it out with skerry mirror confirm, or undo it with skerry mirror confirm"
+          + " --restore";
+    }
+    return problems.isEmpty()
+        ? ""
+        : "cannot mirror "
+            + describe(problems.get(0))
+            + (problems.size() > 1 ? " (and " + (problems.size() - 1) + " more)" : "");
+  }
+
+  static String describe(Problem problem) {
+    return (problem.path().isEmpty() ? "." : problem.path()) + ": " + problem.message();
+  }
+
+  /// Reads and hashes both sides while rounds continue. One comparison may run at a time.
+  Verification compare(long bytesPerSecond) throws IOException {
+    if (link.local().row().role() == Role.PEER) {
+      return openTwoWay().verify(bytesPerSecond, SyncListener.NONE);
+    }
+    Side target =
+        link.rows()
+            .find(Role.REPLICA)
+            .orElseThrow(
+                () -> new IOException("neither side is a replica; see skerry mirror status"));
+    try {
+      return TreeComparison.compare(
+          link.on(target.other()).tree(),
+          link.on(target).tree(),
+          Optional.of(pin(link.on(target))),
+          bytesPerSecond,
+          SyncListener.NONE);
+    } finally {
+      pinned = Set.of();
+    }
+  }
+
+  /// Makes later rounds retain the current recovery point on both sides, and returns its name.
+  private String pin(LinkSide target) throws IOException {
+    synchronized (retention) {
+      String name =
+          target
+              .row()
+              .recoveryPoint()
+              .orElseThrow(
+                  () ->
+                      new IOException("the initial copy is not complete; see skerry mirror status"))
+              .snapshot();
+      pinned = Set.of(name);
+      return name;
+    }
+  }
+
+  /// Carries out or undoes the reported deletions, and returns a message for the user.
+  String confirmDeletions(boolean restore) throws IOException {
+    if (openTwoWay().problems().stream().noneMatch(it -> it.kind() == Problem.Kind.DELETION)) {
+      requireNone(
+          failures(merge(true)).stream().filter(it -> it.kind().awaitsConfirmation()).toList());
+      return "no deletion is waiting for confirmation";
+    }
+    SyncReport report = restore ? openTwoWay().restoreDeletions() : openTwoWay().confirmDeletions();
+    if (!failures(report).isEmpty()) {
+      throw new IOException("the decision was applied, but " + describe(failures(report)));
+    }
+    return restore
+        ? "restored the files whose deletion was held back; recover any that were deleted before"
+            + " the hold with skerry versions, trash or snapshot"
+        : "deleted the files on the other side too";
+  }
+
+  /// Makes the next round examine these paths again.
+  void repair(Collection<String> paths) {
+    divergent.addAll(paths);
+  }
+
+  boolean needsRepair() {
+    return !divergent.isEmpty();
+  }
+
+  private Set<String> takeDivergent() {
+    Set<String> paths = Set.copyOf(divergent);
+    divergent.removeAll(paths);
+    return paths;
+  }
+
+  private synchronized SnapshotReplicator openOneWay(Side from) throws IOException {
+    Setup wanted = Setup.of(from, link.rows().settings());
+    if (oneWay == null || !wanted.equals(setup)) {
+      close();
+      oneWay =
+          SnapshotReplicator.open(
+              link.on(from).tree(),
+              link.on(from.other()).tree(),
+              link.directory().stateFile(),
+              wanted.bytesPerSecond(),
+              progress);
+      setup = wanted;
+    }
+    return oneWay;
+  }
+
+  private synchronized TwoWayReplicator openTwoWay() throws IOException {
+    if (link.rows().settings().paused()) {
+      throw new IOException(MirrorPlanner.pausedMessage(link.directory().name()));
+    }
+    Setup wanted = Setup.of(Side.LOCAL, link.rows().settings());
+    if (twoWay == null || !wanted.equals(setup)) {
+      close();
+      twoWay =
+          TwoWayReplicator.open(
+              link.remote().tree(),
+              link.local().tree(),
+              link.directory().stateFile(),
+              options(wanted),
+              progress);
+      setup = wanted;
+    }
+    return twoWay;
+  }
+
+  private TwoWayReplicator.Options options(Setup wanted) {
+    List<String> rules =
+        wanted.options().getOrDefault(MirrorService.CONFLICT_RULES, "").lines().toList();
+    return new TwoWayReplicator.Options(
+        ConflictRules.parse(rules),
+        wanted.bytesPerSecond(),
+        link.label(Side.REMOTE),
+        link.label(Side.LOCAL));
+  }
+
+  /// Aborts the running round if the rows no longer call for it.
+  synchronized void cancelIfObsolete() {
+    if (setup != null) {
+      LinkRows rows = link.rows();
+      Step step = MirrorPlanner.next(rows);
+      boolean copies =
+          switch (step.action()) {
+            case ONE_WAY, TWO_WAY, CATCH_UP, LAST_ROUND -> true;
+            case UPDATE, RESCUE, PAUSED, BLOCKED -> false;
+          };
+      if (!copies
+          || !rows.local().held()
+          || !rows.remote().held()
+          || !setup.equals(Setup.of(step.side(), rows.settings()))) {
+        cancel();
+      }
+    }
+  }
+
+  /// Aborts the running round with a `CancellationException`. Later rounds are not affected.
+  synchronized void cancel() {
+    setup = null;
+    if (oneWay != null) {
+      oneWay.cancel();
+    }
+    if (twoWay != null) {
+      twoWay.cancel();
+    }
+  }
+
+  @Override
+  public synchronized void close() throws IOException {
+    Closeable open = oneWay != null ? oneWay : twoWay;
+    cancel();
+    oneWay = null;
+    twoWay = null;
+    if (open != null) {
+      open.close();
+    }
+  }
+}
