@@ -9,6 +9,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -16,6 +17,9 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchRule;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.Table;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Macs;
 import java.util.Set;
@@ -32,7 +36,7 @@ class ArchitectureTest {
           .importPackages("io.skerry.metadata");
 
   private static final String[] CORE = {
-    "io.skerry.metadata.model",
+    "io.skerry.metadata.model..",
     "io.skerry.metadata.state",
     "io.skerry.metadata.command..",
     "io.skerry.metadata.query",
@@ -129,7 +133,7 @@ class ArchitectureTest {
     check(
         noClasses()
             .that()
-            .resideInAnyPackage("io.skerry.metadata.model", "io.skerry.metadata.state")
+            .resideInAnyPackage("io.skerry.metadata.model..", "io.skerry.metadata.state")
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage(
@@ -137,6 +141,33 @@ class ArchitectureTest {
                 "io.skerry.metadata.query",
                 "io.skerry.metadata.rules..",
                 "io.skerry.metadata.placement"));
+  }
+
+  /// Switches on the table are exhaustive for row types only while no two types share a table.
+  @Test
+  void eachTableHasOneRowTypeInTheModel() {
+    check(
+        classes()
+            .that()
+            .implement(Row.class)
+            .should()
+            .beRecords()
+            .andShould()
+            .resideInAPackage("io.skerry.metadata.model.."));
+    assertEquals(
+        Table.values().length,
+        imported.get(Row.class).getAllSubclasses().stream().filter(t -> !t.isInterface()).count());
+  }
+
+  @Test
+  void onlyTheModelBuildsKeys() {
+    check(
+        classes()
+            .that()
+            .belongToAnyOf(KeyBytes.class)
+            .should()
+            .onlyHaveDependentClassesThat()
+            .resideInAPackage("io.skerry.metadata.model.."));
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.skerry.metadata.backup;
 
 import io.skerry.daemon.config.MetadataConfig;
-import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.Directories;
 import java.io.DataOutputStream;

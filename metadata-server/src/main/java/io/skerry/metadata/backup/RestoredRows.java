@@ -1,74 +1,21 @@
 package io.skerry.metadata.backup;
 
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.ActiveMasterKey;
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedAccount;
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.DeletedRestorePoint;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.DerivedRow;
-import io.skerry.metadata.model.DetachedInode;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.FeedTimeline;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.HistoryIndex;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.IssuedCredential;
-import io.skerry.metadata.model.JobPause;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockFence;
-import io.skerry.metadata.model.MacRotation;
-import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MetadataGroup;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.OutcomeRecord;
-import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.model.PendingReencryption;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.QuotaScan;
-import io.skerry.metadata.model.Reencryption;
-import io.skerry.metadata.model.RestorePoint;
-import io.skerry.metadata.model.RestorePointIndex;
-import io.skerry.metadata.model.RetainedChunk;
-import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.Session;
-import io.skerry.metadata.model.SiteSnapshot;
-import io.skerry.metadata.model.Snapshot;
-import io.skerry.metadata.model.StagedInode;
-import io.skerry.metadata.model.Successor;
-import io.skerry.metadata.model.Sweep;
-import io.skerry.metadata.model.SyncJob;
-import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.Tombstone;
-import io.skerry.metadata.model.TrashedInode;
-import io.skerry.metadata.model.UsedInodes;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
-import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.MapVersion;
+import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.SiteSnapshot;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
@@ -95,62 +42,79 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
 
   /// Returns the row to store in the restored cluster, or empty if the row is dropped.
   public Optional<Row> transform(Row row) {
-    return switch (row) {
-      case ClusterIdentity r ->
-          Optional.of(
-              new ClusterIdentity(
-                  r.cluster(),
-                  incarnation,
-                  r.formatLevel(),
-                  r.dataGroups(),
-                  ClusterIdentity.OrphanPolicy.RETAIN));
-      case Inode r ->
-          Optional.of(r.type() == FileType.REGULAR ? r.withVersion(r.version() + GAP) : r);
-      // Data versions shift as in live inodes, so that unchanged files still compare equal.
-      case HistoryRow r ->
-          Optional.of(
-              new HistoryRow(r.original(), r.generation(), r.value().flatMap(this::transform)));
-      // A site's recovery point may be the only readable state, so only a user may delete it.
-      case Snapshot r when SiteSnapshot.RECOVERY_POINT.siteOf(r).isPresent() ->
-          Optional.of(r.withSchedule(""));
-      case RestorePoint _, RestorePointIndex _, DeletedRestorePoint _, DeletedDirectory _ ->
+    return switch (row.key().table()) {
+      case CLUSTER -> Optional.of(withNewIncarnation((ClusterIdentity) row));
+      case INODE -> Optional.of(withShiftedVersion((Inode) row));
+      case HISTORY -> Optional.of(withTransformedValue((HistoryRow) row));
+      case SNAPSHOT -> Optional.of(withoutSiteSchedule((Snapshot) row));
+      case FILE_VERSION, RESTORE_POINT_INDEX, DELETED_RESTORE_POINT -> Optional.of(row);
+      case DELETED_DIRECTORY, DELETED_DENTRY, HISTORY_INDEX, SUCCESSOR, TOMBSTONE ->
           Optional.of(row);
-      case DeletedDentry _, HistoryIndex _, Successor _, Tombstone _ -> Optional.of(row);
-      case Counter r ->
-          r.kind() == Counter.Kind.RETAINED_BYTES
-              ? Optional.empty()
-              : Optional.of(new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
-      case MapVersion r -> Optional.of(new MapVersion(r.version() + GAP));
+      case COUNTER ->
+          Optional.of((Counter) row)
+              .filter(r -> r.kind() != Counter.Kind.RETAINED_BYTES)
+              .map(r -> new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
+      case MAP_VERSION -> Optional.of(new MapVersion(((MapVersion) row).version() + GAP));
       // The restored cluster has different metadata servers.
-      case MetadataGroup r -> Optional.of(MetadataGroup.withDefaults(r.number()));
-      case PlacementGroup r -> Optional.of(withAllMembersBackfilling(r));
+      case METADATA_GROUP ->
+          Optional.of(MetadataGroup.withDefaults(((MetadataGroup) row).number()));
+      case PLACEMENT_GROUP -> Optional.of(withAllMembersBackfilling((PlacementGroup) row));
       // No client can renew the session, so it expires and releases its resources.
-      case Session r -> Optional.of(r.withPrincipal(NO_PRINCIPAL));
+      case SESSION -> Optional.of(((Session) row).withPrincipal(NO_PRINCIPAL));
       // Allocated chunks may have been committed after the backup and must not be deleted.
-      case Allocation r -> r.isChunk() ? Optional.empty() : Optional.of(r);
-      case Secret r -> r.kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(r);
+      case ALLOCATION -> ((Allocation) row).isChunk() ? Optional.empty() : Optional.of(row);
+      case SECRET -> ((Secret) row).kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(row);
       // Other backups may need chunks that were already unreferenced when this one was taken.
-      case Backup r -> r.id() == backup ? Optional.of(r.completed(untilMillis)) : Optional.empty();
+      case BACKUP ->
+          Optional.of((Backup) row)
+              .filter(r -> r.id() == backup)
+              .map(r -> r.completed(untilMillis));
       // An unreferenced chunk may have been deleted after the backup.
-      case Chunk r ->
-          r.liveBytes() == 0 ? Optional.empty() : Optional.of(withoutRetainedReplicas(r));
-      case Mirror r -> Optional.of(r.restored(GAP));
+      case CHUNK ->
+          Optional.of((Chunk) row)
+              .filter(r -> r.liveBytes() != 0)
+              .map(RestoredRows::withoutRetainedReplicas);
+      case MIRROR -> Optional.of(((Mirror) row).restored(GAP));
       // Tokens may have been used or revoked after the backup.
-      case Token _, AccessToken _ -> Optional.empty();
-      case DerivedRow _, MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
-      case WriteDelegations _, UsedInodes _ -> Optional.empty();
-      case MacRotation _, OutcomeRecord _, Peer _, JobPause _, RetainedChunk _ -> Optional.empty();
-      case Acl _, BackupPins _, Dentry _, DetachedInode _, ExtendedAttribute _, Extent _ ->
+      case TOKEN, ACCESS_TOKEN -> Optional.empty();
+      case PLACED_CHUNK, PLACEMENT_GROUP_TOTAL, PENDING_DELETION, MEMBER_BACKLOG, ERASURE_INDEX ->
+          Optional.empty();
+      case MISSING_REPLICA, GARBAGE, SWEEP, INCONSISTENCY -> Optional.empty();
+      case WRITE_DELEGATIONS, USED_INODES -> Optional.empty();
+      case MAC_ROTATION, OUTCOME, PEER, JOB_PAUSE, RETAINED_CHUNK -> Optional.empty();
+      case ACL, BACKUP_PINS, DENTRY, DETACHED, EXTENDED_ATTRIBUTE, EXTENT -> Optional.of(row);
+      case ISSUED_CREDENTIAL, FEED, FEED_TIMELINE, LINK_NAME -> Optional.of(row);
+      case REENCRYPTION, PENDING_REENCRYPTION, DELETED_NAMESPACE, DELETED_ACCOUNT ->
           Optional.of(row);
-      case IssuedCredential _, FeedBatch _, FeedTimeline _, LinkName _ -> Optional.of(row);
-      case Reencryption _, PendingReencryption _, DeletedNamespace _, DeletedAccount _ ->
-          Optional.of(row);
-      case FileKey _, CompactionCandidate _, RetiredKey _, InlineBytes _ -> Optional.of(row);
-      case Lock _, LockFence _, ActiveMasterKey _, Namespace _, Node _, QuotaScan _, SyncJob _ ->
-          Optional.of(row);
-      case RevokedToken _, StagedInode _, TrashedInode _, User _, UserGroup _, DirectoryQuota _ ->
-          Optional.of(row);
+      case FILE_KEY, COMPACTION_CANDIDATE, RETIRED_KEY, INLINE_BYTES -> Optional.of(row);
+      case LOCK, LOCK_FENCE, MASTER_KEY, NAMESPACE, NODE, QUOTA_SCAN, SYNC_JOB -> Optional.of(row);
+      case REVOKED_TOKEN, STAGED, TRASH, USER, USER_GROUP, DIRECTORY_QUOTA -> Optional.of(row);
     };
+  }
+
+  private ClusterIdentity withNewIncarnation(ClusterIdentity identity) {
+    return new ClusterIdentity(
+        identity.cluster(),
+        incarnation,
+        identity.formatLevel(),
+        identity.dataGroups(),
+        ClusterIdentity.OrphanPolicy.RETAIN);
+  }
+
+  private static Inode withShiftedVersion(Inode inode) {
+    return inode.type() == FileType.REGULAR ? inode.withVersion(inode.version() + GAP) : inode;
+  }
+
+  /// Data versions shift as in live inodes, so that unchanged files still compare equal.
+  private HistoryRow withTransformedValue(HistoryRow row) {
+    return new HistoryRow(row.original(), row.generation(), row.value().flatMap(this::transform));
+  }
+
+  /// A site's recovery point may be the only readable state, so only a user may delete it.
+  private static Snapshot withoutSiteSchedule(Snapshot snapshot) {
+    return SiteSnapshot.RECOVERY_POINT.siteOf(snapshot).isPresent()
+        ? snapshot.withSchedule("")
+        : snapshot;
   }
 
   /// Replicas of an erasure-coded chunk were retained only for older backups and may be deleted.

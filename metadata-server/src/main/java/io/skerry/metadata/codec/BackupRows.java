@@ -1,10 +1,10 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.backup.RetainedChunk;
 import io.skerry.proto.stored.BackupPinRow;
 import io.skerry.proto.stored.BackupPinsRow;
 import io.skerry.proto.stored.BackupRow;

@@ -2,10 +2,10 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.UnsafeByteOperations;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.CompactionCandidate;
-import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.proto.stored.ChunkRow;
 import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.InlineBytesRow;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.DeletedAccount;
-import io.skerry.metadata.model.DeletedNamespace;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
 import io.skerry.proto.stored.DeletedAccountRow;
 import io.skerry.proto.stored.DeletedNamespaceRow;
 

@@ -1,12 +1,12 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.FeedTimeline;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.feed.FeedTimeline;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FeedDirectoryRow;
 import io.skerry.proto.stored.FeedEventRow;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.DerivedRow;
-import io.skerry.metadata.model.ErasureIndex;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.PendingDeletion;
-import io.skerry.metadata.model.PlacedChunk;
-import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.chunk.DerivedRow;
+import io.skerry.metadata.model.chunk.ErasureIndex;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.PendingDeletion;
+import io.skerry.metadata.model.chunk.PlacedChunk;
+import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.proto.stored.ErasureIndexRow;
 import io.skerry.proto.stored.MemberBacklogRow;
 import io.skerry.proto.stored.PendingDeletionRow;

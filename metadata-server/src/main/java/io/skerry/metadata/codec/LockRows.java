@@ -1,9 +1,9 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.session.Lock;
+import io.skerry.metadata.model.session.LockFence;
 import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.types.InodeId;

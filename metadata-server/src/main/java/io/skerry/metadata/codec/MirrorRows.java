@@ -1,9 +1,9 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.proto.mirror.MirrorConfigInfo;
 import io.skerry.proto.mirror.MirrorReportInfo;
 import io.skerry.proto.mirror.MirrorRequestInfo;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.RoleRow;
 import io.skerry.proto.stored.RolesRow;

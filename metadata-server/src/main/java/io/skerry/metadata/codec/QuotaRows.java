@@ -1,10 +1,10 @@
 package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.QuotaScan;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.proto.stored.DirectoryQuotaRow;
 import io.skerry.proto.stored.QuotaScanRow;
 import io.skerry.proto.types.InodeId;

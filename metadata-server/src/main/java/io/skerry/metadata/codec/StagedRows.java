@@ -2,7 +2,7 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.proto.stored.StagedInodeRow;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;

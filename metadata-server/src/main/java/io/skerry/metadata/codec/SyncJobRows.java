@@ -2,7 +2,7 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.proto.stored.SyncJobRow;
 import java.util.OptionalLong;
 

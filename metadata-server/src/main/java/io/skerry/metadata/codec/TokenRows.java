@@ -2,11 +2,11 @@ package io.skerry.metadata.codec;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.IssuedCredential;
-import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.proto.stored.AccessTokenRow;
 import io.skerry.proto.stored.IssuedCredentialRow;
 import io.skerry.proto.stored.RevokedTokenRow;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.coordination;
 
-import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.lock.FileLocks;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.state.StateReader;

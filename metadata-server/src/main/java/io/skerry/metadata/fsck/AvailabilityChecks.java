@@ -1,12 +1,12 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.backup.RetainedChunk;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;

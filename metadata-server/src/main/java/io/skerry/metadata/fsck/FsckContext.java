@@ -1,16 +1,16 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.Snapshot;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.Coverage;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.state.StateReader;

@@ -1,14 +1,14 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.DerivedRow;
-import io.skerry.metadata.model.ErasureIndex;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.PendingDeletion;
-import io.skerry.metadata.model.PlacedChunk;
-import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.DerivedRow;
+import io.skerry.metadata.model.chunk.ErasureIndex;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.PendingDeletion;
+import io.skerry.metadata.model.chunk.PlacedChunk;
+import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.metadata.state.DerivedRows;
 import java.util.List;
 import java.util.function.ObjLongConsumer;

@@ -1,17 +1,17 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.DetachedInode;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.StagedInode;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.DetachedInode;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

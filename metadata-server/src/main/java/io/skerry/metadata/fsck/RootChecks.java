@@ -1,16 +1,16 @@
 package io.skerry.metadata.fsck;
 
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.MetadataGroup;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.model.SyncJob;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.keys.RetiredKey;
+import io.skerry.metadata.model.mirror.SyncJob;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Set;

@@ -2,11 +2,11 @@ package io.skerry.metadata.fsck;
 
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.UsedInodes;
-import io.skerry.metadata.model.WriteDelegation;
-import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.metadata.model.session.Session;
+import io.skerry.metadata.model.session.UsedInodes;
+import io.skerry.metadata.model.session.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegations;
 import java.util.List;
 
 /// Checks write delegations against their sessions, the inode counter and their bitmaps.

@@ -1,6 +1,6 @@
 package io.skerry.metadata.group;
 
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Duration;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.group;
 
 import io.skerry.metadata.codec.EncodedChange;
-import io.skerry.metadata.model.Job;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
 import java.time.Duration;

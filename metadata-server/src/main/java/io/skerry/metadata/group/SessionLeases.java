@@ -1,7 +1,7 @@
 package io.skerry.metadata.group;
 
 import io.skerry.metadata.coordination.delegation.WriteRecalls;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.StateReader;

@@ -2,8 +2,8 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
 import java.time.Instant;

@@ -2,7 +2,7 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.CompactionCandidate;
+import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.SiteReplicas;

@@ -2,12 +2,12 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;

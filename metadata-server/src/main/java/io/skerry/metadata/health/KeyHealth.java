@@ -3,7 +3,7 @@ package io.skerry.metadata.health;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
-import io.skerry.metadata.model.ActiveMasterKey;
+import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.cluster.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

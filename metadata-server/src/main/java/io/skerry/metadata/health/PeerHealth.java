@@ -5,7 +5,7 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.LinkHealth;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
 import java.util.function.Predicate;

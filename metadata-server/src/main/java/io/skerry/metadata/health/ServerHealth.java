@@ -4,7 +4,7 @@ import io.skerry.metadata.membership.ClockSkewDetector;
 import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.LeaderEligibility;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.List;

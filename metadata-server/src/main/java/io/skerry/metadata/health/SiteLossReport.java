@@ -1,9 +1,9 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.health;
 
-import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 import java.util.Optional;

@@ -31,7 +31,7 @@ import io.skerry.metadata.membership.NodeMonitor;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
 import io.skerry.metadata.membership.PeerMonitor;
 import io.skerry.metadata.membership.VoterReconciler;
-import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.BootstrapMaterial;

@@ -2,7 +2,7 @@ package io.skerry.metadata.leader;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
-import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.store.StoreFailedException;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.group.TrustedClock;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Instant;
 import java.time.InstantSource;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.security.AvailableMasterKeys;

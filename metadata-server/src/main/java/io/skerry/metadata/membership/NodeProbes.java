@@ -1,6 +1,6 @@
 package io.skerry.metadata.membership;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.types.Role;
 import java.util.ArrayDeque;
 import java.util.Deque;

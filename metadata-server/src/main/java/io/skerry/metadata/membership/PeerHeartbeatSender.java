@@ -3,7 +3,7 @@ package io.skerry.metadata.membership;
 import io.skerry.metadata.group.LeaderClock;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PeerReachability;
 import io.skerry.metadata.raft.transport.PingTracker;

@@ -5,7 +5,7 @@ import io.skerry.metadata.command.cluster.SeedPeers;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
 import java.util.concurrent.ExecutionException;

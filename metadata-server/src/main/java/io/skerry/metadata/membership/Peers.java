@@ -2,7 +2,7 @@ package io.skerry.metadata.membership;
 
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.proto.types.FormatLevel;
 import java.util.ArrayList;

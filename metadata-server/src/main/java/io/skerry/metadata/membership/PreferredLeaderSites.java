@@ -1,8 +1,8 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.group.RootGroupCache;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -69,7 +69,7 @@ public record Counter(Kind kind, int scope, long value) implements Row {
     HISTORY_ROWS(38),
     /// Total length of a namespace's chunks that only history rows reference.
     HISTORY_BYTES(39),
-    /// ID of the current [FeedTimeline] of a namespace.
+    /// ID of the current `FeedTimeline` of a namespace.
     FEED_TIMELINE(40),
     /// When the previous CA is to be retired, in epoch milliseconds. Present during a rotation.
     CA_RETIREMENT(41),

@@ -5,26 +5,26 @@ import io.skerry.proto.types.InodeId;
 import java.util.Arrays;
 
 /// Builds big-endian row keys.
-final class KeyBytes {
+public final class KeyBytes {
   private byte[] bytes;
   private int length;
 
-  KeyBytes() {
+  public KeyBytes() {
     this(24);
   }
 
   /// For hot paths: an exact capacity avoids a copy in {@link #build}.
-  KeyBytes(int capacity) {
+  public KeyBytes(int capacity) {
     bytes = new byte[capacity];
   }
 
-  KeyBytes int8(int value) {
+  public KeyBytes int8(int value) {
     ensureCapacity(1);
     bytes[length++] = (byte) value;
     return this;
   }
 
-  KeyBytes int32(int value) {
+  public KeyBytes int32(int value) {
     ensureCapacity(4);
     for (int shift = 24; shift >= 0; shift -= 8) {
       bytes[length++] = (byte) (value >>> shift);
@@ -32,35 +32,35 @@ final class KeyBytes {
     return this;
   }
 
-  KeyBytes int64(long value) {
+  public KeyBytes int64(long value) {
     return int32((int) (value >>> 32)).int32((int) value);
   }
 
-  KeyBytes inode(int namespace, InodeId id) {
+  public KeyBytes inode(int namespace, InodeId id) {
     return int32(namespace).int64(id.value());
   }
 
-  KeyBytes chunk(ChunkId id) {
+  public KeyBytes chunk(ChunkId id) {
     return int64(id.high()).int64(id.low());
   }
 
-  KeyBytes raw(byte[] tail) {
+  public KeyBytes raw(byte[] tail) {
     ensureCapacity(tail.length);
     System.arraycopy(tail, 0, bytes, length, tail.length);
     length += tail.length;
     return this;
   }
 
-  <R extends Row> RowKey<R> key(Table table) {
+  public <R extends Row> RowKey<R> key(Table table) {
     return new RowKey<>(table, build());
   }
 
   /// Returns the range of rows that have these bytes as a prefix.
-  <R extends Row> RowRange<R> range(Table table) {
+  public <R extends Row> RowRange<R> range(Table table) {
     return RowRange.all(table, build());
   }
 
-  byte[] build() {
+  public byte[] build() {
     return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
@@ -71,7 +71,7 @@ final class KeyBytes {
   }
 
   /// Reads a big-endian number of `width` bytes.
-  static long read(byte[] key, int offset, int width) {
+  public static long read(byte[] key, int offset, int width) {
     long value = 0;
     for (int i = offset; i < offset + width; i++) {
       value = (value << Byte.SIZE) | (key[i] & 0xff);

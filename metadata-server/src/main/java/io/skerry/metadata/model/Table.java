@@ -99,7 +99,7 @@ public enum Table {
         || this == LINK_NAME;
   }
 
-  /// Returns whether this table holds [DerivedRow]s.
+  /// Returns whether this table holds `DerivedRow`s.
   public boolean isDerived() {
     return this == PLACED_CHUNK
         || this == PLACEMENT_GROUP_TOTAL

@@ -1,7 +1,7 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableSet;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.ClusterMap;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.List;
 
 /// Computes the target number of placement groups for a node. Nodes below the average capacity get

@@ -1,6 +1,6 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 
 /// Current and projected utilization of a storage node, in percent of its capacity.
 ///

@@ -1,8 +1,8 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;

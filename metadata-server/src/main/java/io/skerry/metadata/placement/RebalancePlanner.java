@@ -1,9 +1,9 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

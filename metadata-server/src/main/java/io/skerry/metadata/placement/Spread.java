@@ -1,6 +1,6 @@
 package io.skerry.metadata.placement;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

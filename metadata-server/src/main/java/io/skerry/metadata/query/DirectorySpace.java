@@ -1,7 +1,7 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.FileSystemSpace.Space;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;

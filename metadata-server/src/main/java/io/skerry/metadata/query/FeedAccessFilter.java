@@ -1,12 +1,12 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.FeedBatch.Directory;
-import io.skerry.metadata.model.FeedBatch.Event;
-import io.skerry.metadata.model.FeedBatch.Location;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch.Directory;
+import io.skerry.metadata.model.feed.FeedBatch.Event;
+import io.skerry.metadata.model.feed.FeedBatch.Location;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.query.FollowFeed.EntryPath;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PathRole;

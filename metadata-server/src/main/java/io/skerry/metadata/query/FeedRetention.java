@@ -1,7 +1,7 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 

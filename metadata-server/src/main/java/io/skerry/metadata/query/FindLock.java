@@ -1,8 +1,8 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.Lock;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.lock.FileLocks;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.FeedBatch.Event;
-import io.skerry.metadata.model.FeedBatch.Kind;
-import io.skerry.metadata.model.FeedTimeline;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch.Event;
+import io.skerry.metadata.model.feed.FeedBatch.Kind;
+import io.skerry.metadata.model.feed.FeedTimeline;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.RejectedException;

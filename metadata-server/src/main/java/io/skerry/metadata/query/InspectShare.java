@@ -1,10 +1,10 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.command.policy.SetShare;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;

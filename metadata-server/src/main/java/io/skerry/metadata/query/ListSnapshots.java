@@ -1,8 +1,8 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.query;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.TrashSuccessors;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LastWrite;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.history.FileVersion;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;

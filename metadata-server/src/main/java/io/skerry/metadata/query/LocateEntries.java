@@ -1,9 +1,9 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.HistoryPermissions;

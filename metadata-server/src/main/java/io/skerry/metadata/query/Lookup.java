@@ -1,8 +1,8 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -1,14 +1,14 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.FileKey;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.extent.ExtentSearch;
 import io.skerry.metadata.rules.history.HistoryView;

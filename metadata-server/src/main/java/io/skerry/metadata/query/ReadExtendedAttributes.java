@@ -1,7 +1,7 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.query;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockFence;
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Lock;
+import io.skerry.metadata.model.session.LockFence;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;

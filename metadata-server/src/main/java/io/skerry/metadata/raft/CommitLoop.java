@@ -11,7 +11,7 @@ import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.coordination.delegation.InFlightBatch;
 import io.skerry.metadata.coordination.delegation.RecallWait;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.store.MetadataStore;

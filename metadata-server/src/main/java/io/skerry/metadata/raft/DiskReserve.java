@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

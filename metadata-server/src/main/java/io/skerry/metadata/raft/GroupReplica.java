@@ -11,7 +11,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.coordination.LockWaiters;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
-import io.skerry.metadata.model.OutcomeRecord;
+import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.raft.lease.ClockReading;
 import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import io.skerry.metadata.raft.lease.LeaseRules;
@@ -251,7 +251,7 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Returns the disk capacity and the free space in excess of the reserve.
-  public io.skerry.metadata.model.Node.Space diskSpace() {
+  public io.skerry.metadata.model.cluster.Node.Space diskSpace() {
     return reserve.space();
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.membership.Peers;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;

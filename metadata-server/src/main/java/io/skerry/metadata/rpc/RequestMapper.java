@@ -1,9 +1,9 @@
 package io.skerry.metadata.rpc;
 
 import io.skerry.metadata.command.batch.RequestKey;
-import io.skerry.metadata.model.IdRange;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.Precondition;

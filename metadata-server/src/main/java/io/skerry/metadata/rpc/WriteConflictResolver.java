@@ -5,7 +5,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.delegation.EndWriteDelegation;
 import io.skerry.metadata.coordination.delegation.WriteRecalls;
 import io.skerry.metadata.group.SessionLeases;
-import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.WriteConflictException;

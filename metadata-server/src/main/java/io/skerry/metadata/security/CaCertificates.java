@@ -1,6 +1,6 @@
 package io.skerry.metadata.security;
 
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.transport.security.TrustBundle;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.security;
 
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.keys.FileKey;
+import io.skerry.metadata.model.keys.RetiredKey;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.proto.types.Macs;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

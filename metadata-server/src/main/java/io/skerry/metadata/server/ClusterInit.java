@@ -2,8 +2,8 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.Secret.Kind;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.Secret.Kind;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyServiceException;

@@ -12,7 +12,7 @@ import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.membership.VoterReconciler;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.CommitLoopMetrics;
 import io.skerry.metadata.raft.FeedWaiters;

@@ -5,7 +5,7 @@ import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import java.util.List;
 import java.util.Map;

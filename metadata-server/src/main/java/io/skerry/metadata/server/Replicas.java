@@ -19,7 +19,7 @@ import io.skerry.metadata.command.snapshot.LockSnapshot;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.GroupSettings;
 import io.skerry.metadata.raft.transport.RaftTransport;

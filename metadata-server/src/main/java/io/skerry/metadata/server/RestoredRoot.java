@@ -1,12 +1,12 @@
 package io.skerry.metadata.server;
 
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyWrap;

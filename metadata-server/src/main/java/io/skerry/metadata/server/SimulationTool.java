@@ -4,7 +4,7 @@ import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.Key;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.placement.PlacementSimulation;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;

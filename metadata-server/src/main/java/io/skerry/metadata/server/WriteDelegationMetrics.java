@@ -5,7 +5,7 @@ import io.skerry.metadata.coordination.delegation.WriteRecalls;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
-import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.StateReader;
 

@@ -1,7 +1,7 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.List;
 
 /// The nodes and placement groups known to a metadata group.

@@ -1,17 +1,17 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.DerivedRow;
-import io.skerry.metadata.model.ErasureIndex;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.PendingDeletion;
-import io.skerry.metadata.model.PlacedChunk;
-import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.DerivedRow;
+import io.skerry.metadata.model.chunk.ErasureIndex;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PendingDeletion;
+import io.skerry.metadata.model.chunk.PlacedChunk;
+import io.skerry.metadata.model.chunk.PlacementGroupTotal;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayList;

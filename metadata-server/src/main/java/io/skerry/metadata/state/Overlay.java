@@ -1,14 +1,14 @@
 package io.skerry.metadata.state;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 

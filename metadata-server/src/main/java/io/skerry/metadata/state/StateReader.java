@@ -1,17 +1,17 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.PlacementGroupTotal;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.WriteDelegation;
-import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.PlacementGroupTotal;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.MapVersion;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.session.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.session.WriteDelegation;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.state;
 
-import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegation;
 import java.util.Optional;
 
 /// Refers to a write delegation, which may have ended.

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.security.KeyWrap;
 import io.skerry.metadata.security.SecretFiles;

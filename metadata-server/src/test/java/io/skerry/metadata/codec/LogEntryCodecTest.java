@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.state.Change;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.skerry.metadata.command;
 import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 
 import io.skerry.metadata.command.gc.ReclaimHistory;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePoint;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePoint;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

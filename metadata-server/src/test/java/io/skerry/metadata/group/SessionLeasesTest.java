@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.group.SessionLeases.Expiry;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import java.time.Duration;

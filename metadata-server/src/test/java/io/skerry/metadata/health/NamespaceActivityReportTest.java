@@ -10,7 +10,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;

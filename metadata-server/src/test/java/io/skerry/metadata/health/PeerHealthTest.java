@@ -1,14 +1,14 @@
 package io.skerry.metadata.health;
 
-import static io.skerry.metadata.model.Peer.State.LEARNING;
-import static io.skerry.metadata.model.Peer.State.REMOVED;
-import static io.skerry.metadata.model.Peer.State.SERVING;
+import static io.skerry.metadata.model.cluster.Peer.State.LEARNING;
+import static io.skerry.metadata.model.cluster.Peer.State.REMOVED;
+import static io.skerry.metadata.model.cluster.Peer.State.SERVING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

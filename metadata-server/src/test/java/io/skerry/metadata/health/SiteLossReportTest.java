@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
 import java.util.stream.Stream;

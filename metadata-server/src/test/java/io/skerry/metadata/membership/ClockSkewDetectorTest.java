@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import java.time.Duration;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.skerry.metadata.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.types.Role;
 import java.util.Arrays;
 import java.util.List;

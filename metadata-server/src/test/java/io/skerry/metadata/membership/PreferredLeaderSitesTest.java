@@ -2,7 +2,7 @@ package io.skerry.metadata.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

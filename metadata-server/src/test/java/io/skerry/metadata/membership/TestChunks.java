@@ -1,7 +1,7 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.proto.types.ChunkId;
 import java.util.Optional;
 

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;

@@ -4,7 +4,7 @@ import static io.skerry.metadata.placement.RebalanceSimulator.GIB;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;

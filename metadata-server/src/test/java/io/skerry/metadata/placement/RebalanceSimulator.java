@@ -2,11 +2,11 @@ package io.skerry.metadata.placement;
 
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;

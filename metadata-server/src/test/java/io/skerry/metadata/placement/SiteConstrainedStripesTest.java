@@ -4,9 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;

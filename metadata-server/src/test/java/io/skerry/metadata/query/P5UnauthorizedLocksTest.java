@@ -7,11 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
-import io.skerry.metadata.model.IdRange;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceRole;

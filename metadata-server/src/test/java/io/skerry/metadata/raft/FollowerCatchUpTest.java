@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.chunk.InlineBytes;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;

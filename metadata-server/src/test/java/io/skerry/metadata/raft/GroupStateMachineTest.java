@@ -10,7 +10,7 @@ import com.alipay.sofa.jraft.Status;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
-import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.store.MetadataStore;
 import java.nio.ByteBuffer;

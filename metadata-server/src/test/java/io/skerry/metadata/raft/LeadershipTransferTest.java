@@ -10,7 +10,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.session.OpenSession;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
-import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.RowCodec;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.proto.types.Role;

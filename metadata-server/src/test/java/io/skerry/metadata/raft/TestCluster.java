@@ -7,7 +7,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.View;

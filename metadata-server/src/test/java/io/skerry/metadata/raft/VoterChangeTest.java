@@ -17,7 +17,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.google.protobuf.Message;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.proto.types.Role;

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;

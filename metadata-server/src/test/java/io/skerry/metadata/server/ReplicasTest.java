@@ -7,7 +7,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.policy.CreateNamespace;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;

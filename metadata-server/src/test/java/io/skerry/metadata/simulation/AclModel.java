@@ -1,6 +1,6 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.rules.permission.Caller;
 import java.util.List;
 import java.util.Map;

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.diff.DiffCursor;
 import io.skerry.metadata.query.diff.DiffSnapshots;
 import io.skerry.metadata.query.diff.Difference;

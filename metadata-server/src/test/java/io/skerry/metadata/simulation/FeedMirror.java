@@ -3,10 +3,10 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
 import io.skerry.metadata.query.FollowFeed.EntryPath;

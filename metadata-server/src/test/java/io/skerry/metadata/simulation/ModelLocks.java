@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockFence;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Lock;
+import io.skerry.metadata.model.session.LockFence;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.state.MemoryStore;

@@ -10,7 +10,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.Rename;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Collections;

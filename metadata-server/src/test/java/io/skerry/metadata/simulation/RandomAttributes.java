@@ -3,7 +3,7 @@ package io.skerry.metadata.simulation;
 import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
 import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetExtendedAttribute;
-import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;

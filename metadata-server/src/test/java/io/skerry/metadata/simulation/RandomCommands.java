@@ -24,7 +24,7 @@ import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.AttributeChange;

@@ -4,7 +4,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.FileType;

@@ -3,11 +3,11 @@ package io.skerry.metadata.simulation;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;

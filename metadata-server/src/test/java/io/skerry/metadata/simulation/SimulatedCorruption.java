@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.replication.ReplaceCorruptReplicas;
-import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.simulation.SimulatedDisks.Disk;
 import io.skerry.metadata.simulation.SimulatedDisks.FaultMode;
 import io.skerry.proto.types.ChunkId;

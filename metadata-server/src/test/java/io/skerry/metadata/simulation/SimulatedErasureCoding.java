@@ -8,7 +8,7 @@ import io.skerry.metadata.command.erasure.AllocateStripe;
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.DropReplicas;
 import io.skerry.metadata.command.session.OpenSession;
-import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.simulation;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.placement.RebalancePlanner;
 import io.skerry.metadata.state.MemoryStore;
 import java.util.List;

@@ -4,11 +4,11 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.StateReader;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
-import io.skerry.metadata.model.OutcomeRecord;
+import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.state.Change;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,9 +4,9 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.SharedKeys;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
-import io.skerry.metadata.model.MetadataGroup;
+import io.skerry.metadata.model.cluster.MetadataGroup;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;

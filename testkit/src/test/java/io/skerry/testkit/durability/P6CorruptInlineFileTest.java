@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.InlineBytes;
 import io.skerry.metadata.store.MetadataStore;
 import io.skerry.metadata.store.StoreView;
 import io.skerry.testkit.cluster.ClusterSpec;

@@ -14,7 +14,7 @@ import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;

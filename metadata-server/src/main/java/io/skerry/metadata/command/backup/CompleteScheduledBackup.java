@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

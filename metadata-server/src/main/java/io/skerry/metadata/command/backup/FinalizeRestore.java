@@ -3,8 +3,8 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Backup;
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.BackupPins.Pin;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
+import io.skerry.metadata.model.backup.Backup;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.backup.BackupPins.Pin;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;

@@ -3,7 +3,7 @@ package io.skerry.metadata.command.backup;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Backup;
+import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.backup.RetainedChunk;
+import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -2,9 +2,9 @@ package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.rules.feed.FeedRecorder;
 import io.skerry.metadata.rules.permission.Caller;

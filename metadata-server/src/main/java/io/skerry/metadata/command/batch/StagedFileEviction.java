@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.rules.quota.DirectoryUsage;
 import io.skerry.metadata.state.Outcome;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;

@@ -3,9 +3,9 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,15 +1,15 @@
 package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.MapVersion;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.MapVersion;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

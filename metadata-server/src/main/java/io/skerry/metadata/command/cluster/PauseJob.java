@@ -3,8 +3,8 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Job;
-import io.skerry.metadata.model.JobPause;
+import io.skerry.metadata.model.cluster.Job;
+import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

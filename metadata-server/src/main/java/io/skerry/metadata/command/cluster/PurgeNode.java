@@ -3,10 +3,10 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PendingDeletion;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PendingDeletion;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

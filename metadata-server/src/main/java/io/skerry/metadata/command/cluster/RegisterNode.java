@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.StorageNodes;
 import io.skerry.metadata.state.Outcome;

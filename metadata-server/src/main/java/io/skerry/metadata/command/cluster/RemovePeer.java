@@ -3,7 +3,7 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.VoterLiveness;

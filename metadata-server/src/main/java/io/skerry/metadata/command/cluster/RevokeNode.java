@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.cluster;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.StorageNodes;
 import io.skerry.metadata.state.Outcome;

@@ -3,7 +3,7 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

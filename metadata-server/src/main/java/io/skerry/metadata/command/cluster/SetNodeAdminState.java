@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.SiteRules;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.compaction;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.CompactionCandidate;
+import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.Optional;

@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;

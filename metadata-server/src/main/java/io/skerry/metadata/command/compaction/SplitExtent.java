@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.compaction;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.delegation;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

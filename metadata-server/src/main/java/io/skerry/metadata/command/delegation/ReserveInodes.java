@@ -2,7 +2,7 @@ package io.skerry.metadata.command.delegation;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegation;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

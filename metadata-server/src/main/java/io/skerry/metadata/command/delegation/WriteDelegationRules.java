@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.delegation;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.UsedInodes;
-import io.skerry.metadata.model.WriteDelegation;
-import io.skerry.metadata.model.WriteDelegations;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.UsedInodes;
+import io.skerry.metadata.model.session.WriteDelegation;
+import io.skerry.metadata.model.session.WriteDelegations;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;

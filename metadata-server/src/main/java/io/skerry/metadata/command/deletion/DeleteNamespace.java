@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.FormatLevels;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;

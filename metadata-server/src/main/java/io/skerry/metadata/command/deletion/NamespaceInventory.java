@@ -2,10 +2,10 @@ package io.skerry.metadata.command.deletion;
 
 import io.skerry.metadata.command.gc.ExpireTrash;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.SiteSnapshot;
-import io.skerry.metadata.model.Snapshot;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.model.history.SiteSnapshot;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.RejectedException;

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.deletion;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

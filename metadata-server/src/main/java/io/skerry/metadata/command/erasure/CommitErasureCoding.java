@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.rules.chunk.NewChunk;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;

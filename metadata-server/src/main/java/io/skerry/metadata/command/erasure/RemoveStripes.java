@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.erasure;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

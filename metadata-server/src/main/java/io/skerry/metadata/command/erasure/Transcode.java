@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.erasure;
 
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.lock.FileLocks;
 import io.skerry.metadata.rules.lock.LockRequest;

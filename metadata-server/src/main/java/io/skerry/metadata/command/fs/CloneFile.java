@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Inodes;

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;

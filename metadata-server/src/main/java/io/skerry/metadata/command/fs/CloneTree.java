@@ -2,8 +2,8 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Allocation;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;

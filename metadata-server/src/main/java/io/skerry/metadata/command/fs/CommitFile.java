@@ -2,9 +2,9 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.chunk.NewChunk;

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;

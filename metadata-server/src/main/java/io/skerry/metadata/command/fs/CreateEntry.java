@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.inode.TrashPermissions;
 import io.skerry.metadata.rules.permission.Caller;

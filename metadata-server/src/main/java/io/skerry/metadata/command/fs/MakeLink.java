@@ -3,7 +3,7 @@ package io.skerry.metadata.command.fs;
 import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LastWrite;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.ChunkReferences;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.ExactAttributes;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.GarbageRows;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.lock.FileLocks;
 import io.skerry.metadata.rules.permission.Caller;

@@ -2,9 +2,9 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -3,9 +3,9 @@ package io.skerry.metadata.command.fs;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.history.HistoryView;

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DetachedInode;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.DetachedInode;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

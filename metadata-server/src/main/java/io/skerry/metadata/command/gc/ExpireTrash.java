@@ -2,8 +2,8 @@ package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.Outcome;

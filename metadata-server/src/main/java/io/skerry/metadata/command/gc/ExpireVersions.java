@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.version.VersionRetention;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

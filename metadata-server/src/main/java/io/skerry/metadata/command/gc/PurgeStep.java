@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.DetachedInode;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.DetachedInode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.Inodes;

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.QuotaScan;
+import io.skerry.metadata.model.namespace.QuotaScan;
 import io.skerry.metadata.rules.quota.QuotaScanWalk;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

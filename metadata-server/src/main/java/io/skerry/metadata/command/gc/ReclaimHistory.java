@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.gc;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.DeletedRestorePoint;
-import io.skerry.metadata.model.HistoryIndex;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.history.DeletedRestorePoint;
+import io.skerry.metadata.model.history.HistoryIndex;
 import io.skerry.metadata.rules.history.Reclamation;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.RevokedToken;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.RevokedToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

@@ -3,9 +3,9 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.DeletedAccount;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

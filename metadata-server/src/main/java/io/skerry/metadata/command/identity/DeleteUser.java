@@ -4,10 +4,10 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.DeletedAccount;
-import io.skerry.metadata.model.Share;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.cluster.FormatLevels;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

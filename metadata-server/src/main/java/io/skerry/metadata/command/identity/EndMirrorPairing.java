@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.MirrorAccount;

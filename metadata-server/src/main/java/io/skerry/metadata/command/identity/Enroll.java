@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.Peer;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -2,9 +2,9 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedAccount;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.DeletedAccount;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.PosixId;

@@ -2,8 +2,8 @@ package io.skerry.metadata.command.identity;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RevokeUnregisteredNode;
-import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

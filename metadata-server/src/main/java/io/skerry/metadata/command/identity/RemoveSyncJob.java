@@ -4,7 +4,7 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;

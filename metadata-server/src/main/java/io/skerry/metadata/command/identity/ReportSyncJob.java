@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.SyncJob;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

@@ -3,7 +3,7 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.AccessToken;
+import io.skerry.metadata.model.account.AccessToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -4,10 +4,10 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.SyncJob;
-import io.skerry.metadata.model.Token;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

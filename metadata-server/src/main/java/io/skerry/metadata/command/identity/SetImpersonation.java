@@ -4,8 +4,8 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.IdRange;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.IdRange;
+import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

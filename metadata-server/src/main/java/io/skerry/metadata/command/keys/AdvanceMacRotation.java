@@ -2,11 +2,11 @@ package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.identity.AccessTokens;
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.Row;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.keys.MacRotation;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Reencryption;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.Reencryption;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.chunk.ReencryptionQueue;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

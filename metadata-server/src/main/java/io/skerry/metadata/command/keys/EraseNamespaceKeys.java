@@ -3,8 +3,8 @@ package io.skerry.metadata.command.keys;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.RetiredKey;
+import io.skerry.metadata.model.keys.RetiredKey;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

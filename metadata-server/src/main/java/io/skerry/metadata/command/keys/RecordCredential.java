@@ -1,11 +1,11 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.IssuedCredential;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

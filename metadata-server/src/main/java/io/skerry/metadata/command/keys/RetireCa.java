@@ -1,14 +1,14 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.AccessToken;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.IssuedCredential;
-import io.skerry.metadata.model.RevokedToken;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.account.RevokedToken;
+import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.HexFormat;

@@ -2,10 +2,10 @@ package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.keys.FileKey;
+import io.skerry.metadata.model.keys.RetiredKey;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -4,9 +4,9 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.IssuedCredential;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.account.IssuedCredential;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

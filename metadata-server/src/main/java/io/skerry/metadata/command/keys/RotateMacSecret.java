@@ -1,9 +1,9 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.MacRotation;
-import io.skerry.metadata.model.Secret;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.keys.MacRotation;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.ActiveMasterKey;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.RetiredKey;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.ActiveMasterKey;
+import io.skerry.metadata.model.keys.RetiredKey;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MasterKeys;
 import io.skerry.metadata.rules.permission.Caller;

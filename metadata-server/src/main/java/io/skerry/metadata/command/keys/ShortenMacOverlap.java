@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.MacRotation;
+import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.rules.cluster.MacSecrets;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.keys;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Reencryption;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.keys.Reencryption;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;

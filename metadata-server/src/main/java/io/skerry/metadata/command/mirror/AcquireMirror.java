@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.mirror;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -5,10 +5,10 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
-import io.skerry.metadata.model.MirrorConfig.Role;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.metadata.model.mirror.MirrorConfig.Role;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.mirror;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Mirror;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

@@ -3,8 +3,8 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

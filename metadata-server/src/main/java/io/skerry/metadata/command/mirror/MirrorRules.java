@@ -3,9 +3,9 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
-import io.skerry.metadata.model.MirrorConfig.Role;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
+import io.skerry.metadata.model.mirror.MirrorConfig.Role;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 import java.util.Optional;

@@ -4,8 +4,8 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.MirrorConfig;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

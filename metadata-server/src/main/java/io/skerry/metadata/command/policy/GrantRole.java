@@ -4,10 +4,10 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;

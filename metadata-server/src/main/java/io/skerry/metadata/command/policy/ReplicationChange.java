@@ -2,9 +2,9 @@ package io.skerry.metadata.command.policy;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Overlay;

@@ -5,11 +5,11 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
-import io.skerry.metadata.model.Share;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -4,10 +4,10 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.MetadataGroup;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.ErasureRule;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
 import io.skerry.metadata.rules.cluster.Namespaces;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

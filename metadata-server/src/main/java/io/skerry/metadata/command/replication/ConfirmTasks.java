@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;

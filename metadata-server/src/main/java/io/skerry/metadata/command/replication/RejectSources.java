@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -1,17 +1,17 @@
 package io.skerry.metadata.command.replication;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacedChunk;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacedChunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.rules.chunk.GarbageRows;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;

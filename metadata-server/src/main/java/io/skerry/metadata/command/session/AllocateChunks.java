@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.session;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;

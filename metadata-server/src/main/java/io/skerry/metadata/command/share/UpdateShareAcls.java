@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.share;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.rules.share.ShareAcls;

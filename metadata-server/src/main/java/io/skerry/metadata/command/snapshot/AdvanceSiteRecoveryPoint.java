@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.SiteSnapshot;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.SiteSnapshot;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.cluster.Namespaces;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;

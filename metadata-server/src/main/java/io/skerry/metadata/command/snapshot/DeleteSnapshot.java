@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.snapshot;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;

@@ -6,10 +6,10 @@ import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Mirror;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.SiteSnapshot;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.SiteSnapshot;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.mirror.Mirror;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

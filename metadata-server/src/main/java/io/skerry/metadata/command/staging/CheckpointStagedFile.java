@@ -3,7 +3,7 @@ package io.skerry.metadata.command.staging;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.fs.CommitFile;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

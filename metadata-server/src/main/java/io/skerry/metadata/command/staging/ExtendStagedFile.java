@@ -3,8 +3,8 @@ package io.skerry.metadata.command.staging;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.fs.CommitFile;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.command.staging;
 
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.inode.ExactAttributes;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.command.staging;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.FileContent;

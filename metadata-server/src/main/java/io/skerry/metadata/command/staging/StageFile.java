@@ -2,10 +2,10 @@ package io.skerry.metadata.command.staging;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.StagedInode;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.chunk.FileKeys;

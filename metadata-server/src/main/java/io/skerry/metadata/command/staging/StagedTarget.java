@@ -1,8 +1,8 @@
 package io.skerry.metadata.command.staging;
 
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.coordination.delegation;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.Session;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.state.Overlay;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashSet;

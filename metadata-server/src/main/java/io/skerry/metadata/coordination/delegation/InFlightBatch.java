@@ -2,8 +2,8 @@ package io.skerry.metadata.coordination.delegation;
 
 import io.skerry.metadata.command.batch.BatchAdmission;
 import io.skerry.metadata.command.batch.SelfInvalidatedName;
-import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.state.Overlay;
 import java.util.ArrayList;
 import java.util.List;

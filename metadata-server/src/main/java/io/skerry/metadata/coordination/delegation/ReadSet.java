@@ -1,10 +1,10 @@
 package io.skerry.metadata.coordination.delegation;
 
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;

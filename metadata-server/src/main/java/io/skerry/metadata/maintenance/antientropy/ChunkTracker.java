@@ -1,11 +1,11 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.PlacedChunk;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.PlacedChunk;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.Collection;

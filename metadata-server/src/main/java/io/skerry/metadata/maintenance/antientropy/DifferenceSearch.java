@@ -1,7 +1,7 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.PlacedChunk;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.chunk.PlacedChunk;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;

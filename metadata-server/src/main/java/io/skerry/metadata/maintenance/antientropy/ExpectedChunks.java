@@ -1,10 +1,10 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.PendingDeletion;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PendingDeletion;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.MemberBacklog;
-import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.MemberBacklog;
+import io.skerry.metadata.model.cluster.Node;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Garbage;
+import io.skerry.metadata.model.chunk.Garbage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.MissingReplica;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.MissingReplica;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;

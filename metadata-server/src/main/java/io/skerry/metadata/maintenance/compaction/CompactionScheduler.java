@@ -1,9 +1,9 @@
 package io.skerry.metadata.maintenance.compaction;
 
 import io.skerry.metadata.group.ScanRoundLimit;
-import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.state.StateReader;
 import java.time.Duration;

@@ -2,11 +2,11 @@ package io.skerry.metadata.maintenance.erasure;
 
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.command.erasure.DropReplicas;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ErasureIndex;
-import io.skerry.metadata.model.ErasureIndex.Stage;
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.ErasureIndex;
+import io.skerry.metadata.model.chunk.ErasureIndex.Stage;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;

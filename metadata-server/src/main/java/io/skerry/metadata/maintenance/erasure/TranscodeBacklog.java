@@ -2,9 +2,9 @@ package io.skerry.metadata.maintenance.erasure;
 
 import io.skerry.metadata.command.erasure.RecordTranscodeProgress;
 import io.skerry.metadata.command.erasure.Transcode;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ErasureIndex;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.ErasureIndex;
 import io.skerry.metadata.state.StateReader;
 import java.util.LinkedHashMap;
 import java.util.List;

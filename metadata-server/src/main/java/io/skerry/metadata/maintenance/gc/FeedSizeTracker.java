@@ -1,6 +1,6 @@
 package io.skerry.metadata.maintenance.gc;
 
-import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayDeque;

@@ -3,7 +3,7 @@ package io.skerry.metadata.maintenance.gc;
 import io.skerry.metadata.command.gc.TrimFeed;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;

@@ -7,7 +7,7 @@ import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.maintenance.gc.HistoryEvictionPlanner.Plan;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.chunk.StoragePressure;
 import io.skerry.metadata.rules.permission.Caller;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.maintenance.gc;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.RestorePointIndex;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.chunk.StoragePressure;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.ClusterMap;

@@ -3,7 +3,7 @@ package io.skerry.metadata.maintenance.gc;
 import io.skerry.metadata.command.gc.ExpireVersions;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.group.TrustedClock;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import java.time.Instant;
 import java.time.InstantSource;

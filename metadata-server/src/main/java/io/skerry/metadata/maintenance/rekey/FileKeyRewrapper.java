@@ -3,7 +3,7 @@ package io.skerry.metadata.maintenance.rekey;
 import io.skerry.metadata.command.keys.RewrapFileKeys;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.View;

@@ -5,7 +5,7 @@ import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
 import io.skerry.metadata.membership.HeartbeatTracker;
-import io.skerry.metadata.model.MacRotation;
+import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.PauseAwareClock;
 import io.skerry.proto.types.Role;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.maintenance.rekey;
 
 import io.skerry.metadata.maintenance.erasure.TranscodeScheduler;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PendingReencryption;
-import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.PendingReencryption;
+import io.skerry.metadata.model.keys.Reencryption;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.extent.CompactionRange;

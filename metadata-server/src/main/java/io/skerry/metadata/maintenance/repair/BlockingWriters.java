@@ -1,9 +1,9 @@
 package io.skerry.metadata.maintenance.repair;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.state.StateReader;
 import java.util.HashMap;
 import java.util.List;

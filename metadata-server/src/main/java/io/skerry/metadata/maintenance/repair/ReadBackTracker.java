@@ -1,9 +1,9 @@
 package io.skerry.metadata.maintenance.repair;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.ErasureCodedChunks;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.maintenance.repair;
 
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Sweep;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 import java.util.Map;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.maintenance.repair;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;
 import java.util.List;

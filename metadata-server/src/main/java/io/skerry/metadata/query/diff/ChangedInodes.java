@@ -1,13 +1,13 @@
 package io.skerry.metadata.query.diff;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.HistoryIndex;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryIndex;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.diff.DiffCursor.Link;
 import io.skerry.metadata.query.diff.DiffCursor.Phase;
 import io.skerry.metadata.state.StateReader;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.query.diff;
 
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.FileTypeChecks;

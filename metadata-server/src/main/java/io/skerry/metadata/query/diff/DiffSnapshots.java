@@ -3,7 +3,7 @@ package io.skerry.metadata.query.diff;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

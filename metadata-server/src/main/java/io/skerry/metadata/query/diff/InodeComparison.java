@@ -1,7 +1,7 @@
 package io.skerry.metadata.query.diff;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.diff.DiffCursor.Link;
 import io.skerry.metadata.query.diff.DiffCursor.Phase;
 import io.skerry.metadata.query.diff.Difference.Kind;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.query.diff;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
-import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.diff.DiffCursor.Link;
 import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.permission.Acls;

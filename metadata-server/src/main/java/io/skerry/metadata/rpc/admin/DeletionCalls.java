@@ -6,7 +6,7 @@ import io.skerry.metadata.command.deletion.NamespaceInventory;
 import io.skerry.metadata.command.identity.DeleteUser;
 import io.skerry.metadata.command.identity.DeleteUserGroup;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.cluster.PauseJob;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;

@@ -4,7 +4,7 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.cluster.RemovePeer;
 import io.skerry.metadata.command.cluster.SetPeerVote;
 import io.skerry.metadata.membership.HeartbeatTracker;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.VoterLiveness;

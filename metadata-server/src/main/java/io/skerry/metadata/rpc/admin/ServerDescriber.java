@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.admin;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.membership.Peers;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.transport.PingTracker;
 import io.skerry.metadata.rpc.BlockingPolicy;

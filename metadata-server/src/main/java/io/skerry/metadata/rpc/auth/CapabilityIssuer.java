@@ -2,8 +2,8 @@ package io.skerry.metadata.rpc.auth;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.ChunkGrant;

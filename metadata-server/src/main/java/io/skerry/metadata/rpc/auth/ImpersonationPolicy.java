@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.ErrorCode;

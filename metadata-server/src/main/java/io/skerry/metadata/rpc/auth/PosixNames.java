@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.User;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.PosixId;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.auth;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rpc.EventLoopStat;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.auth;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.User;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.PosixNames;

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import io.skerry.metadata.coordination.delegation.DelegationKey;
 import io.skerry.metadata.coordination.delegation.DelegationTable;
 import io.skerry.metadata.coordination.delegation.ReadSet;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.raft.GroupReplica;

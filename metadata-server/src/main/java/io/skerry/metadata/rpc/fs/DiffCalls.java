@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.query.diff.CompareExtents;
 import io.skerry.metadata.query.diff.DiffCursor;
 import io.skerry.metadata.query.diff.DiffSnapshots;

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import io.grpc.BindableService;
 import io.grpc.Context;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
 import io.skerry.metadata.raft.FeedWaiters;

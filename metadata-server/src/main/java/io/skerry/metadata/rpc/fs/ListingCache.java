@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.state.ListingDependencies;
 import io.skerry.metadata.state.RejectedException;

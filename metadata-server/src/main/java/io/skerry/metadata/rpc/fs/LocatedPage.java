@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.LocateEntries;
 import io.skerry.metadata.query.OpenForRead;

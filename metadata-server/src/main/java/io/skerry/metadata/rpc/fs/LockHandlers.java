@@ -6,7 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
 import io.skerry.metadata.coordination.LockWaiters;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.FindLock;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;

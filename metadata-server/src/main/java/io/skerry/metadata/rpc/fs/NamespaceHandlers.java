@@ -14,7 +14,7 @@ import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.DirectorySpace;
 import io.skerry.metadata.query.FileSystemSpace;
 import io.skerry.metadata.query.FindQuota;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.rpc.InlineRecovery;
 import io.skerry.metadata.rpc.RequestMapper;

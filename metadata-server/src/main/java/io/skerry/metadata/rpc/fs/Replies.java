@@ -3,16 +3,16 @@ package io.skerry.metadata.rpc.fs;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -228,7 +228,7 @@ public final class Replies {
         .build();
   }
 
-  private FileKey key(io.skerry.metadata.model.FileKey key, Namespace namespace) {
+  private FileKey key(io.skerry.metadata.model.keys.FileKey key, Namespace namespace) {
     return FileKey.newBuilder()
         .setId(key.id())
         .setKey(ByteString.copyFrom(keys.unwrapFileKey(key, namespace)))
@@ -246,8 +246,8 @@ public final class Replies {
     Namespace namespace = location.namespace();
     List<Long> ids = applied.outcome().ids();
     Inode inode = inode(view, namespace.id(), ids.get(0));
-    io.skerry.metadata.model.FileKey key =
-        view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), ids.get(1)))
+    io.skerry.metadata.model.keys.FileKey key =
+        view.get(io.skerry.metadata.model.keys.FileKey.key(namespace.id(), ids.get(1)))
             .orElseThrow(() -> RpcException.stale("the file was deleted concurrently"));
     ChunkGrants allocated = allocationGrants(view, applied.outcome().chunks(), caller, writer);
     long ttlMillis = ReadHandles.ttlMillis(view, caller, inode);
@@ -309,7 +309,7 @@ public final class Replies {
     Namespace namespace = location.namespace();
     AllocateChunksReply.Builder reply = AllocateChunksReply.newBuilder();
     for (long id : keyIds) {
-      view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), id))
+      view.get(io.skerry.metadata.model.keys.FileKey.key(namespace.id(), id))
           .ifPresent(key -> reply.addKeys(key(key, namespace)));
     }
     return reply

@@ -11,7 +11,7 @@ import io.skerry.metadata.command.session.RecordUncommittedWrites;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.SessionLeases;
 import io.skerry.metadata.membership.Peers;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.BlockingPolicy;

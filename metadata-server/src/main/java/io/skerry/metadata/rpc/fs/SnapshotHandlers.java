@@ -7,7 +7,7 @@ import io.skerry.metadata.command.snapshot.CreateSnapshot;
 import io.skerry.metadata.command.snapshot.DeleteSnapshot;
 import io.skerry.metadata.command.snapshot.LockSnapshot;
 import io.skerry.metadata.command.snapshot.RenameSnapshot;
-import io.skerry.metadata.model.Snapshot;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.query.ListSnapshots;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;

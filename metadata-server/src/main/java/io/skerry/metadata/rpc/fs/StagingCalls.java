@@ -8,7 +8,7 @@ import io.skerry.metadata.command.staging.PublishStagedFile;
 import io.skerry.metadata.command.staging.ReplaceWithStagedFile;
 import io.skerry.metadata.command.staging.StageFile;
 import io.skerry.metadata.command.staging.StagedTarget;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.StagedInode;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rpc.RpcException;

@@ -5,7 +5,7 @@ import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.delegation.EndWriteDelegation;
 import io.skerry.metadata.command.delegation.ReserveInodes;
 import io.skerry.metadata.coordination.delegation.WriteRecalls;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;

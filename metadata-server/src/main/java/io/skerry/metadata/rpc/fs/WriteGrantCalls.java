@@ -1,9 +1,9 @@
 package io.skerry.metadata.rpc.fs;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.keys.Secret;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;

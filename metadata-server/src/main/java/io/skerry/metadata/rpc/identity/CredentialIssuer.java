@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.keys.RecordCredential;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.IssuedCredential;
+import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.audit.Audit;
 import io.skerry.metadata.rpc.audit.RemoteAddressInterceptor;

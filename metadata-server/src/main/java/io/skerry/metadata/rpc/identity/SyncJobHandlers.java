@@ -5,7 +5,7 @@ import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.identity.RemoveSyncJob;
 import io.skerry.metadata.command.identity.ReportSyncJob;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.SyncJob;
+import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.BlockingPolicy;
 import io.skerry.metadata.rpc.GroupCalls;

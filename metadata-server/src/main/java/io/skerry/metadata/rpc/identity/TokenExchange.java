@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.AccessTokens;
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.User;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.GroupCalls;

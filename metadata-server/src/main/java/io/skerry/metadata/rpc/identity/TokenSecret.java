@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.RpcException;

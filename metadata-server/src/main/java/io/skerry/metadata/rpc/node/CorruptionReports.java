@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.node;
 
 import io.skerry.metadata.command.replication.ReplaceCorruptReplicas;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.node;
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.command.replication.ConfirmTasks;
 import io.skerry.metadata.command.replication.RejectSources;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.node;
 
 import com.google.protobuf.ByteString;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.Secret;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RpcException;

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.worker;
 
 import io.skerry.metadata.command.compaction.SplitExtent;
 import io.skerry.metadata.maintenance.erasure.TranscodeScheduler;
-import io.skerry.metadata.model.Job;
+import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;

@@ -2,15 +2,15 @@ package io.skerry.metadata.rules.chunk;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Allocation;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.RetainedChunk;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.backup.RetainedChunk;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Inconsistency;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.Inconsistency;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Reencryption;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.FileKey;
+import io.skerry.metadata.model.keys.Reencryption;
+import io.skerry.metadata.model.keys.WrappedKey;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.PlacementGroup;
-import io.skerry.metadata.model.PlacementGroup.Member;
-import io.skerry.metadata.model.PlacementGroup.State;
-import io.skerry.metadata.model.Sweep;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup.Member;
+import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.Sweep;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.StateReader;
 
 /// A metadata group's capacity for inline file data.

@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.chunk;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;

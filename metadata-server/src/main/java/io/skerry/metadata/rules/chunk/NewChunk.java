@@ -1,6 +1,6 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.file.Extent;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ChunkSalt;

@@ -1,14 +1,14 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.PendingReencryption;
-import io.skerry.metadata.model.Reencryption;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.PendingReencryption;
+import io.skerry.metadata.model.keys.Reencryption;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.InodeId;

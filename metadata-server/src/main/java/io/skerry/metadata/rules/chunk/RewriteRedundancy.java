@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.chunk;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Placement;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.Overlay;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.chunk;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkReceipt;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.AccessToken;
-import io.skerry.metadata.model.MacRotation;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Secret;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.Token;
+import io.skerry.metadata.model.account.AccessToken;
+import io.skerry.metadata.model.cluster.Token;
+import io.skerry.metadata.model.keys.MacRotation;
+import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

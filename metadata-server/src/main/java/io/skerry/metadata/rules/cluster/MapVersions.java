@@ -1,6 +1,6 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.MapVersion;
+import io.skerry.metadata.model.cluster.MapVersion;
 import io.skerry.metadata.state.Overlay;
 
 /// Increments the root group's cluster map version, which causes the data groups to import the map.

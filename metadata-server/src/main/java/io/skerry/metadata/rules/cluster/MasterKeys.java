@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.ActiveMasterKey;
-import io.skerry.metadata.model.WrappedKey;
+import io.skerry.metadata.model.keys.ActiveMasterKey;
+import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

@@ -2,10 +2,10 @@ package io.skerry.metadata.rules.cluster;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.MetadataGroup;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.ClusterIdentity;
+import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;

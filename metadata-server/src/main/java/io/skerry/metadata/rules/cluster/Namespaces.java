@@ -2,8 +2,8 @@ package io.skerry.metadata.rules.cluster;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.model.DeletedNamespace;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.DeletedNamespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

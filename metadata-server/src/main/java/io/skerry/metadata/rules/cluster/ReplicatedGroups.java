@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.cluster;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.skerry.metadata.rules.cluster;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.SiteErasureCoding;
+import io.skerry.metadata.model.chunk.SiteErasureCoding;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;

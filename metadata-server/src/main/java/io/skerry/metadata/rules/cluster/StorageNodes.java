@@ -2,8 +2,8 @@ package io.skerry.metadata.rules.cluster;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.model.Node;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.Role;

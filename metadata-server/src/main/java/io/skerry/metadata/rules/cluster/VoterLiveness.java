@@ -3,7 +3,7 @@ package io.skerry.metadata.rules.cluster;
 import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.Peer;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.InlineBytes;
-import io.skerry.metadata.model.MissingReplica;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.InlineBytes;
+import io.skerry.metadata.model.chunk.MissingReplica;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.chunk.InlineCheck;
 import io.skerry.metadata.rules.chunk.NewChunk;

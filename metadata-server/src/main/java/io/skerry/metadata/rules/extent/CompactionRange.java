@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.CompactionCandidate;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.backup.BackupPins;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.CompactionCandidate;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.history.Coverage;
 import io.skerry.metadata.rules.history.GenerationReader;

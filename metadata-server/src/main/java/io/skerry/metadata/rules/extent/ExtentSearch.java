@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.PlacementGroup;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.PlacementGroup;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.state.Overlay;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.CompactionCandidate;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.file.CompactionCandidate;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

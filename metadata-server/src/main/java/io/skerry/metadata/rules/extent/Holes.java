@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.extent;
 
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.feed;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayList;

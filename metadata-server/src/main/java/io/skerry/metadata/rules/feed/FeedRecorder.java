@@ -1,14 +1,14 @@
 package io.skerry.metadata.rules.feed;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FeedBatch.Kind;
-import io.skerry.metadata.model.FeedTimeline;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.feed.FeedBatch.Kind;
+import io.skerry.metadata.model.feed.FeedTimeline;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.feed;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.FeedBatch.Event;
-import io.skerry.metadata.model.FeedBatch.Kind;
-import io.skerry.metadata.model.FeedBatch.Location;
-import io.skerry.metadata.model.FeedBatch.Subject;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch.Event;
+import io.skerry.metadata.model.feed.FeedBatch.Kind;
+import io.skerry.metadata.model.feed.FeedBatch.Location;
+import io.skerry.metadata.model.feed.FeedBatch.Subject;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.RestorePoint;
+import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.Comparator;

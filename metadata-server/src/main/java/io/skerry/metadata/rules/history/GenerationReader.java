@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.history;
 
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 import java.util.Optional;

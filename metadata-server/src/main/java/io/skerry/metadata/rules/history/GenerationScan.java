@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.history;
 
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.state.StateReader;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

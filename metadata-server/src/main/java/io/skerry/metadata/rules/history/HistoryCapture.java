@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;

@@ -1,14 +1,14 @@
 package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.Tombstone;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.Tombstone;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;

@@ -1,11 +1,11 @@
 package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedRestorePoint;
-import io.skerry.metadata.model.HistoryIndex;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.RestorePoint;
 import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.history.DeletedRestorePoint;
+import io.skerry.metadata.model.history.HistoryIndex;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.RestorePoint;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
 import java.util.Optional;

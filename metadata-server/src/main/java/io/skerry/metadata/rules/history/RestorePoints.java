@@ -1,16 +1,16 @@
 package io.skerry.metadata.rules.history;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedRestorePoint;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LastWrite;
-import io.skerry.metadata.model.RestorePoint;
-import io.skerry.metadata.model.RestorePointIndex;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.history.DeletedRestorePoint;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePoint;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.permission.HistoryPermissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

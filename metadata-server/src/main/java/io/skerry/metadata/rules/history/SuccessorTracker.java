@@ -1,18 +1,18 @@
 package io.skerry.metadata.rules.history;
 
-import io.skerry.metadata.model.AccessControl;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Snapshot;
-import io.skerry.metadata.model.Successor;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.AccessControl;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.Snapshot;
+import io.skerry.metadata.model.history.Successor;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;

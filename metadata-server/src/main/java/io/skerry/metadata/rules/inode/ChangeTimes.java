@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.AclRules;
 import io.skerry.metadata.rules.permission.Acls;

@@ -3,8 +3,8 @@ package io.skerry.metadata.rules.inode;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.ExtendedAttribute;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.ExtendedAttribute;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DetachedInode;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.DetachedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.PathWalk;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Session;
-import io.skerry.metadata.model.StagedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.StagedInode;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;

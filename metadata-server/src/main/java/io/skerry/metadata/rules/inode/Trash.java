@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.inode;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.version.VersionRecorder;
 import io.skerry.metadata.state.Overlay;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.inode;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.TrashedInode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PathRole;

@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.inode;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FeedBatch;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.feed.FeedBatch;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;

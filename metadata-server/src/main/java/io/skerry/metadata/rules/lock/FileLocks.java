@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.lock;
 
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Lock;
-import io.skerry.metadata.model.LockFence;
-import io.skerry.metadata.model.Session;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.Lock;
+import io.skerry.metadata.model.session.LockFence;
+import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;

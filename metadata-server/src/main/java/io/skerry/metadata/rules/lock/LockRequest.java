@@ -1,6 +1,6 @@
 package io.skerry.metadata.rules.lock;
 
-import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.session.Lock;
 
 /// A request for an advisory lock.
 ///

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.path;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.ShareCoverage;
 import io.skerry.metadata.state.RejectedException;

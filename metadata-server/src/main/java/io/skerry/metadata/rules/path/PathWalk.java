@@ -2,10 +2,10 @@ package io.skerry.metadata.rules.path;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.HistoryView;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Denials;

@@ -1,8 +1,8 @@
 package io.skerry.metadata.rules.path;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.PathRole;
 import io.skerry.metadata.rules.permission.Permissions;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.path;
 
-import io.skerry.metadata.model.Allocation;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;

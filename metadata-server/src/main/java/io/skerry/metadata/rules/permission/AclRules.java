@@ -2,9 +2,9 @@ package io.skerry.metadata.rules.permission;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.model.Acl.Entry;
-import io.skerry.metadata.model.Acl.Tag;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Acl.Entry;
+import io.skerry.metadata.model.file.Acl.Tag;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.PosixId;

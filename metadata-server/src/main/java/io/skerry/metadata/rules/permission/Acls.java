@@ -1,6 +1,6 @@
 package io.skerry.metadata.rules.permission;
 
-import io.skerry.metadata.model.Acl;
+import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;

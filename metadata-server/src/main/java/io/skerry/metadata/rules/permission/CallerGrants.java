@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.permission;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 

@@ -1,16 +1,16 @@
 package io.skerry.metadata.rules.permission;
 
-import io.skerry.metadata.model.AccessControl;
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.RestorePoint;
-import io.skerry.metadata.model.RestorePointIndex;
-import io.skerry.metadata.model.Successor;
-import io.skerry.metadata.model.Tombstone;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.AccessControl;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePoint;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.history.Successor;
+import io.skerry.metadata.model.history.Tombstone;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

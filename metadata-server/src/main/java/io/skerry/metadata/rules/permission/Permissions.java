@@ -2,10 +2,10 @@ package io.skerry.metadata.rules.permission;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Roles;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;

@@ -1,15 +1,15 @@
 package io.skerry.metadata.rules.permission;
 
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
-import io.skerry.metadata.model.Successor;
-import io.skerry.metadata.model.Tombstone;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.Successor;
+import io.skerry.metadata.model.history.Tombstone;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;

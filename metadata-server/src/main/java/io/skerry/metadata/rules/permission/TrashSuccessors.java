@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.permission;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.HistoryRow;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.TrashedInode;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.TrashedInode;
+import io.skerry.metadata.model.history.HistoryRow;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.FileType;
 import java.util.ArrayDeque;

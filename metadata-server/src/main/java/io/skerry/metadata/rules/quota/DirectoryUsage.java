@@ -1,14 +1,14 @@
 package io.skerry.metadata.rules.quota;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.feed.DentryChanges;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.quota;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.DirectoryQuota;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.DirectoryQuota;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.quota;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.StateReader;
 
 /// Decides whether trash entries must be evicted early, because the namespace quota is nearly

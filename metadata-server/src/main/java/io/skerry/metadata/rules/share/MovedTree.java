@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.share;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.RowKey;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;

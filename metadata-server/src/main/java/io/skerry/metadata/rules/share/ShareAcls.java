@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.share;
 
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.InodeExtras;
-import io.skerry.metadata.model.Share;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.InodeExtras;
+import io.skerry.metadata.model.namespace.Share;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Trash;
 import io.skerry.metadata.rules.permission.AclRules;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.rules.share;
 
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.StateReader;

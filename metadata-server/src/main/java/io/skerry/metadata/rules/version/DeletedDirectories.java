@@ -1,10 +1,10 @@
 package io.skerry.metadata.rules.version;
 
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.RestorePointIndex;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.RestorePointIndex;
 import io.skerry.metadata.rules.permission.Acls;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.InodeId;

@@ -1,9 +1,9 @@
 package io.skerry.metadata.rules.version;
 
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;

@@ -1,13 +1,13 @@
 package io.skerry.metadata.rules.version;
 
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.Dentry;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.LastWrite;
-import io.skerry.metadata.model.LinkName;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Dentry;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.file.LastWrite;
+import io.skerry.metadata.model.file.LinkName;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.VersionName;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;

@@ -1,12 +1,12 @@
 package io.skerry.metadata.rules.version;
 
-import io.skerry.metadata.model.DeletedDentry;
-import io.skerry.metadata.model.DeletedDirectory;
-import io.skerry.metadata.model.FileVersion;
-import io.skerry.metadata.model.Inode;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.RestorePointIndex;
-import io.skerry.metadata.model.VersionName;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.history.DeletedDentry;
+import io.skerry.metadata.model.history.DeletedDirectory;
+import io.skerry.metadata.model.history.FileVersion;
+import io.skerry.metadata.model.history.RestorePointIndex;
+import io.skerry.metadata.model.history.VersionName;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.HistoryPermissions;

@@ -14,7 +14,7 @@ import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.SetDirectoryQuota;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.Counter;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ChunkId;

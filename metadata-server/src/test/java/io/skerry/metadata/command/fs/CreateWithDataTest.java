@@ -10,10 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.session.EndSession;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;

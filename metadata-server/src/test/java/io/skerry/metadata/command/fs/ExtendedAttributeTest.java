@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.SetExtendedAttribute.Precondition;
-import io.skerry.metadata.model.ExtendedAttribute;
+import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.query.ReadExtendedAttributes;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
 import io.skerry.metadata.rules.permission.Caller;

@@ -4,10 +4,10 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.chunk.NewChunk.ExtentMapping;
 import io.skerry.proto.types.ChunkId;

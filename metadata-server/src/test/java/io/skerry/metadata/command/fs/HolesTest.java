@@ -5,7 +5,7 @@ import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.proto.types.ChunkId;
 import org.junit.jupiter.api.Test;
 

@@ -8,10 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Acl;
-import io.skerry.metadata.model.Acl.Entry;
-import io.skerry.metadata.model.Acl.Tag;
-import io.skerry.metadata.model.InodeExtras;
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.metadata.model.file.Acl.Entry;
+import io.skerry.metadata.model.file.Acl.Tag;
+import io.skerry.metadata.model.file.InodeExtras;
 import io.skerry.metadata.query.ReadAcl;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.inode.AttributeChange;

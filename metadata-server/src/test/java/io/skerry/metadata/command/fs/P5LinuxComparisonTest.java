@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;

@@ -13,7 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.identity.CreateUser;
 import io.skerry.metadata.command.identity.CreateUserGroup;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.OpenForRead;

@@ -4,7 +4,7 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.path.Precondition;
 import io.skerry.proto.types.ErrorCode;

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.FileKey;
-import io.skerry.metadata.model.Garbage;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.chunk.Garbage;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
+import io.skerry.metadata.model.keys.FileKey;
 import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.permission.Caller;

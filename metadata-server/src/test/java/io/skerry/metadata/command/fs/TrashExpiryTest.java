@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
 import io.skerry.metadata.command.gc.ExpireTrash;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.policy;
 
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.ErasureRule;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceUpdate;

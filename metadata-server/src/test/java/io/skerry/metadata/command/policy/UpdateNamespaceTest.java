@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.ErasureRule;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;

@@ -15,7 +15,7 @@ import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.RemoveDirectory;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
-import io.skerry.metadata.model.Dentry;
+import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.path.FileTarget;

@@ -14,7 +14,7 @@ import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.session.EndSession;
 import io.skerry.metadata.command.session.OpenSession;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.RejectedException;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.CompactionCandidate;
-import io.skerry.metadata.model.Extent;
+import io.skerry.metadata.model.file.CompactionCandidate;
+import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.model.Chunk;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.chunk.Chunk;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.proto.types.ChunkId;

@@ -10,7 +10,7 @@ import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.gc.TrimFeed;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.model.FeedBatch;
+import io.skerry.metadata.model.feed.FeedBatch;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.GroupSettings;

@@ -22,7 +22,7 @@ import io.skerry.metadata.command.fs.Truncate;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.coordination.delegation.ReadSet;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.UserGroup;
+import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.query.ListDirectory;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;

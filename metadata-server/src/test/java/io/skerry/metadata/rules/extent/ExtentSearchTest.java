@@ -4,8 +4,8 @@ import static io.skerry.metadata.command.MetadataFixture.ALICE;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
-import io.skerry.metadata.model.Extent;
-import io.skerry.metadata.model.Inode;
+import io.skerry.metadata.model.file.Extent;
+import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;

@@ -36,7 +36,7 @@ import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.PurgeStep;
 import io.skerry.metadata.command.staging.StageFile;
 import io.skerry.metadata.coordination.delegation.ReadSet;
-import io.skerry.metadata.model.Lock;
+import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.query.ReadExtendedAttributes;
 import io.skerry.metadata.query.SumTree;

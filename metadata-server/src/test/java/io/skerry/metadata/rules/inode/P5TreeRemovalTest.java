@@ -19,7 +19,7 @@ import io.skerry.metadata.command.fs.Rename;
 import io.skerry.metadata.command.fs.SetAttributes;
 import io.skerry.metadata.command.fs.Unlink;
 import io.skerry.metadata.command.gc.TrimFeed;
-import io.skerry.metadata.model.Namespace;
+import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.OpenFileLeases;

@@ -1,6 +1,0 @@
-package io.skerry.metadata.model;
-
-/// An index entry or total that follows from chunk, garbage and missing-replica rows. The overlay
-/// maintains these rows; commands only read them (ADR 0046).
-public sealed interface DerivedRow extends Row
-    permits ErasureIndex, MemberBacklog, PendingDeletion, PlacedChunk, PlacementGroupTotal {}

@@ -1,0 +1,34 @@
+package io.skerry.metadata.model.chunk;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.ChunkId;
+import java.util.List;
+
+/// An unreferenced chunk. The row exists until every member has confirmed the deletion.
+///
+/// @param notBeforeMillis earliest deletion time, which lets current readers finish
+/// @param nodes members that have not confirmed yet
+public record Garbage(ChunkId chunk, int pg, long notBeforeMillis, List<Integer> nodes)
+    implements Row {
+
+  public Garbage {
+    nodes = List.copyOf(nodes);
+  }
+
+  public static RowKey<Garbage> key(ChunkId chunk) {
+    return new KeyBytes().chunk(chunk).key(Table.GARBAGE);
+  }
+
+  public static RowRange<Garbage> all() {
+    return RowRange.all(Table.GARBAGE);
+  }
+
+  @Override
+  public RowKey<Garbage> key() {
+    return key(chunk);
+  }
+}

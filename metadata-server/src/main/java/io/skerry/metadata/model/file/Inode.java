@@ -1,0 +1,256 @@
+package io.skerry.metadata.model.file;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.InodeId;
+
+/// A file, directory, symbolic link or special file in a namespace.
+///
+/// @param size size in bytes; for a symbolic link, the length of its target
+/// @param version increases with every data change
+/// @param parent a directory's parent (the root is its own parent); for other types, the directory
+///   of the primary link, or 0 if unlinked
+/// @param linkTarget target of a symbolic link; otherwise empty
+/// @param fileKey ID of the key that encrypts a regular file's new chunks; otherwise 0
+/// @param children number of entries in a directory; otherwise 0
+/// @param extras rarely used fields
+public record Inode(
+    int namespace,
+    InodeId id,
+    FileType type,
+    Ownership ownership,
+    Times times,
+    long size,
+    int links,
+    long version,
+    long parent,
+    String linkTarget,
+    long fileKey,
+    long children,
+    InodeExtras extras)
+    implements Row {
+
+  /// Creates an inode without extras.
+  public Inode(
+      int namespace,
+      InodeId id,
+      FileType type,
+      Ownership ownership,
+      Times times,
+      long size,
+      int links,
+      long version,
+      long parent,
+      String linkTarget,
+      long fileKey,
+      long children) {
+    this(
+        namespace,
+        id,
+        type,
+        ownership,
+        times,
+        size,
+        links,
+        version,
+        parent,
+        linkTarget,
+        fileKey,
+        children,
+        InodeExtras.NONE);
+  }
+
+  /// Owner, group and mode.
+  ///
+  /// @param mode permission bits, at most 07777
+  public record Ownership(int uid, int gid, int mode) {}
+
+  /// Nanoseconds since the epoch, UTC.
+  public record Times(long atimeNanos, long mtimeNanos, long ctimeNanos) {
+    public static Times allAt(long nanos) {
+      return new Times(nanos, nanos, nanos);
+    }
+  }
+
+  public static RowKey<Inode> key(int namespace, InodeId id) {
+    KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES);
+    return key.inode(namespace, id).key(Table.INODE);
+  }
+
+  @Override
+  public RowKey<Inode> key() {
+    return key(namespace, id);
+  }
+
+  /// Returns the range of a namespace's inodes with a higher number than `number`.
+  public static RowRange<Inode> after(int namespace, long number) {
+    return new RowRange<>(
+        Table.INODE,
+        new KeyBytes().int32(namespace).build(),
+        key(namespace, new InodeId(number + 1)).bytes());
+  }
+
+  public boolean isDirectory() {
+    return type == FileType.DIRECTORY;
+  }
+
+  /// Returns whether the inode can be accessed by ID: it is linked, or it is an unlinked file that
+  /// may still be open. Purging starts by clearing the file key.
+  public boolean isAccessibleById() {
+    return links > 0 || (type == FileType.REGULAR && fileKey != 0);
+  }
+
+  /// Returns a copy of a directory with only the fields that affect path resolution and search
+  /// permission.
+  public Inode forTraversal() {
+    return new Inode(
+        namespace,
+        id,
+        type,
+        ownership,
+        Times.allAt(0),
+        0,
+        Math.min(links, 1),
+        0,
+        parent,
+        "",
+        0,
+        0,
+        InodeExtras.of(0, extras.acl(), 0));
+  }
+
+  public Inode withId(InodeId changed) {
+    Copy copy = new Copy();
+    copy.id = changed;
+    return copy.build();
+  }
+
+  public Inode withOwnership(Ownership changed) {
+    Copy copy = new Copy();
+    copy.ownership = changed;
+    return copy.build();
+  }
+
+  public Inode withTimes(Times changed) {
+    Copy copy = new Copy();
+    copy.times = changed;
+    return copy.build();
+  }
+
+  public Inode withParent(InodeId changed) {
+    Copy copy = new Copy();
+    copy.parent = changed.value();
+    return copy.build();
+  }
+
+  /// Returns a copy with another primary link. Directory 0 and an empty name mean no link.
+  public Inode withName(long directory, String changed) {
+    Copy copy = new Copy();
+    copy.parent = directory;
+    copy.extras = extras.withName(changed);
+    return copy.build();
+  }
+
+  public Inode withLinks(int changed) {
+    Copy copy = new Copy();
+    copy.links = changed;
+    return copy.build();
+  }
+
+  /// Returns a copy with another key for future chunks.
+  public Inode withFileKey(long changed) {
+    Copy copy = new Copy();
+    copy.fileKey = changed;
+    copy.extras = extras.withKeyExposed(false);
+    return copy.build();
+  }
+
+  /// Returns a copy with new entry and link counts, and with mtime and ctime set to `nanos`.
+  public Inode withChildren(long changed, int changedLinks, long nanos) {
+    Copy copy = new Copy();
+    copy.times = new Times(times.atimeNanos, nanos, nanos);
+    copy.links = changedLinks;
+    copy.children = changed;
+    return copy.build();
+  }
+
+  /// Returns a copy with the next data version and the given size and timestamps.
+  public Inode withContent(long changedSize, long mtimeNanos, long ctimeNanos) {
+    Copy copy = new Copy();
+    copy.times = new Times(times.atimeNanos, mtimeNanos, ctimeNanos);
+    copy.size = changedSize;
+    copy.version = version + 1;
+    copy.extras = extras.withAppends(0).withLastWrite(LastWrite.UNKNOWN);
+    return copy.build();
+  }
+
+  /// Like {@link #withContent}, for a change that only appends.
+  public Inode withAppended(long changedSize, long nanos) {
+    return withContent(changedSize, nanos, nanos)
+        .withExtras(extras.withAppends(extras.appends() + 1).withLastWrite(LastWrite.UNKNOWN));
+  }
+
+  /// Returns whether the file has at most been appended to since `openedVersion`, so that readers
+  /// of that version can continue (ADR 0015).
+  public boolean extendsVersion(long openedVersion) {
+    return openedVersion <= version && openedVersion >= version - extras.appends();
+  }
+
+  /// Returns a copy with a version that does not count as an extension of any earlier one.
+  public Inode withVersion(long changed) {
+    Copy copy = new Copy();
+    copy.version = changed;
+    copy.extras = extras.withAppends(0);
+    return copy.build();
+  }
+
+  public Inode withExtras(InodeExtras changed) {
+    Copy copy = new Copy();
+    copy.extras = changed;
+    return copy.build();
+  }
+
+  /// Returns a copy that records that the same data now resides in other chunks.
+  public Inode withNextLayout() {
+    return withExtras(extras.withNextLayout());
+  }
+
+  public Inode withCtime(long nanos) {
+    return withTimes(new Times(times.atimeNanos, times.mtimeNanos, nanos));
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    InodeId id = id();
+    Ownership ownership = ownership();
+    Times times = times();
+    long size = size();
+    int links = links();
+    long version = version();
+    long parent = parent();
+    long fileKey = fileKey();
+    long children = children();
+    InodeExtras extras = extras();
+
+    Inode build() {
+      return new Inode(
+          namespace,
+          id,
+          type,
+          ownership,
+          times,
+          size,
+          links,
+          version,
+          parent,
+          linkTarget,
+          fileKey,
+          children,
+          extras);
+    }
+  }
+}

@@ -1,0 +1,171 @@
+package io.skerry.metadata.model.mirror;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import java.util.List;
+import java.util.Optional;
+
+/// One side of a mirror link.
+///
+/// @param slot numbers a namespace's links from 0 without gaps, so that every mutation can find
+///   them with cached lookups instead of a scan
+/// @param revision increases whenever `config` is replaced
+public record Mirror(
+    int namespace,
+    int slot,
+    String id,
+    String name,
+    long revision,
+    MirrorConfig config,
+    Promotion promotion,
+    Fence fence,
+    Snapshots snapshots,
+    Status status)
+    implements Row {
+  /// Starts the names of the snapshots that belong to links.
+  public static final String SNAPSHOT_PREFIX = "mirror-";
+
+  /// Their `Snapshot.schedule`.
+  public static final String SNAPSHOT_SCHEDULE = "mirror";
+
+  /// A running service reports more often than this.
+  private static final long REPORT_PERIOD_MILLIS = 15_000;
+
+  private static final long SILENCE_MILLIS = 60_000;
+
+  /// Protects the result of a failover from the service.
+  ///
+  /// @param promoted whether a failover made this side the primary
+  /// @param demotionRequested whether an administrator's switchover or failback is pending
+  public record Promotion(boolean promoted, boolean demotionRequested) {
+    public static final Promotion NONE = new Promotion(false, false);
+  }
+
+  /// Identifies the one client that acts for the link, independently of its sessions.
+  public record Fence(String principal, long token) {
+    public static final Fence NONE = new Fence("", 0);
+  }
+
+  /// A snapshot that is equal on both sides, and when the source took it.
+  public record RecoveryPoint(String snapshot, long sourceNanos) {}
+
+  /// The snapshots that belong to the link.
+  ///
+  /// @param dirty whether a round or a failover has changed only part of the tree so far
+  public record Snapshots(
+      List<String> names, Optional<RecoveryPoint> recoveryPoint, boolean dirty) {
+    public static final Snapshots NONE = new Snapshots(List.of(), Optional.empty(), false);
+
+    public Snapshots {
+      names = List.copyOf(names);
+    }
+  }
+
+  /// What the service reports. The paths and the error are not for ordinary users.
+  public record Report(
+      long lagMillis,
+      long backlogFiles,
+      long backlogBytes,
+      long conflicts,
+      long divergent,
+      List<String> divergentPaths,
+      String error) {
+    public static final Report EMPTY = new Report(0, 0, 0, 0, 0, List.of(), "");
+
+    public Report {
+      divergentPaths = List.copyOf(divergentPaths);
+    }
+  }
+
+  /// The last report.
+  ///
+  /// @param atMillis the leader's time of the report, or else of the link's creation
+  public record Status(Optional<Report> report, long atMillis) {}
+
+  public static RowKey<Mirror> key(int namespace, int slot) {
+    return new KeyBytes(8).int32(namespace).int32(slot).key(Table.MIRROR);
+  }
+
+  public static RowRange<Mirror> all() {
+    return RowRange.all(Table.MIRROR);
+  }
+
+  @Override
+  public RowKey<Mirror> key() {
+    return key(namespace, slot);
+  }
+
+  public MirrorConfig.Role role() {
+    return config.role();
+  }
+
+  public Report report() {
+    return status.report().orElse(Report.EMPTY);
+  }
+
+  public long reportAgeMillis(long nowMillis) {
+    return Math.max(0, nowMillis - status.atMillis());
+  }
+
+  /// Returns the reported lag, which keeps growing if reports stop.
+  public long lagMillis(long nowMillis) {
+    long age = reportAgeMillis(nowMillis);
+    boolean current = status.report().isPresent() && age <= REPORT_PERIOD_MILLIS;
+    return report().lagMillis() + (current ? 0 : age);
+  }
+
+  /// Returns whether a report is overdue. A scheduled service need not run between its rounds.
+  public boolean isSilent(long nowMillis) {
+    return reportAgeMillis(nowMillis) - SILENCE_MILLIS > config.settings().intervalMillis();
+  }
+
+  public Mirror withSlot(int changed) {
+    return new Mirror(
+        namespace, changed, id, name, revision, config, promotion, fence, snapshots, status);
+  }
+
+  /// Returns the next revision.
+  public Mirror withConfig(MirrorConfig changed, Promotion protection) {
+    return new Mirror(
+        namespace, slot, id, name, revision + 1, changed, protection, fence, snapshots, status);
+  }
+
+  public Mirror withFence(Fence changed) {
+    return new Mirror(
+        namespace, slot, id, name, revision, config, promotion, changed, snapshots, status);
+  }
+
+  public Mirror withSnapshots(Snapshots changed) {
+    return new Mirror(
+        namespace, slot, id, name, revision, config, promotion, fence, changed, status);
+  }
+
+  public Mirror withDirty(boolean dirty) {
+    return withSnapshots(new Snapshots(snapshots.names(), snapshots.recoveryPoint(), dirty));
+  }
+
+  public Mirror withStatus(Status changed) {
+    return new Mirror(
+        namespace, slot, id, name, revision, config, promotion, fence, snapshots, changed);
+  }
+
+  /// Returns the row for a cluster that is restored from a backup.
+  ///
+  /// @param gap exceeds the number of revisions since the backup
+  public Mirror restored(long gap) {
+    return new Mirror(
+        namespace,
+        slot,
+        id,
+        name,
+        revision + gap,
+        config.restored(),
+        new Promotion(promotion.promoted(), false),
+        Fence.NONE,
+        snapshots,
+        status);
+  }
+}

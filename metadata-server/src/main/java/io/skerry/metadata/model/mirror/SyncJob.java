@@ -1,0 +1,75 @@
+package io.skerry.metadata.model.mirror;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import java.nio.charset.StandardCharsets;
+import java.util.OptionalLong;
+
+/// The last report of a user's sync job. Times are from the leader's clock.
+public record SyncJob(
+    String user,
+    String id,
+    Status status,
+    long firstReportMillis,
+    long lastReportMillis,
+    OptionalLong lastSuccessMillis)
+    implements Row {
+  /// Allows for a slow pass or a late report when the interval is short.
+  private static final long GRACE_MILLIS = 5 * 60_000;
+
+  /// What a job is doing. The names are persisted.
+  public enum State {
+    STARTING,
+    SYNCING,
+    IDLE,
+    OFFLINE,
+    ATTENTION,
+    FAILED,
+    PAUSED
+  }
+
+  /// The fields that the client supplies.
+  ///
+  /// @param intervalMillis the longest expected time between two reports of a success
+  public record Status(
+      String name,
+      String device,
+      String path,
+      State state,
+      long intervalMillis,
+      long pendingFiles,
+      long pendingBytes,
+      long errors,
+      long conflicts,
+      String message) {}
+
+  /// Returns whether the job has had no success for two intervals and a grace period.
+  public boolean isOverdue(long nowMillis) {
+    long age = nowMillis - lastSuccessMillis.orElse(firstReportMillis);
+    return status.state() != State.PAUSED && (age - GRACE_MILLIS) / 2 >= status.intervalMillis();
+  }
+
+  public static RowRange<SyncJob> all() {
+    return RowRange.all(Table.SYNC_JOB);
+  }
+
+  public static RowRange<SyncJob> of(String user) {
+    return prefix(user).range(Table.SYNC_JOB);
+  }
+
+  private static KeyBytes prefix(String user) {
+    return new KeyBytes().raw(user.getBytes(StandardCharsets.UTF_8)).int8(0);
+  }
+
+  public static RowKey<SyncJob> key(String user, String id) {
+    return prefix(user).raw(id.getBytes(StandardCharsets.UTF_8)).key(Table.SYNC_JOB);
+  }
+
+  @Override
+  public RowKey<SyncJob> key() {
+    return key(user, id);
+  }
+}

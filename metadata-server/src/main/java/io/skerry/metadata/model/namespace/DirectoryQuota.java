@@ -1,0 +1,53 @@
+package io.skerry.metadata.model.namespace;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.Table;
+import io.skerry.proto.types.InodeId;
+
+/// The limits and usage of a directory tree. Every inode references its nearest quota directory,
+/// which may be the inode itself. The row exists until no usage is charged to it.
+///
+/// @param outer the enclosing quota directory, which is charged for this usage too; 0 if none
+/// @param limits the limits, where 0 means unlimited
+/// @param bytes logical data size, excluding holes
+/// @param inodes inodes of all types, including the directory itself
+/// @param trashCursor no trash entry up to this sequence number is charged to the quota
+public record DirectoryQuota(
+    int namespace,
+    InodeId directory,
+    long outer,
+    Namespace.Quota limits,
+    long bytes,
+    long inodes,
+    long trashCursor)
+    implements Row {
+
+  public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
+    return new KeyBytes().inode(namespace, directory).key(Table.DIRECTORY_QUOTA);
+  }
+
+  @Override
+  public RowKey<DirectoryQuota> key() {
+    return key(namespace, directory);
+  }
+
+  public DirectoryQuota withLimits(Namespace.Quota changed) {
+    return new DirectoryQuota(namespace, directory, outer, changed, bytes, inodes, trashCursor);
+  }
+
+  public DirectoryQuota withOuter(long changed) {
+    return new DirectoryQuota(namespace, directory, changed, limits, bytes, inodes, trashCursor);
+  }
+
+  public DirectoryQuota withTrashCursor(long changed) {
+    return new DirectoryQuota(namespace, directory, outer, limits, bytes, inodes, changed);
+  }
+
+  /// Returns a copy with the usage adjusted. The deltas may be negative.
+  public DirectoryQuota plus(long bytesDelta, long inodesDelta) {
+    return new DirectoryQuota(
+        namespace, directory, outer, limits, bytes + bytesDelta, inodes + inodesDelta, trashCursor);
+  }
+}

@@ -1,0 +1,368 @@
+package io.skerry.metadata.model.namespace;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import io.skerry.metadata.model.cluster.Node;
+import io.skerry.proto.types.Compression;
+import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.types.VersionPolicy;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+
+/// A file tree with its own root, owner and policy. Written by the root group and imported by the
+/// data group that stores the tree.
+///
+/// @param uid owner of the root directory
+/// @param mode initial permission bits of the root directory
+/// @param group the metadata group that stores the tree; never changes
+/// @param wrappedKey the namespace key, wrapped by the master key; empty if destroyed
+/// @param keyVersion increases with each rotation; older versions are `RetiredKey` rows
+/// @param trashSeconds how long deleted files can be restored; 0 disables the trash
+/// @param leaderSite preferred site for the metadata group's leader; empty for no preference
+/// @param roles access roles of users and user groups
+/// @param history the snapshot schedule and history limits
+/// @param versions the retention of file versions
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
+public record Namespace(
+    int id,
+    String name,
+    int uid,
+    int gid,
+    int mode,
+    int group,
+    Policy policy,
+    byte[] wrappedKey,
+    int keyVersion,
+    Quota quota,
+    long trashSeconds,
+    String leaderSite,
+    Roles roles,
+    HistoryPolicy history,
+    VersionPolicy versions)
+    implements Row {
+
+  /// Creates a namespace without a quota or trash.
+  public Namespace(
+      int id,
+      String name,
+      int uid,
+      int gid,
+      int mode,
+      int group,
+      Policy policy,
+      byte[] wrappedKey,
+      int keyVersion) {
+    this(
+        id,
+        name,
+        uid,
+        gid,
+        mode,
+        group,
+        policy,
+        wrappedKey,
+        keyVersion,
+        Quota.NONE,
+        0,
+        "",
+        Roles.OPEN,
+        HistoryPolicy.NONE,
+        VersionPolicy.DISABLED);
+  }
+
+  /// The storage policy for file data.
+  ///
+  /// @param replicas number of members per placement group
+  /// @param minReplicas number of receipts that a commit requires
+  /// @param blockBytes plaintext size of a block
+  /// @param chunkBytes plaintext size of a full chunk
+  /// @param inlineBytes maximum size of a file stored inline in the metadata group; 0 disables
+  ///   inlining
+  /// @param compression the compression that clients use for new data
+  /// @param erasureRule erasure coding for old chunks; empty if they stay replicated
+  /// @param sites site constraint for replicas
+  /// @param asyncSites sites of the constraint that writes neither send to nor wait for; sorted
+  public record Policy(
+      int replicas,
+      int minReplicas,
+      int blockBytes,
+      int chunkBytes,
+      int inlineBytes,
+      Compression compression,
+      Optional<ErasureRule> erasureRule,
+      SiteReplicas sites,
+      List<String> asyncSites) {
+    public Policy {
+      asyncSites = asyncSites.stream().distinct().sorted().toList();
+    }
+
+    /// Creates a policy without inlining, compression, erasure coding or a site constraint.
+    public Policy(int replicas, int minReplicas, int blockBytes, int chunkBytes) {
+      this(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          0,
+          Compression.NONE,
+          Optional.empty(),
+          SiteReplicas.ANYWHERE,
+          List.of());
+    }
+
+    /// Returns whether the node receives its replicas in the background instead of from writers.
+    public boolean isAsync(Node node) {
+      return asyncSites.contains(node.location().site());
+    }
+
+    Policy withAsyncSites(List<String> changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          sites,
+          changed);
+    }
+
+    Policy withSites(SiteReplicas constraint, int quorum) {
+      return new Policy(
+          constraint.replicaSites().size(),
+          quorum,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          constraint,
+          asyncSites);
+    }
+
+    Policy withReplicas(int count, int quorum) {
+      return new Policy(
+          count,
+          quorum,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          erasureRule,
+          sites,
+          asyncSites);
+    }
+
+    Policy withInlineBytes(int changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          changed,
+          compression,
+          erasureRule,
+          sites,
+          asyncSites);
+    }
+
+    Policy withCompression(Compression changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          changed,
+          erasureRule,
+          sites,
+          asyncSites);
+    }
+
+    Policy withErasureRule(Optional<ErasureRule> changed) {
+      return new Policy(
+          replicas,
+          minReplicas,
+          blockBytes,
+          chunkBytes,
+          inlineBytes,
+          compression,
+          changed,
+          sites,
+          asyncSites);
+    }
+  }
+
+  /// When and how chunks are erasure-coded.
+  ///
+  /// @param afterSeconds minimum age of a chunk
+  public record ErasureRule(ErasureScheme scheme, long afterSeconds) {}
+
+  /// Usage limits, where 0 means unlimited.
+  ///
+  /// @param bytes logical data size, excluding holes
+  /// @param inodes inodes of all types
+  public record Quota(long bytes, long inodes) {
+    public static final Quota NONE = new Quota(0, 0);
+  }
+
+  public Namespace withQuota(Quota changed) {
+    return with(policy, changed, trashSeconds);
+  }
+
+  public Namespace withTrashSeconds(long changed) {
+    return with(policy, quota, changed);
+  }
+
+  public Namespace withKey(byte[] wrapped, int version) {
+    Copy copy = new Copy();
+    copy.wrappedKey = wrapped;
+    copy.keyVersion = version;
+    return copy.build();
+  }
+
+  /// Returns whether the key was destroyed, after which no data can be read or written.
+  public boolean isErased() {
+    return wrappedKey.length == 0;
+  }
+
+  private Namespace with(Policy newPolicy, Quota limits, long trash) {
+    Copy copy = new Copy();
+    copy.policy = newPolicy;
+    copy.quota = limits;
+    copy.trashSeconds = trash;
+    return copy.build();
+  }
+
+  public Namespace withLeaderSite(String changed) {
+    Copy copy = new Copy();
+    copy.leaderSite = changed;
+    return copy.build();
+  }
+
+  public Namespace withHistory(HistoryPolicy changed) {
+    Copy copy = new Copy();
+    copy.history = changed;
+    return copy.build();
+  }
+
+  public Namespace withVersions(VersionPolicy changed) {
+    Copy copy = new Copy();
+    copy.versions = changed;
+    return copy.build();
+  }
+
+  public Namespace withRoles(Roles changed) {
+    Copy copy = new Copy();
+    copy.roles = changed;
+    return copy.build();
+  }
+
+  public Namespace withInlineBytes(int changed) {
+    return with(policy.withInlineBytes(changed), quota, trashSeconds);
+  }
+
+  public Namespace withCompression(Compression changed) {
+    return with(policy.withCompression(changed), quota, trashSeconds);
+  }
+
+  public Namespace withErasureRule(Optional<ErasureRule> changed) {
+    return with(policy.withErasureRule(changed), quota, trashSeconds);
+  }
+
+  /// Returns a copy with another site constraint, which also determines the replica count.
+  public Namespace withSites(SiteReplicas constraint, int minReplicas) {
+    return with(policy.withSites(constraint, minReplicas), quota, trashSeconds);
+  }
+
+  public Namespace withAsyncSites(List<String> changed) {
+    return with(policy.withAsyncSites(changed), quota, trashSeconds);
+  }
+
+  /// Returns a copy with another replica count and write quorum.
+  public Namespace withReplicas(int count, int quorum) {
+    return with(policy.withReplicas(count, quorum), quota, trashSeconds);
+  }
+
+  public static RowKey<Namespace> key(int id) {
+    return new KeyBytes().int32(id).key(Table.NAMESPACE);
+  }
+
+  public static RowRange<Namespace> all() {
+    return RowRange.all(Table.NAMESPACE);
+  }
+
+  @Override
+  public RowKey<Namespace> key() {
+    return key(id);
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Namespace n
+        && id == n.id
+        && name.equals(n.name)
+        && uid == n.uid
+        && gid == n.gid
+        && mode == n.mode
+        && group == n.group
+        && policy.equals(n.policy)
+        && keyVersion == n.keyVersion
+        && quota.equals(n.quota)
+        && trashSeconds == n.trashSeconds
+        && leaderSite.equals(n.leaderSite)
+        && roles.equals(n.roles)
+        && history.equals(n.history)
+        && versions.equals(n.versions)
+        && Arrays.equals(wrappedKey, n.wrappedKey);
+  }
+
+  @Override
+  public int hashCode() {
+    return id;
+  }
+
+  @Override
+  public String toString() {
+    return "Namespace[" + id + " " + name + "]";
+  }
+
+  /// A mutable copy of the components that the `with` methods change.
+  private final class Copy {
+    Policy policy = policy();
+    byte[] wrappedKey = wrappedKey();
+    int keyVersion = keyVersion();
+    Quota quota = quota();
+    long trashSeconds = trashSeconds();
+    String leaderSite = leaderSite();
+    Roles roles = roles();
+    HistoryPolicy history = history();
+    VersionPolicy versions = versions();
+
+    Namespace build() {
+      return new Namespace(
+          id,
+          name,
+          uid,
+          gid,
+          mode,
+          group,
+          policy,
+          wrappedKey,
+          keyVersion,
+          quota,
+          trashSeconds,
+          leaderSite,
+          roles,
+          history,
+          versions);
+    }
+  }
+}

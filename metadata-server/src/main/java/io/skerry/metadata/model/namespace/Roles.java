@@ -1,0 +1,79 @@
+package io.skerry.metadata.model.namespace;
+
+import io.skerry.metadata.model.file.Acl;
+import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.NamespaceRole;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// The role assignments of a namespace (ADR 0007). If several match a caller, the highest applies.
+///
+/// @param defaultRole the role of every user of the cluster
+/// @param users roles by uid
+/// @param groups roles by gid
+/// @param shares the grants that are limited to a directory, in the order of their creation
+public record Roles(
+    NamespaceRole defaultRole,
+    SortedMap<Integer, NamespaceRole> users,
+    SortedMap<Integer, NamespaceRole> groups,
+    List<Share> shares) {
+  /// No restrictions beyond modes and ACLs.
+  public static final Roles OPEN =
+      new Roles(NamespaceRole.WRITER, new TreeMap<>(), new TreeMap<>());
+
+  public Roles {
+    users = Collections.unmodifiableSortedMap(new TreeMap<>(users));
+    groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
+    shares = List.copyOf(shares);
+  }
+
+  /// Creates roles without shares.
+  public Roles(
+      NamespaceRole defaultRole,
+      SortedMap<Integer, NamespaceRole> users,
+      SortedMap<Integer, NamespaceRole> groups) {
+    this(defaultRole, users, groups, List.of());
+  }
+
+  public Roles withShares(List<Share> changed) {
+    return new Roles(defaultRole, users, groups, changed);
+  }
+
+  /// Returns a copy without the role and the shares of a user or user group.
+  public Roles without(Share.Grantee grantee) {
+    Roles changed =
+        grantee.tag() == Acl.Tag.USER
+            ? withUser(grantee.id(), NamespaceRole.NONE)
+            : withGroup(grantee.id(), NamespaceRole.NONE);
+    return changed.withShares(shares.stream().filter(it -> !it.grantee().equals(grantee)).toList());
+  }
+
+  public Optional<Share> share(InodeId directory, Share.Grantee grantee) {
+    return shares.stream()
+        .filter(it -> it.matches(directory, grantee) && !it.hasEnded())
+        .findFirst();
+  }
+
+  public Roles withDefaultRole(NamespaceRole role) {
+    return new Roles(role, users, groups, shares);
+  }
+
+  public Roles withUser(int uid, NamespaceRole role) {
+    return new Roles(defaultRole, with(users, uid, role), groups, shares);
+  }
+
+  public Roles withGroup(int gid, NamespaceRole role) {
+    return new Roles(defaultRole, users, with(groups, gid, role), shares);
+  }
+
+  private static SortedMap<Integer, NamespaceRole> with(
+      SortedMap<Integer, NamespaceRole> roles, int id, NamespaceRole role) {
+    SortedMap<Integer, NamespaceRole> changed = new TreeMap<>(roles);
+    changed.put(id, role);
+    changed.remove(id, NamespaceRole.NONE);
+    return changed;
+  }
+}

@@ -1,0 +1,109 @@
+package io.skerry.metadata.model.session;
+
+import io.skerry.metadata.model.KeyBytes;
+import io.skerry.metadata.model.Row;
+import io.skerry.metadata.model.RowKey;
+import io.skerry.metadata.model.RowRange;
+import io.skerry.metadata.model.Table;
+import java.util.List;
+
+/// A client's lease with this metadata group. Expiry is a committed change.
+///
+/// @param principal the only principal that may use the session ("user/alice"), followed by a space
+///   and the token scope if there is one
+/// @param acknowledgedBelow the client has received the responses to all lower request numbers, so
+///   their outcomes can be deleted
+/// @param delegations whether the client caches metadata
+/// @param locks number of lock rows that the session owns
+/// @param blockedGroups placement groups in which the session has uncommitted chunks that need
+///   leaving members to reach the write quorum
+/// @param fencedThrough the highest fencing token whose locks were released by lease expiry
+public record Session(
+    long id,
+    String principal,
+    long acknowledgedBelow,
+    long openedAtMillis,
+    boolean delegations,
+    int locks,
+    List<Integer> blockedGroups,
+    long fencedThrough)
+    implements Row {
+  public Session {
+    blockedGroups = List.copyOf(blockedGroups);
+  }
+
+  /// Creates a session without locks.
+  public Session(
+      long id, String principal, long acknowledgedBelow, long openedAtMillis, boolean delegations) {
+    this(id, principal, acknowledgedBelow, openedAtMillis, delegations, 0, List.of(), 0);
+  }
+
+  /// Creates a session without locks or delegations.
+  public Session(long id, String principal, long acknowledgedBelow, long openedAtMillis) {
+    this(id, principal, acknowledgedBelow, openedAtMillis, false);
+  }
+
+  /// Returns the principal without the token scope.
+  public String owner() {
+    return principal.split(" ", 2)[0];
+  }
+
+  public static RowKey<Session> key(long id) {
+    return new KeyBytes().int64(id).key(Table.SESSION);
+  }
+
+  public static RowRange<Session> all() {
+    return RowRange.all(Table.SESSION);
+  }
+
+  public Session withPrincipal(String other) {
+    return new Session(
+        id,
+        other,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        locks,
+        blockedGroups,
+        fencedThrough);
+  }
+
+  public Session withAcknowledgedBelow(long number) {
+    return new Session(
+        id, principal, number, openedAtMillis, delegations, locks, blockedGroups, fencedThrough);
+  }
+
+  public Session withLocks(int count) {
+    return new Session(
+        id,
+        principal,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        count,
+        blockedGroups,
+        fencedThrough);
+  }
+
+  public Session withBlockedGroups(List<Integer> groups) {
+    return new Session(
+        id,
+        principal,
+        acknowledgedBelow,
+        openedAtMillis,
+        delegations,
+        locks,
+        groups,
+        fencedThrough);
+  }
+
+  public Session withFencedThrough(long token) {
+    return new Session(
+        id, principal, acknowledgedBelow, openedAtMillis, delegations, locks, blockedGroups, token);
+  }
+
+  @Override
+  public RowKey<Session> key() {
+    return key(id);
+  }
+}
