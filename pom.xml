@@ -196,6 +196,11 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
+        <artifactId>skerry-provision</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
         <artifactId>skerry-localcluster</artifactId>
         <version>${project.version}</version>
       </dependency>

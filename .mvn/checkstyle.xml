@@ -44,7 +44,7 @@
   </module>
 
   <module name="SuppressionSingleFilter">
-    <property name="files" value="[\\/]client[\\/](cli|localcluster)[\\/]|[\\/]src[\\/]test[\\/]"/>
+    <property name="files" value="[\\/](frontends[\\/]cli|dev[\\/]localcluster|deploy[\\/]standalone)[\\/]|[\\/]src[\\/]test[\\/]"/>
     <property name="id" value="terminal"/>
   </module>
   <module name="SuppressionSingleFilter">

@@ -21,6 +21,7 @@
     <module>lib/core</module>
     <module>lib/transfer</module>
     <module>lib/sync</module>
+    <module>lib/provision</module>
     <module>frontends/fuse</module>
     <module>dev/localcluster</module>
     <module>services/mirror</module>

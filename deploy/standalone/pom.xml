@@ -16,6 +16,10 @@
   <name>Skerry Standalone Server</name>
   <description>A metadata server, a storage node and a worker in one process.</description>
 
+  <properties>
+    <class-path.phase>package</class-path.phase>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.skerry</groupId>
@@ -31,13 +35,11 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-cli</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>org.slf4j</groupId>
-          <artifactId>slf4j-nop</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>skerry-provision</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>info.picocli</groupId>
+      <artifactId>picocli</artifactId>
     </dependency>
   </dependencies>
 </project>

@@ -22,15 +22,8 @@
       <artifactId>skerry-client</artifactId>
     </dependency>
     <dependency>
-      <!-- For configuration templates only; keeps Logback out of the command line. -->
       <groupId>io.skerry</groupId>
-      <artifactId>skerry-daemon</artifactId>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
+      <artifactId>skerry-provision</artifactId>
     </dependency>
     <dependency>
       <groupId>org.junit.jupiter</groupId>

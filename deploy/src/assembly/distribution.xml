@@ -145,7 +145,15 @@
         <include>skerry-worker-${project.version}.jar</include>
       </includes>
     </fileSet>
-    <!-- The launcher adds the jars of the other roles to its class path. -->
+    <!-- The launcher adds the jars of the three servers to its class path. -->
+    <fileSet>
+      <directory>${maven.multiModuleProjectDirectory}/deploy/standalone/target/lib</directory>
+      <outputDirectory>lib/standalone</outputDirectory>
+      <includes>
+        <include>skerry-provision-*.jar</include>
+        <include>picocli-*.jar</include>
+      </includes>
+    </fileSet>
     <fileSet>
       <directory>${maven.multiModuleProjectDirectory}/deploy/standalone/target</directory>
       <outputDirectory>lib/standalone</outputDirectory>

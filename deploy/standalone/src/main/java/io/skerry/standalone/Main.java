@@ -1,21 +1,26 @@
 package io.skerry.standalone;
 
-import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.dev.DirectoryOption;
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.UsageError;
+import io.skerry.client.config.ConfigurationException;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.error.IoFailures;
 import io.skerry.daemon.runtime.Daemon;
-import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.LocalNode;
-import io.skerry.localcluster.StandaloneDirectory;
+import io.skerry.proto.types.Spelling;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.local.LocalDirectories;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
+import io.skerry.provision.local.StandaloneDirectory;
 import io.skerry.transport.net.HeapBudget;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Option;
 
 /// The entry point of `skerry server standalone`. Logs go to standard output and messages for the
@@ -37,6 +42,8 @@ import picocli.CommandLine.Option;
     })
 public final class Main {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
+  private static final PrintStream MESSAGES =
+      new PrintStream(System.err, true, StandardCharsets.UTF_8);
 
   @Option(
       names = "--dir",
@@ -69,7 +76,7 @@ public final class Main {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   private boolean help;
 
-  private final CommandContext context = CommandContext.ofProcess();
+  private final ProcessEnvironment environment = ProcessEnvironment.ofProcess();
   private volatile Optional<StandaloneServer> server = Optional.empty();
 
   private Main() {}
@@ -81,32 +88,55 @@ public final class Main {
       CommandLine parser = new CommandLine(main).setExpandAtFiles(false);
       parser.parseArgs(arguments);
       if (main.help) {
-        parser.getUsageMessage().lines().forEach(main.context.terminal()::step);
+        parser.usage(System.out, CommandLine.Help.Ansi.OFF);
         return;
       }
       main.start();
       Thread.currentThread().join();
     } catch (CommandLine.ParameterException e) {
-      main.exit(ExitCode.USAGE, UsageError.describe(e) + " (see: skerry server standalone --help)");
+      main.exit(ExitCode.USAGE, describe(e) + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
-      main.exit(FailureReason.exitCode(e), FailureReason.describe(e));
+      boolean usage = e instanceof ProvisionException refusal && refusal.isUsage();
+      main.exit(usage ? ExitCode.USAGE : ExitCode.SOFTWARE, describe(e));
     }
   }
 
+  private static String describe(Throwable failure) {
+    return switch (failure) {
+      case CommandLine.UnmatchedArgumentException e ->
+          e.getMessage()
+              + Spelling.suggestion(
+                  e.getUnmatched().getFirst().split("=", 2)[0],
+                  e.getCommandLine().getCommandSpec().optionsMap().keySet());
+      case CommandLine.ParameterException _, ProvisionException _, ConfigurationException _ ->
+          String.valueOf(failure.getMessage());
+      case IOException e -> IoFailures.describe(e);
+      case UncheckedIOException e when e.getCause() instanceof IOException cause -> describe(cause);
+      default -> "internal error: " + failure;
+    };
+  }
+
+  /// Prints one line to standard error, without control characters.
+  private static void print(String line) {
+    MESSAGES.println(line.replaceAll("\\p{Cc}", " "));
+  }
+
   private void start() throws IOException {
-    if (directory.or(() -> context.variable("SKERRY_DIR")).orElse("").isEmpty()) {
-      throw CommandException.usage("specify the server's directory with --dir DIR");
+    if (directory.or(() -> environment.variable("SKERRY_DIR")).orElse("").isEmpty()) {
+      throw ProvisionException.usage("specify the server's directory with --dir DIR");
     }
     System.setProperty(HeapBudget.SHARES, "3");
     Daemon.prepareProcess();
-    LocalCluster cluster = DirectoryOption.clusterToStart(context, directory);
+    LocalLayout layout =
+        new LocalDirectories(environment, warning -> print("skerry: warning: " + warning))
+            .selectToStart(directory.map(Path::of));
     StandaloneServer opened =
         new StandaloneServer(
-            cluster,
+            layout,
             new StandaloneDirectory.Options(host, port, site, demo),
-            reason -> exit(ExitCode.FAILED, reason));
+            reason -> exit(ExitCode.SOFTWARE, reason));
     server = Optional.of(opened);
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.DONE, ""), "shutdown"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.OK, ""), "shutdown"));
     opened.start();
     LocalNode node = opened.metadataNode();
     String location =
@@ -120,11 +150,11 @@ public final class Main {
            %s ls -l /\
         """
             .formatted(
-                cluster.layout().isRemoved(node.name()) ? "" : location,
-                cluster.layout().masterKey(),
-                cluster.layout().dir(),
-                context.command());
-    banner.lines().forEach(context.terminal()::note);
+                layout.isRemoved(node.name()) ? "" : location,
+                layout.masterKey(),
+                layout.dir(),
+                environment.variable("SKERRY_COMMAND").orElse("skerry"));
+    banner.lines().forEach(Main::print);
   }
 
   /// The first caller determines the exit code. A disk that hangs does not prevent the exit.
@@ -140,9 +170,9 @@ public final class Main {
       Thread.currentThread().interrupt();
     } finally {
       if (!reason.isEmpty() || !stopped) {
-        context.terminal().error(reason.isEmpty() ? "shutdown timed out" : reason);
+        print("skerry: " + (reason.isEmpty() ? "shutdown timed out" : reason));
       }
-      Runtime.getRuntime().halt(stopped ? code : ExitCode.FAILED);
+      Runtime.getRuntime().halt(stopped ? code : ExitCode.SOFTWARE);
     }
   }
 }

@@ -1,18 +1,17 @@
 package io.skerry.standalone;
 
-import io.skerry.cli.shell.CommandException;
 import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.LocalLayout;
-import io.skerry.localcluster.LocalNode;
-import io.skerry.localcluster.ServerRole;
-import io.skerry.localcluster.StandaloneDirectory;
 import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.server.MetadataServer;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
+import io.skerry.provision.local.StandaloneDirectory;
 import io.skerry.storage.server.StorageServer;
 import io.skerry.worker.WorkerServer;
 import java.io.IOException;
@@ -41,26 +40,27 @@ public final class StandaloneServer implements AutoCloseable {
   ///
   /// @param onFailure called on a new thread with the reason if a node cannot continue; should
   ///   close this server
-  /// @throws io.skerry.localcluster.LocalClusterException if the directory cannot be used
+  /// @throws ProvisionException if the directory cannot be used
   public StandaloneServer(
-      LocalCluster cluster, StandaloneDirectory.Options options, Consumer<String> onFailure)
+      LocalLayout layout, StandaloneDirectory.Options options, Consumer<String> onFailure)
       throws IOException {
     NodeTuning.prepareProcess();
     this.directory =
-        StandaloneDirectory.open(cluster, options, io.skerry.metadata.server.Main::createCluster);
-    this.layout = directory.layout();
+        StandaloneDirectory.open(layout, options, io.skerry.metadata.server.Main::createCluster);
+    this.layout = layout;
     this.onFailure = onFailure;
     running.push(directory);
   }
 
   /// Starts all nodes and returns when the cluster has admitted them.
   ///
-  /// @throws CommandException if a node refuses to start; the caller must still close this server
+  /// @throws ProvisionException if a node refuses to start; the caller must still close this server
   public void start() throws IOException {
     startNode(metadataNode());
     directory.startNodes(this::startNode);
     if (running.size() == 1) {
-      throw CommandException.of("all nodes in " + layout.dir() + " were removed from the cluster");
+      throw ProvisionException.of(
+          "all nodes in " + layout.dir() + " were removed from the cluster");
     }
   }
 
@@ -86,7 +86,7 @@ public final class StandaloneServer implements AutoCloseable {
       }
     } catch (ConfigException | StartRefusedException e) {
       if (!String.valueOf(e.getMessage()).contains(node.name() + " was removed from the cluster")) {
-        throw CommandException.of(node.name() + ": " + e.getMessage());
+        throw ProvisionException.of(node.name() + ": " + e.getMessage());
       }
       layout.markRemoved(node.name());
       stopRemoved(node, running.getFirst());

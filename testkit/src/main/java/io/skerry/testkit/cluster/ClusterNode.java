@@ -2,9 +2,9 @@ package io.skerry.testkit.cluster;
 
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster.Step;
-import io.skerry.localcluster.LocalLayout;
-import io.skerry.localcluster.LocalNode;
 import io.skerry.localcluster.ServerProcess;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

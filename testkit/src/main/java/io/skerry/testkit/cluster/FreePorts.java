@@ -1,6 +1,6 @@
 package io.skerry.testkit.cluster;
 
-import io.skerry.localcluster.PortRange;
+import io.skerry.provision.local.PortRange;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;

@@ -1,6 +1,6 @@
 package io.skerry.testkit.cluster;
 
-import io.skerry.localcluster.LocalLayout;
+import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

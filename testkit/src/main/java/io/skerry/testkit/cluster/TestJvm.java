@@ -1,6 +1,6 @@
 package io.skerry.testkit.cluster;
 
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ServerRole;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;

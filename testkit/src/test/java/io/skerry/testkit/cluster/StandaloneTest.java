@@ -13,10 +13,10 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.localcluster.LocalClusterException;
-import io.skerry.localcluster.LocalLayout;
-import io.skerry.localcluster.ServerRole;
-import io.skerry.localcluster.StandaloneDirectory.Options;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.StandaloneDirectory.Options;
 import io.skerry.standalone.StandaloneServer;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
@@ -160,7 +160,7 @@ class StandaloneTest {
   }
 
   private void assertRefused(String reason, Options options) {
-    String line = assertThrows(LocalClusterException.class, () -> open(options)).toString();
+    String line = assertThrows(ProvisionException.class, () -> open(options)).toString();
     assertTrue(line.contains(reason), line);
   }
 
@@ -204,7 +204,6 @@ class StandaloneTest {
   }
 
   private StandaloneServer open(Options options) throws IOException {
-    var cluster = new io.skerry.localcluster.LocalCluster(new LocalLayout(dir()));
-    return new StandaloneServer(cluster, options, failures::add);
+    return new StandaloneServer(new LocalLayout(dir()), options, failures::add);
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import io.skerry.testkit.cluster.Commands;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;

@@ -3,8 +3,15 @@ package io.skerry.localcluster;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.Deadline;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalLayout.Description;
+import io.skerry.provision.local.LocalNode;
+import io.skerry.provision.local.Provisioner;
+import io.skerry.provision.local.StandaloneDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -51,7 +58,7 @@ public final class ClusterStart {
     if (!cluster.exists()) {
       StandaloneDirectory.requireUsable(layout);
     } else if (!layout.readOrFail().demo()) {
-      throw LocalClusterException.of(
+      throw ProvisionException.of(
           layout.dir() + " contains a server without the sample users; choose another --dir");
     }
     cluster.withLock(cluster.exists() ? this::startAll : this::startStandalone);
@@ -83,14 +90,14 @@ public final class ClusterStart {
     try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
       for (var node : admin.cluster().describe().nodes()) {
         if (before.node(node.name()).isEmpty()) {
-          throw LocalClusterException.of(
+          throw ProvisionException.of(
               node.name() + " was added with skerry join; add further nodes the same way");
         }
       }
     }
     for (LocalNode node : before.nodes()) {
       if (!planned.contains(node.inOwnProcess())) {
-        throw LocalClusterException.usage(
+        throw ProvisionException.usage(
             "--"
                 + node.role().label()
                 + " is too small to include the existing node "
@@ -102,7 +109,7 @@ public final class ClusterStart {
   /// Nodes that `dev` adds listen on loopback, where remote clients could not reach them.
   private static void requireLoopback(Description description) {
     if (!description.nodes().stream().allMatch(LocalNode::isLoopback)) {
-      throw LocalClusterException.of(
+      throw ProvisionException.of(
           "this server accepts remote connections; add nodes with: skerry join");
     }
   }
@@ -278,7 +285,9 @@ public final class ClusterStart {
     }
     new Deadline(PLACEMENT_TIMEOUT, "storage nodes to join placement groups")
         .await(
-            () -> members.arePlaced(withoutRemoved(storage)),
+            () ->
+                members.arePlaced(
+                    withoutRemoved(storage).stream().map(ServerProcess::node).toList()),
             () -> withoutRemoved(others).forEach(ServerProcess::checkAlive));
     return names(withoutRemoved(others)) + " running; placement groups ready";
   }

@@ -1,5 +1,6 @@
 package io.skerry.localcluster;
 
+import io.skerry.provision.ProvisionException;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,13 +39,13 @@ public final class ClusterStop {
 
   /// Sends SIGKILL and waits until the processes have exited.
   ///
-  /// @throws LocalClusterException if one still runs after 30 seconds
+  /// @throws ProvisionException if one still runs after 30 seconds
   public static void kill(List<ServerProcess> processes) throws IOException {
     for (ServerProcess process : processes) {
       process.signal("KILL");
     }
     if (!awaitExit(processes, KILL_TIMEOUT).isEmpty()) {
-      throw LocalClusterException.of("killed servers did not exit in time");
+      throw ProvisionException.of("killed servers did not exit in time");
     }
   }
 

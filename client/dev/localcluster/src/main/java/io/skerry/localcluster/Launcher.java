@@ -1,5 +1,7 @@
 package io.skerry.localcluster;
 
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
 import java.nio.file.Path;
 
 /// Supplies the programs of a local cluster and receives progress reports. Must be thread-safe.

@@ -2,13 +2,13 @@ package io.skerry.localcluster;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
-import io.skerry.client.auth.IdentityFiles;
-import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ConfigurationException;
-import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalClusterFile;
-import io.skerry.localcluster.LocalLayout.Description;
-import io.skerry.transport.security.MutualTls;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.Deadline;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -70,12 +70,7 @@ public final class LocalCluster {
 
   /// Connects as the administrator through the given metadata servers.
   Skerry admin(List<String> servers, Duration callTimeout) {
-    Description description = layout.readOrFail();
-    MutualTls tls = Identity.in(layout.identityDir("admin")).load();
-    return Skerry.connect(
-        ClientConfig.of(description.cluster(), servers, tls)
-            .withIdentityFiles(IdentityFiles.in(layout.identityDir("admin")))
-            .withCallTimeout(callTimeout));
+    return layout.connectAsAdmin(servers, callTimeout);
   }
 
   /// Resolves a selector: a node name, `leader` (of the root group), `leader:GROUP` or `all`.
@@ -92,7 +87,7 @@ public final class LocalCluster {
       }
     }
     List<String> names = all.stream().map(process -> process.node().name()).toList();
-    throw LocalClusterException.of(
+    throw ProvisionException.of(
         "unknown node \"" + name + "\"; expected " + String.join(", ", names) + ", leader or all");
   }
 
@@ -102,17 +97,16 @@ public final class LocalCluster {
       group =
           selector.equals("leader") ? 0 : Integer.parseInt(selector.substring("leader:".length()));
     } catch (NumberFormatException e) {
-      throw LocalClusterException.usage(
+      throw ProvisionException.usage(
           selector + ": expected a metadata group number after \"leader:\"");
     }
     try (Skerry admin = admin(ADMIN_TIMEOUT)) {
       return admin.cluster().describe().groups().stream()
           .filter(candidate -> candidate.group() == group)
           .findFirst()
-          .orElseThrow(() -> LocalClusterException.of("there is no metadata group " + group))
+          .orElseThrow(() -> ProvisionException.of("there is no metadata group " + group))
           .leader()
-          .orElseThrow(
-              () -> LocalClusterException.of("metadata group " + group + " has no leader"));
+          .orElseThrow(() -> ProvisionException.of("metadata group " + group + " has no leader"));
     }
   }
 
@@ -121,7 +115,7 @@ public final class LocalCluster {
   /// @param command how the user invokes the CLI, for the error message
   public void requireSeparateProcesses(String command) {
     if (layout.readOrFail().standalone()) {
-      throw LocalClusterException.of(
+      throw ProvisionException.of(
           "this needs a multi-process cluster; convert the standalone server with: "
               + command
               + " dev start --metadata 3 --storage 3");
@@ -132,7 +126,7 @@ public final class LocalCluster {
   public Optional<ClusterDescription> describe(Duration timeout) {
     try (Skerry admin = admin(timeout)) {
       return Optional.of(admin.cluster().describe());
-    } catch (IOException | LocalClusterException | ConfigurationException e) {
+    } catch (IOException | ProvisionException | ConfigurationException e) {
       return Optional.empty();
     }
   }

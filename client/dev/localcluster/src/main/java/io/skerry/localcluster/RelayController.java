@@ -1,7 +1,13 @@
 package io.skerry.localcluster;
 
 import io.skerry.client.Skerry;
-import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.Deadline;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalLayout.Description;
+import io.skerry.provision.local.LocalNode;
+import io.skerry.provision.local.Provisioner;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -42,7 +48,7 @@ public final class RelayController {
   static LocalNode withListenPort(LocalNode node) {
     return node.port() == 0 || node.listenPort() != 0
         ? node
-        : node.behindRelay(LocalPlan.PORTS.allocate());
+        : node.behindRelay(LocalLayout.PORTS.allocate());
   }
 
   /// Returns whether the cluster is configured to use a relay.
@@ -161,7 +167,7 @@ public final class RelayController {
 
   private void checkAlive() {
     if (!dir.pid().isAlive()) {
-      throw LocalClusterException.of(
+      throw ProvisionException.of(
           "the relay is not running (log: " + dir.log() + "); try: skerry dev start");
     }
   }

@@ -1,5 +1,7 @@
 package io.skerry.localcluster;
 
+import io.skerry.provision.PidFile;
+import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -13,10 +15,8 @@ import java.util.TreeSet;
 /// The files in `.skerry/relay` through which commands request partitions and the relay
 /// acknowledges them.
 record RelayDirectory(Path cluster) {
-  static final String NAME = "relay";
-
   private Path dir() {
-    return cluster.resolve(NAME);
+    return cluster.resolve(LocalLayout.RELAY);
   }
 
   private Path requestFile() {

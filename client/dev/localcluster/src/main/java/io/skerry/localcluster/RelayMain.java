@@ -2,6 +2,8 @@ package io.skerry.localcluster;
 
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.localcluster.proxy.Partitions;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +40,7 @@ public final class RelayMain {
     Path cluster = Path.of(arguments[0]);
     RelayMain main = new RelayMain(new RelayDirectory(cluster));
     main.dir.appliedIsolation(Set.of());
-    while (Files.isDirectory(cluster.resolve(RelayDirectory.NAME))) {
+    while (Files.isDirectory(cluster.resolve(LocalLayout.RELAY))) {
       main.poll();
       LockSupport.parkNanos(POLL_NANOS);
     }

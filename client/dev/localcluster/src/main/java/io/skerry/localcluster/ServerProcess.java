@@ -1,5 +1,10 @@
 package io.skerry.localcluster;
 
+import io.skerry.provision.PidFile;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalNode;
+import io.skerry.provision.local.StandaloneFiles;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -55,11 +60,11 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   }
 
   public Path log() {
-    return node.embedded() ? new StandaloneProcess(layout).log() : layout.log(node.name());
+    return node.embedded() ? new StandaloneFiles(layout.dir()).log() : layout.log(node.name());
   }
 
   public PidFile pidFile() {
-    return node.embedded() ? new StandaloneProcess(layout).pid() : layout.pid(node.name());
+    return node.embedded() ? new StandaloneFiles(layout.dir()).pid() : layout.pid(node.name());
   }
 
   public boolean isAlive() {
@@ -126,7 +131,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   /// Throws an exception with the last log line if the process is not running.
   public void checkAlive() {
     if (!isAlive()) {
-      throw LocalClusterException.of(
+      throw ProvisionException.of(
           node.name() + " exited: " + lastLogLine() + " (log: " + log() + ")");
     }
   }

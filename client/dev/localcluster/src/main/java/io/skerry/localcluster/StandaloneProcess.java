@@ -1,5 +1,10 @@
 package io.skerry.localcluster;
 
+import io.skerry.provision.PidFile;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.local.Deadline;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.StandaloneFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,33 +15,16 @@ import java.util.function.BooleanSupplier;
 
 /// The standalone server of a directory, as seen by the commands that start and stop it.
 public record StandaloneProcess(LocalLayout layout) {
-  /// Locked by the server for as long as it runs.
-  static final String LOCK = "standalone.lock";
-
-  /// Files that describe the process and hold no cluster data.
-  static final List<String> FILES =
-      List.of(LOCK, "standalone.pid", "standalone.ready", "standalone.log");
-
   private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
-  /// Written by the server as soon as it holds the lock.
-  PidFile pid() {
-    return PidFile.standalone(layout.dir());
-  }
-
-  /// Written by the server when it can store files.
-  PidFile ready() {
-    return new PidFile(layout.dir().resolve("standalone.ready"));
-  }
-
-  Path log() {
-    return layout.dir().resolve("standalone.log");
+  public StandaloneFiles files() {
+    return new StandaloneFiles(layout.dir());
   }
 
   /// Starts the server in the background unless it is running. A new directory gets free ports and
   /// the sample users.
   void start(Launcher launcher) throws IOException {
-    if (pid().isAlive()) {
+    if (files().pid().isAlive()) {
       return;
     }
     Path bin = launcher.distribution().resolve("bin");
@@ -49,18 +37,18 @@ public record StandaloneProcess(LocalLayout layout) {
     ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command));
     // The server runs in its own directory, where a relative JAVA_HOME would not resolve.
     program.environment().put("SKERRY_JAVA", System.getProperty("java.home"));
-    Process process = ServerProcess.spawn(program, layout.dir(), log());
-    await(pid(), process::isAlive);
+    Process process = ServerProcess.spawn(program, layout.dir(), files().log());
+    await(files().pid(), process::isAlive);
   }
 
   void awaitReady() {
-    await(ready(), pid()::isAlive);
+    await(files().ready(), files().pid()::isAlive);
   }
 
   /// Waits for a running server to finish creating the cluster, so that it can be stopped cleanly.
   public void awaitInitialized() {
     new Deadline(START_TIMEOUT, "initialization")
-        .await(() -> Files.exists(layout.file()) || !pid().isAlive(), () -> {});
+        .await(() -> Files.exists(layout.file()) || !files().pid().isAlive(), () -> {});
   }
 
   private void await(PidFile file, BooleanSupplier alive) {
@@ -69,16 +57,10 @@ public record StandaloneProcess(LocalLayout layout) {
             file::isAlive,
             () -> {
               if (!alive.getAsBoolean()) {
-                String reason = ServerProcess.lastLine(log()).replaceFirst("^skerry: ", "");
-                throw LocalClusterException.of(
-                    "the server exited: " + reason + " (log: " + log() + ")");
+                String reason = ServerProcess.lastLine(files().log()).replaceFirst("^skerry: ", "");
+                throw ProvisionException.of(
+                    "the server exited: " + reason + " (log: " + files().log() + ")");
               }
             });
-  }
-
-  public void deleteFiles() throws IOException {
-    for (String name : FILES) {
-      Files.deleteIfExists(layout.dir().resolve(name));
-    }
   }
 }

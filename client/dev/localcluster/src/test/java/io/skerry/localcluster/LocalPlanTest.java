@@ -4,7 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.localcluster.LocalLayout.Description;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.local.LocalLayout;
+import io.skerry.provision.local.LocalLayout.Description;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,8 +63,8 @@ class LocalPlanTest {
 
   @Test
   void rejectsOutOfRangeCounts() {
-    assertThrows(LocalClusterException.class, () -> new LocalPlan(0, 3, 1, 1));
-    assertThrows(LocalClusterException.class, () -> new LocalPlan(3, 27, 1, 1));
-    assertThrows(LocalClusterException.class, () -> new LocalPlan(3, 3, 1, 0));
+    assertThrows(ProvisionException.class, () -> new LocalPlan(0, 3, 1, 1));
+    assertThrows(ProvisionException.class, () -> new LocalPlan(3, 27, 1, 1));
+    assertThrows(ProvisionException.class, () -> new LocalPlan(3, 3, 1, 0));
   }
 }

@@ -35,6 +35,17 @@ class ArchitectureTest {
   }
 
   @Test
+  void onlyDevelopmentCommandsUseTheLocalCluster() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages("io.skerry.cli.dev..", "io.skerry.cli.quickstart..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("io.skerry.localcluster..")
+        .check(CLASSES);
+  }
+
+  @Test
   void doesNotDependOnServers() {
     noClasses()
         .should()

@@ -1,7 +1,7 @@
 package io.skerry.cli.bench;
 
 import io.skerry.client.config.LocalClusterFile;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

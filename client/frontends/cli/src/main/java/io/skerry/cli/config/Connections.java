@@ -11,7 +11,7 @@ import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
 import io.skerry.client.config.TokenAccess;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.net.Socket;

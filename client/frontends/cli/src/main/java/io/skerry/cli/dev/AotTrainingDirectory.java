@@ -1,8 +1,8 @@
 package io.skerry.cli.dev;
 
 import io.skerry.cli.shell.Terminal;
-import io.skerry.localcluster.LocalLayout;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
+import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;

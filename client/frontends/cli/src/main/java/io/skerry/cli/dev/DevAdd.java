@@ -7,7 +7,7 @@ import io.skerry.localcluster.ClusterStart;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
 import io.skerry.localcluster.ServerProcess;
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;

@@ -4,12 +4,12 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.localcluster.Deadline;
 import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.LocalClusterException;
-import io.skerry.localcluster.LocalNode;
 import io.skerry.localcluster.ServerProcess;
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.Deadline;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class DevKill extends Subcommand {
     try (Skerry admin = cluster.admin(TIMEOUT)) {
       new Deadline(TIMEOUT, "failure detection")
           .await(() -> isReportedDown(admin.cluster(), killed.name()), () -> {});
-    } catch (LocalClusterException e) {
+    } catch (ProvisionException e) {
       terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
     }
   }

@@ -38,7 +38,7 @@ public final class DevWipe extends Subcommand {
             new RelayController(cluster).stop();
           }
           cluster.layout().delete();
-          standalone.deleteFiles();
+          standalone.files().delete();
         });
     Files.deleteIfExists(dir.resolve("lock"));
     try (var remaining = Files.newDirectoryStream(dir)) {

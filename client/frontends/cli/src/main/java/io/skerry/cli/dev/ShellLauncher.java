@@ -1,12 +1,11 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.setup.HugePages;
-import io.skerry.cli.setup.InitRun;
-import io.skerry.cli.setup.ServerJvm;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.localcluster.Launcher;
-import io.skerry.localcluster.LocalNode;
+import io.skerry.provision.launch.HugePages;
+import io.skerry.provision.launch.MetadataTool;
+import io.skerry.provision.local.LocalNode;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +19,7 @@ public record ShellLauncher(CommandContext context) implements Launcher {
 
   @Override
   public String initialize(Path spec) throws IOException {
-    return InitRun.run(context, spec, INIT_SECONDS);
+    return new MetadataTool(context.serverJvm()).initialize(spec, INIT_SECONDS);
   }
 
   @Override
@@ -36,8 +35,8 @@ public record ShellLauncher(CommandContext context) implements Launcher {
             context
                 .variable(RECORD)
                 .map(dir -> Path.of(dir, node.name() + ".aot"))
-                .map(cache -> ServerJvm.trainingCommand(context, node.role(), cache, arguments))
-                .orElseGet(() -> ServerJvm.command(context, node.role(), arguments)));
+                .map(cache -> context.serverJvm().trainingCommand(node.role(), cache, arguments))
+                .orElseGet(() -> context.serverJvm().command(node.role(), arguments)));
     // The JVM suspends threads with SIGUSR2 by default, which JRaft uses for its dumps.
     process.environment().putIfAbsent("_JAVA_SR_SIGNUM", "40");
     HugePages.detect().configure(node.role(), process.environment());

@@ -1,6 +1,5 @@
 package io.skerry.cli.dev;
 
-import io.skerry.cli.setup.ServerJvm;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
@@ -12,7 +11,7 @@ import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
 import io.skerry.localcluster.ServerProcess;
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -193,7 +192,7 @@ public final class WarmCommand extends Subcommand {
     Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
     Files.move(
         cache,
-        ServerJvm.cache(context(), role),
+        context().serverJvm().cache(role),
         StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
   }

@@ -2,10 +2,9 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -51,10 +50,12 @@ public final class BackupRecover extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("recover"));
-    Stream.concat(Stream.of(file, masterKey), from.stream().distinct())
-        .forEach(path -> arguments.add(context().localPath(path).toString()));
-    MetadataTool.run(context(), arguments);
+    new MetadataTool(context().serverJvm())
+        .recover(
+            context().localPath(file),
+            context().localPath(masterKey),
+            from.stream().distinct().map(context()::localPath).toList(),
+            this::printLine);
     printLine("wrote " + file + "; next: skerry backup restore");
     return ExitCode.DONE;
   }

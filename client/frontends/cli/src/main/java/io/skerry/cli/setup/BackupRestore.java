@@ -2,13 +2,11 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.provision.join.NewCluster;
+import io.skerry.provision.join.RegisteredIdentity;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,8 +26,6 @@ import picocli.CommandLine.Parameters;
       "         --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a --metadata m3=10.0.1.1@b"
     })
 public final class BackupRestore extends Subcommand {
-  private static final int TIMEOUT_SECONDS = 24 * 3_600;
-
   @Parameters(paramLabel = "FILE", description = "Backup file to restore.")
   private String file = "";
 
@@ -46,37 +42,13 @@ public final class BackupRestore extends Subcommand {
   @Override
   public Integer call() throws IOException {
     Path backup = context().localPath(file);
-    if (!Files.isReadable(backup) || Files.isDirectory(backup) || file.endsWith("/")) {
+    if (file.endsWith("/")) {
       throw CommandException.of(backup + ": not a readable file");
     }
-    if (Files.isRegularFile(backup)) {
-      return restore(backup.toRealPath());
-    }
-    // The backup is read by a child process, which does not inherit pipes.
-    Path copy = Files.createTempFile("skerry-backup", null);
-    copy.toFile().deleteOnExit();
-    try (OutputStream out = Files.newOutputStream(copy)) {
-      Files.copy(backup, out);
-    }
-    return restore(copy);
-  }
-
-  private int restore(Path backup) throws IOException {
-    Path key = servers.masterKey(context());
-    boolean copied = !Files.exists(key);
-    servers.importMasterKey(context(), context().localPath(masterKey));
-    String cluster = "";
-    try {
-      Map<String, Object> source =
-          Json.object("backup", backup.toString(), "masterKey", key.toString());
-      cluster = servers.write(context(), source, TIMEOUT_SECONDS);
-    } finally {
-      if (copied && cluster.isEmpty()) {
-        Files.delete(key); // do not leave a possibly wrong key behind
-      }
-    }
-    printLine("restored cluster " + cluster + " in " + servers.dir(context()));
-    servers.printNextSteps(context());
+    NewCluster cluster = servers.cluster(context());
+    RegisteredIdentity admin = cluster.restore(backup, context().localPath(masterKey));
+    printLine("restored cluster " + admin.cluster() + " in " + cluster.dir());
+    InitialServers.printNextSteps(context().terminal(), cluster, admin);
     printLine("users, permissions and revocations have reverted to the time of the backup;");
     printLine("all join tokens and access tokens are invalid");
     return ExitCode.DONE;

@@ -3,10 +3,9 @@ package io.skerry.cli.setup;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -64,10 +63,12 @@ public final class CertIssue extends Subcommand {
       throw CommandException.usage(
           "cert issue: ROLE must be admin or metadata; other roles rejoin with a new token");
     }
-    List<String> arguments = new ArrayList<>(List.of("issue-cert", role, name));
-    Stream.of(dir, masterKey, from)
-        .forEach(path -> arguments.add(context().normalizedPath(path).toString()));
-    MetadataTool.run(context(), arguments);
+    new MetadataTool(context().serverJvm())
+        .issueCertificate(
+            new MetadataTool.CertificateRequest(role, name, context().normalizedPath(dir)),
+            context().normalizedPath(masterKey),
+            context().normalizedPath(from),
+            this::printLine);
     printLine("wrote " + dir + "; replace the expired credentials with these files");
     return ExitCode.DONE;
   }

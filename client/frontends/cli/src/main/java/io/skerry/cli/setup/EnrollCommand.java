@@ -3,24 +3,20 @@ package io.skerry.cli.setup;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.auth.JoinKey;
-import io.skerry.client.auth.JoinedIdentity;
-import io.skerry.client.error.SkerryException;
-import io.skerry.daemon.config.ConfigException;
 import io.skerry.daemon.config.SharedKeys;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
-import io.skerry.transport.net.HostPort;
+import io.skerry.provision.join.Deployment;
+import io.skerry.provision.join.Enrollment;
+import io.skerry.provision.join.RegisteredIdentity;
+import io.skerry.provision.join.ServerEnrollment;
+import io.skerry.provision.launch.MetadataTool;
 import io.skerry.transport.security.EnrollmentSecret;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.logging.LogManager;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -45,7 +41,6 @@ import picocli.CommandLine.Parameters;
 public final class EnrollCommand extends Subcommand {
   private static final int TIMEOUT_SECONDS = 900;
   private static final int INIT_TIMEOUT_SECONDS = 300;
-  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
 
   @Parameters(paramLabel = "ROLE", description = "metadata, storage, worker or admin.")
   private String roleName = "";
@@ -91,10 +86,6 @@ public final class EnrollCommand extends Subcommand {
       description = "Server configuration value; repeatable. Other keys return to their defaults.")
   private Map<String, String> settings = Map.of();
 
-  private interface Attempt<T> {
-    T run() throws IOException;
-  }
-
   @Override
   public Integer call() throws IOException {
     // gRPC would log a stack trace for each host name that does not resolve yet.
@@ -106,34 +97,31 @@ public final class EnrollCommand extends Subcommand {
                 () -> CommandException.usage("ROLE must be metadata, storage, worker or admin"));
     Deployment deployment =
         new Deployment(
-            metadata.stream().map(it -> address(Role.METADATA, it)).toList(),
-            storage.stream().map(it -> address(Role.STORAGE, it)).toList(),
+            metadata.stream().map(it -> Enrollment.address(Role.METADATA, it)).toList(),
+            storage.stream().map(it -> Enrollment.address(Role.STORAGE, it)).toList(),
             context().normalizedPath(secrets),
             context().globals().site().orElse(SharedKeys.DEFAULT_SITE));
+    var enrollment =
+        new Enrollment(
+            deployment,
+            Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS)),
+            reason -> context().terminal().note("waiting for the cluster: " + reason));
     printLine(
         "enrolled as "
-            + (role.isServer() ? enrollServer(deployment, role) : enrollAdmin(deployment)));
+            + (role.isServer() ? enrollServer(enrollment, role) : enrollAdmin(enrollment)));
     return ExitCode.DONE;
   }
 
-  private String enrollAdmin(Deployment deployment) throws IOException {
+  private String enrollAdmin(Enrollment enrollment) throws IOException {
     if (!host.isEmpty() || !settings.isEmpty()) {
       throw CommandException.usage("--host and --set apply only to servers");
     }
-    JoinKey key = JoinKey.create();
-    JoinedIdentity identity = retry(() -> deployment.enroll(Role.ADMIN, "admin", key, List.of()));
-    // Some of the metadata servers may not have joined yet.
-    List<String> servers =
-        Stream.concat(
-                identity.metadataServers().stream(),
-                deployment.metadata().stream().map(HostPort::toString))
-            .distinct()
-            .toList();
-    IdentityRegistration.install(context(), identity, servers);
+    RegisteredIdentity identity = enrollment.enrollAdmin(context().processEnvironment());
+    JoinCommand.printOtherDefault(context().terminal(), identity);
     return identity.name();
   }
 
-  private String enrollServer(Deployment deployment, Role role) throws IOException {
+  private String enrollServer(Enrollment enrollment, Role role) throws IOException {
     if (host.isEmpty()) {
       throw CommandException.usage("a server requires --host");
     }
@@ -144,53 +132,15 @@ public final class EnrollCommand extends Subcommand {
         new ServerEnrollment.Server(
             role,
             host.split("[.]", 2)[0],
-            address(role, host),
+            Enrollment.address(role, host),
             context().normalizedPath(directory),
             settings);
-    try (var enrollment = new ServerEnrollment(deployment, server, this::createCluster)) {
-      return retry(enrollment::attempt);
-    } catch (ConfigException e) {
-      throw CommandException.of(String.valueOf(e.getMessage()));
-    }
+    return enrollment.enrollServer(server, this::createCluster);
   }
 
   private void createCluster(Path spec) throws IOException {
-    printLine("created cluster " + InitRun.run(context(), spec, INIT_TIMEOUT_SECONDS));
-  }
-
-  private static HostPort address(Role role, String host) {
-    if (!host.matches("[a-z][a-z0-9.-]*")) {
-      throw CommandException.usage(
-          '"' + host + "\": expected a lower-case host name without a port");
-    }
-    return new HostPort(
-        host,
-        switch (role) {
-          case METADATA -> JoinCommand.METADATA_PORT;
-          case STORAGE -> JoinCommand.STORAGE_PORT;
-          default -> JoinCommand.WORKER_STATUS_PORT - 2;
-        });
-  }
-
-  private <T> T retry(Attempt<T> attempt) throws IOException {
-    long deadline =
-        System.nanoTime()
-            + TimeUnit.SECONDS.toNanos(
-                context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
-    String reported = "";
-    while (true) {
-      try {
-        return attempt.run();
-      } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.UNAVAILABLE || System.nanoTime() - deadline > 0) {
-          throw e;
-        }
-        if (!reported.equals(e.getMessage())) {
-          reported = String.valueOf(e.getMessage());
-          context().terminal().note("waiting for the cluster: " + reported);
-        }
-        LockSupport.parkNanos(RETRY_DELAY.toNanos());
-      }
-    }
+    printLine(
+        "created cluster "
+            + new MetadataTool(context().serverJvm()).initialize(spec, INIT_TIMEOUT_SECONDS));
   }
 }

@@ -2,11 +2,10 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.provision.join.NewCluster;
+import io.skerry.provision.join.RegisteredIdentity;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -27,7 +26,6 @@ import picocli.CommandLine.Option;
     })
 public final class InitCommand extends Subcommand {
   private static final int MAX_DATA_GROUPS = 256;
-  private static final int TIMEOUT_SECONDS = 60;
 
   @Mixin private final InitialServers servers = new InitialServers();
 
@@ -51,17 +49,12 @@ public final class InitCommand extends Subcommand {
   @Override
   public Integer call() throws IOException {
     CommandException.requireInRange("--data-groups", dataGroups, 1, MAX_DATA_GROUPS);
-    Path dir = servers.dir(context());
-    if (masterKey.isPresent()) {
-      servers.importMasterKey(context(), context().localPath(masterKey.get()));
-    }
-    Path key = servers.masterKey(context());
-    Map<String, Object> values = Json.object("dataGroups", dataGroups, "masterKey", key.toString());
-    name.ifPresent(chosen -> values.put("cluster", chosen));
-    String cluster = servers.write(context(), values, TIMEOUT_SECONDS);
-    printLine("created cluster " + cluster + " in " + dir);
-    printLine("master key file: " + key + "; keep a copy outside the cluster");
-    servers.printNextSteps(context());
+    NewCluster cluster = servers.cluster(context());
+    RegisteredIdentity admin =
+        cluster.create(name, dataGroups, masterKey.map(context()::localPath));
+    printLine("created cluster " + admin.cluster() + " in " + cluster.dir());
+    printLine("master key file: " + cluster.masterKey() + "; keep a copy outside the cluster");
+    InitialServers.printNextSteps(context().terminal(), cluster, admin);
     printLine("then add storage nodes: skerry --as admin token create storage s1 --site a");
     return ExitCode.DONE;
   }

@@ -5,29 +5,13 @@ import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.client.auth.JoinClient;
-import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Profile;
-import io.skerry.client.error.SkerryException;
-import io.skerry.localcluster.NodeFiles;
-import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.Role;
-import io.skerry.transport.net.HostPort;
-import io.skerry.transport.security.JoinToken;
+import io.skerry.provision.join.RegisteredIdentity;
+import io.skerry.provision.join.TokenJoin;
 import java.io.IOException;
-import java.net.DatagramSocket;
-import java.net.InetAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -47,10 +31,6 @@ import picocli.CommandLine.Parameters;
     })
 public final class JoinCommand extends Subcommand {
   private static final int TIMEOUT_SECONDS = 30;
-  static final int STORAGE_PORT = 9410;
-  static final int METADATA_PORT = 9400;
-  static final int WORKER_STATUS_PORT = 9422;
-  private static final String LOOPBACK = "127.0.0.1";
 
   @Parameters(
       paramLabel = "TOKEN",
@@ -108,122 +88,49 @@ public final class JoinCommand extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    if (directory.isPresent()
-        && Files.exists(context().normalizedPath(directory.get()).resolve("conf"))) {
-      throw CommandException.of(directory.get() + ": already contains a conf directory");
-    }
-    hostOption = hostOption.map(HostPort::stripBrackets);
-    if (Stream.of(portOption, joinPort, statusPort)
-        .flatMap(Optional::stream)
-        .anyMatch(port -> port < 1 || port > InitialServers.MAX_PORT)) {
-      throw CommandException.usage("a port must be between 1 and " + InitialServers.MAX_PORT);
-    }
-    if (token.equals("-")) {
-      token = Terminal.readFirstLine();
-    }
-    try {
-      JoinToken.parse(token);
-    } catch (IllegalArgumentException e) {
-      throw CommandException.usage(String.valueOf(e.getMessage()));
-    }
+    var options =
+        new TokenJoin.ServerOptions(
+            directory.map(context()::normalizedPath),
+            hostOption,
+            new TokenJoin.Ports(portOption, joinPort, statusPort),
+            masterKey.map(context()::normalizedPath),
+            learner);
+    String text = token.equals("-") ? Terminal.readFirstLine() : token;
     Duration timeout =
         Duration.ofSeconds(context().globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
-    PendingKey pending = PendingKey.of(context(), token);
-    JoinedIdentity identity = requestIdentity(pending, timeout);
-    if (Role.parse(identity.role()).filter(Role::isServer).isPresent()) {
-      configureServer(identity);
-    } else {
-      configureUser(identity);
+    switch (TokenJoin.join(context().processEnvironment(), text, options, timeout)) {
+      case TokenJoin.Server server -> printServer(server);
+      case TokenJoin.User user -> printUser(user.identity());
     }
-    pending.delete();
     return ExitCode.DONE;
   }
 
-  private JoinedIdentity requestIdentity(PendingKey pending, Duration timeout) throws IOException {
-    try {
-      return JoinClient.join(token, pending.loadOrCreate(), hostOption.stream().toList(), timeout);
-    } catch (SkerryException e) {
-      if (e.errorCode() == ErrorCode.UNAVAILABLE) {
-        throw new SkerryException(
-            e.errorCode(), e.path(), e.getMessage() + "; it is safe to retry the same command", e);
-      }
-      if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
-        pending.delete(); // a retry cannot succeed
-      }
-      throw e;
-    }
-  }
-
-  private void configureServer(JoinedIdentity identity) throws IOException {
-    // The token is now consumed, so tolerate missing or superfluous options rather than lose the
-    // identity.
-    Path dir = context().normalizedPath(directory.orElse(identity.name()));
-    boolean worker = identity.role().equals(Role.WORKER.label());
-    int port = portOption.orElse(identity.bootstrap().isPresent() ? METADATA_PORT : STORAGE_PORT);
-    String host = hostOption.orElseGet(() -> localAddressFor(identity.metadataServers()));
-    NodeFiles.Addresses addresses =
-        new NodeFiles.Addresses(
-            listenAddress(new HostPort(host, port)).toString(),
-            new HostPort(host, port).toString(),
-            LOOPBACK
-                + ':'
-                + statusPort.orElse(worker && portOption.isEmpty() ? WORKER_STATUS_PORT : port + 2),
-            new HostPort(host, joinPort.orElse(port + 1)).toString());
-    Path key =
-        masterKey
-            .map(context()::normalizedPath)
-            .orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
-    NodeFiles.writeServer(dir, identity, addresses, key, learner);
-    if (identity.bootstrap().isPresent() && !Files.exists(key)) {
-      printLine("copy the cluster's master key to " + key + ", mode 0600");
-    }
-    Path config = dir.resolve("conf").resolve(identity.role() + ".yaml");
-    printLine("joined " + identity.cluster() + " as " + identity.name());
-    if (!worker) {
-      printLine("advertised address: " + addresses.advertise());
-    }
+  private void printServer(TokenJoin.Server server) {
+    server
+        .missingMasterKey()
+        .ifPresent(key -> printLine("copy the cluster's master key to " + key + ", mode 0600"));
+    printLine("joined " + server.cluster() + " as " + server.name());
+    server.advertised().ifPresent(address -> printLine("advertised address: " + address));
     printLine(
-        "start the server with: "
-            + context().command()
-            + " server "
-            + identity.role()
-            + " --config "
-            + config);
+        "start the server with: %s server %s --config %s"
+            .formatted(context().command(), server.role().label(), server.config()));
   }
 
-  /// Returns the local address that routes to one of the servers. Sends no packets.
-  private static String localAddressFor(List<String> servers) {
-    List<InetAddress> localAddresses = new ArrayList<>();
-    for (String server : servers) {
-      try (DatagramSocket socket = new DatagramSocket()) {
-        socket.connect(HostPort.parse(server).socketAddress());
-        localAddresses.add(socket.getLocalAddress());
-      } catch (SocketException e) {
-        // Try the next server.
-      }
-    }
-    return localAddresses.stream()
-        .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // prefer non-loopback
-        .orElseThrow(() -> CommandException.of("no route to " + servers + "; retry with --host"))
-        .getHostAddress();
+  /// Tells the user if commands will not use a new identity's cluster by default.
+  static void printOtherDefault(Terminal terminal, RegisteredIdentity identity) {
+    identity
+        .otherDefault()
+        .ifPresent(
+            other ->
+                terminal.line(
+                    "the default cluster is still %s; pass --cluster %s, or change \"default\" in %s"
+                        .formatted(other, identity.cluster(), identity.configFile())));
   }
 
-  /// Returns the advertised address if it is certainly local, or else the wildcard address. An
-  /// address may be behind NAT, and a host name may move or map to loopback in `/etc/hosts`.
-  static HostPort listenAddress(HostPort advertised) throws SocketException {
-    Optional<InetAddress> literal = advertised.literal();
-    boolean local =
-        literal.isPresent()
-            ? literal.get().isLoopbackAddress()
-                || NetworkInterface.getByInetAddress(literal.get()) != null
-            : advertised.host().equals("localhost");
-    return local ? advertised : new HostPort("0.0.0.0", advertised.port());
-  }
-
-  private void configureUser(JoinedIdentity identity) throws IOException {
-    Path config = IdentityRegistration.install(context(), identity, identity.metadataServers());
+  private void printUser(RegisteredIdentity identity) {
+    printOtherDefault(context().terminal(), identity);
     printLine("joined " + identity.cluster() + " as " + identity.name());
-    printLine("configuration file: " + config);
+    printLine("configuration file: " + identity.configFile().toAbsolutePath());
     String command = context().command();
     if (!isDefault(identity)) {
       command += " -C " + identity.cluster() + " --as " + identity.name();
@@ -233,7 +140,7 @@ public final class JoinCommand extends Subcommand {
     printLine("  " + command + " sync add ~/FOLDER /NAMESPACE/PATH");
   }
 
-  private boolean isDefault(JoinedIdentity identity) {
+  private boolean isDefault(RegisteredIdentity identity) {
     try {
       Profile selected = new Connections(context()).select(Optional.empty());
       return selected.name().equals(identity.cluster())

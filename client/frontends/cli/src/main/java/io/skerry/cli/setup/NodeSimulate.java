@@ -10,6 +10,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.proto.types.SiteReplicas;
+import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,7 +109,7 @@ public final class NodeSimulate extends Subcommand {
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
       Files.writeString(spec, text);
-      MetadataTool.run(context(), List.of("simulate", "--spec", spec.toString()));
+      new MetadataTool(context().serverJvm()).simulate(spec, this::printLine);
       return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);

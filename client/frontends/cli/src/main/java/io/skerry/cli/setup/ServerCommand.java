@@ -2,7 +2,8 @@ package io.skerry.cli.setup;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.launch.HugePages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ public final class ServerCommand extends Subcommand {
       throw CommandException.of(config + ": No such file or directory");
     }
     List<String> command =
-        ServerJvm.command(context(), serverRole, List.of("--config", file.toString()));
+        context().serverJvm().command(serverRole, List.of("--config", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
     HugePages.detect().configure(serverRole, builder.environment());
     Process process = builder.start();

@@ -1,6 +1,7 @@
 package io.skerry.cli.shell;
 
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.provision.launch.ServerJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -64,6 +65,11 @@ public record CommandContext(
         () ->
             CommandException.of(
                 "cannot locate the installation directory; run this command through bin/skerry"));
+  }
+
+  /// Returns the launcher of this installation's server programs.
+  public ServerJvm serverJvm() {
+    return new ServerJvm(distributionOrFail(), processEnvironment());
   }
 
   /// Returns the name by which the user invoked this program, such as `./skerry`.

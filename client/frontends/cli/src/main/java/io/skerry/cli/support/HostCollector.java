@@ -7,7 +7,7 @@ import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
-import io.skerry.localcluster.ServerRole;
+import io.skerry.provision.ServerRole;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.io.InputStream;

@@ -13,7 +13,7 @@ import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.config.Identity;
 import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.Profile;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;

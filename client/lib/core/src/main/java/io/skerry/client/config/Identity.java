@@ -1,5 +1,6 @@
 package io.skerry.client.config;
 
+import io.skerry.client.error.IoFailures;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -67,7 +68,7 @@ public record Identity(Path certificate, Path key, Path ca) {
     try {
       return Files.readString(file);
     } catch (IOException e) {
-      throw new ConfigurationException(file + ": " + ConfigurationException.reason(e));
+      throw new ConfigurationException(file + ": " + IoFailures.reason(e));
     }
   }
 }

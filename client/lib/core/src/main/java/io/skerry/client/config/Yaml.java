@@ -1,5 +1,6 @@
 package io.skerry.client.config;
 
+import io.skerry.client.error.IoFailures;
 import io.skerry.proto.types.Spelling;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,8 +29,7 @@ public record Yaml(String location, Map<String, Object> values) {
     try {
       return parse(file.toString(), Files.readString(file));
     } catch (IOException e) {
-      throw new ConfigurationException(
-          file + ": cannot be read: " + ConfigurationException.reason(e));
+      throw new ConfigurationException(file + ": cannot be read: " + IoFailures.reason(e));
     }
   }
 

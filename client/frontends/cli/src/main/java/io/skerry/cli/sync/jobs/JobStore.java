@@ -2,7 +2,7 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
 import java.io.Closeable;
 import java.io.IOException;

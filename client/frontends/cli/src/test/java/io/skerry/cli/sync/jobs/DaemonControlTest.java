@@ -9,7 +9,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.shell.Terminal;
-import io.skerry.localcluster.PidFile;
+import io.skerry.provision.PidFile;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

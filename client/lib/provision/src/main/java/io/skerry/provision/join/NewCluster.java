@@ -1,0 +1,155 @@
+package io.skerry.provision.join;
+
+import io.skerry.client.config.Yaml;
+import io.skerry.provision.NodeFiles;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.launch.MetadataTool;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/// Writes the directories of a cluster's first metadata servers, from scratch or from a backup, and
+/// adds the identity `admin` to the user's configuration file. The methods throw
+/// [ProvisionException] if an input is unusable or the metadata server's `init` fails.
+///
+/// @param dir receives a directory for each server, `keys` and `admin`
+public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
+  private static final int CREATE_TIMEOUT_SECONDS = 60;
+  private static final int RESTORE_TIMEOUT_SECONDS = 24 * 3_600;
+
+  /// A metadata server.
+  ///
+  /// @param address has the gRPC port; the next two ports are the join and status ports
+  public record Server(String name, HostPort address, String site) {}
+
+  public NewCluster {
+    servers = List.copyOf(servers);
+  }
+
+  /// Returns the path of the master key file. It may not exist yet.
+  public Path masterKey() {
+    return dir.resolve("keys").resolve("master.key");
+  }
+
+  /// Returns the path of a server's configuration file.
+  public Path config(Server server) {
+    return dir.resolve(server.name()).resolve("conf/metadata.yaml");
+  }
+
+  /// Creates an empty cluster.
+  ///
+  /// @param name the cluster name; random if empty
+  /// @param dataGroups the number of metadata groups that store namespaces
+  /// @param existingKey a master key file to use instead of a generated one
+  public RegisteredIdentity create(
+      Optional<String> name, int dataGroups, Optional<Path> existingKey) throws IOException {
+    if (existingKey.isPresent()) {
+      importMasterKey(existingKey.get());
+    }
+    Map<String, Object> values = new HashMap<>(Map.of("dataGroups", dataGroups));
+    name.ifPresent(chosen -> values.put("cluster", chosen));
+    return register(initialize(values, CREATE_TIMEOUT_SECONDS));
+  }
+
+  /// Creates the servers of a cluster from its backup.
+  ///
+  /// @param backup a file or a pipe
+  /// @param key a master key file with the key that was active when the backup was created
+  public RegisteredIdentity restore(Path backup, Path key) throws IOException {
+    requireReadable(backup);
+    if (Files.isRegularFile(backup)) {
+      return restoreFile(backup.toRealPath(), key);
+    }
+    // The backup is read by a child process, which does not inherit pipes.
+    Path copy = Files.createTempFile("skerry-backup", null);
+    copy.toFile().deleteOnExit();
+    try (OutputStream out = Files.newOutputStream(copy)) {
+      Files.copy(backup, out);
+    }
+    return restoreFile(copy, key);
+  }
+
+  private RegisteredIdentity restoreFile(Path backup, Path key) throws IOException {
+    boolean copied = !Files.exists(masterKey());
+    importMasterKey(key);
+    String cluster = "";
+    try {
+      cluster = initialize(Map.of("backup", backup.toString()), RESTORE_TIMEOUT_SECONDS);
+    } finally {
+      if (copied && cluster.isEmpty()) {
+        Files.delete(masterKey()); // do not leave a possibly wrong key behind
+      }
+    }
+    return register(cluster);
+  }
+
+  private void importMasterKey(Path source) throws IOException {
+    requireReadable(source);
+    Path key = masterKey();
+    if (!Files.exists(key)) {
+      createDirectories();
+      NodeFiles.writePrivate(key, Files.readString(source));
+    } else if (Files.mismatch(key, source) >= 0) {
+      throw ProvisionException.of(key + ": already contains a different key; choose another --dir");
+    }
+  }
+
+  private static void requireReadable(Path file) {
+    if (!Files.isReadable(file) || Files.isDirectory(file)) {
+      throw ProvisionException.of(file + ": not a readable file");
+    }
+  }
+
+  private void createDirectories() throws IOException {
+    NodeFiles.createPrivateDir(dir);
+    NodeFiles.createPrivateDir(dir.resolve("keys"));
+  }
+
+  /// Completes the spec file, runs `init` on it and returns the cluster name.
+  private String initialize(Map<String, Object> values, int timeoutSeconds) throws IOException {
+    Map<String, Object> spec = new TreeMap<>(values);
+    spec.put("masterKey", masterKey().toString());
+    spec.put("metadata", IntStream.range(0, servers.size()).mapToObj(this::serverSpec).toList());
+    spec.put("admin", Map.of("name", "admin", "directory", dir.resolve("admin").toString()));
+    createDirectories();
+    return tool.initialize(
+        Files.writeString(dir.resolve("init.yaml"), Yaml.text(spec)), timeoutSeconds);
+  }
+
+  private Map<String, Object> serverSpec(int index) {
+    Server server = servers.get(index);
+    HostPort address = server.address();
+    return Map.of(
+        "node",
+        server.name(),
+        "site",
+        server.site(),
+        "rack",
+        "r" + (index + 1),
+        "host",
+        address.host(),
+        "port",
+        address.port(),
+        "joinPort",
+        address.port() + 1,
+        "statusPort",
+        address.port() + 2,
+        "directory",
+        dir.resolve(server.name()).toString());
+  }
+
+  private RegisteredIdentity register(String cluster) throws IOException {
+    List<String> addresses = servers.stream().map(it -> it.address().toString()).toList();
+    return IdentityRegistration.register(
+        tool.jvm().environment(),
+        new IdentityRegistration.Entry(cluster, addresses, "admin", dir.resolve("admin")));
+  }
+}

@@ -1,0 +1,73 @@
+package io.skerry.provision.join;
+
+import io.skerry.client.auth.JoinKey;
+import io.skerry.client.config.ClientConfigFile;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.provision.NodeFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/// The private key of an unfinished join.
+///
+/// It is saved before the request is sent so that `join` can be retried after a lost response: the
+/// cluster accepts a used token again only with the same key.
+final class PendingKey {
+  private static final int NAME_BYTES = 16;
+
+  private final Path file;
+
+  PendingKey(Path file) {
+    this.file = file;
+  }
+
+  /// Returns the pending key for a token. The file name is a hash and does not reveal the token.
+  static PendingKey of(ProcessEnvironment environment, String token) {
+    byte[] digest = sha256(token.strip().getBytes(StandardCharsets.UTF_8));
+    String name = HexFormat.of().formatHex(digest, 0, NAME_BYTES) + ".pem";
+    Path config = ClientConfigFile.of(environment).path().toAbsolutePath();
+    return new PendingKey(config.resolveSibling("joining").resolve(name));
+  }
+
+  /// Loads the key, or generates and saves one.
+  JoinKey loadOrCreate() throws IOException {
+    if (Files.exists(file)) {
+      try {
+        return JoinKey.parse(Files.readString(file));
+      } catch (SkerryException e) {
+        throw new SkerryException(
+            ErrorCode.INVALID_ARGUMENT,
+            "",
+            file + " is corrupt; delete it and request a new token",
+            e);
+      }
+    }
+    JoinKey key = JoinKey.create();
+    Path dir = file.resolveSibling("");
+    NodeFiles.createPrivateDir(dir);
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    NodeFiles.writePrivate(temporary, key.pem());
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    return key;
+  }
+
+  /// Deletes the key file once no retry can need it.
+  void delete() throws IOException {
+    Files.deleteIfExists(file);
+  }
+
+  private static byte[] sha256(byte[] text) {
+    try {
+      return MessageDigest.getInstance("SHA-256").digest(text);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
+    }
+  }
+}

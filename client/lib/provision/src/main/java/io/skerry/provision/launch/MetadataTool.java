@@ -1,0 +1,117 @@
+package io.skerry.provision.launch;
+
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Runs the offline commands of the metadata server in a subprocess. Each method throws
+/// [ProvisionException] if its command fails.
+public record MetadataTool(ServerJvm jvm) {
+  private static final Pattern CLUSTER = Pattern.compile("\"cluster\"\\s*:\\s*\"([^\"]+)\"");
+  private static final Pattern PREFIX = Pattern.compile("^skerry( [a-z]+)?: ");
+  private static final String ERROR_PREFIX = "skerry metadata: ";
+  private static final String LOG_PREFIX = "{\"timestamp\":";
+
+  /// Generates the keys and server directories that a spec file describes.
+  ///
+  /// @return the cluster name
+  public String initialize(Path spec, int timeoutSeconds) throws IOException {
+    List<String> command =
+        jvm.command(ServerRole.METADATA, List.of("init", "--spec", spec.toString()));
+    Path outputFile = Files.createTempFile("skerry-init", ".log");
+    try {
+      Process process =
+          new ProcessBuilder(command)
+              .redirectErrorStream(true)
+              .redirectOutput(outputFile.toFile())
+              .start();
+      if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
+        process.destroyForcibly();
+        throw ProvisionException.of("init timed out after " + timeoutSeconds + " s");
+      }
+      String text = Files.readString(outputFile);
+      Matcher matcher = CLUSTER.matcher(text);
+      if (process.exitValue() != 0 || !matcher.find()) {
+        List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
+        String last = lines.isEmpty() ? "no error output" : lines.getLast();
+        throw ProvisionException.of("init failed: " + PREFIX.matcher(last).replaceFirst(""));
+      }
+      return matcher.group(1);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ProvisionException.of("interrupted");
+    } finally {
+      Files.deleteIfExists(outputFile);
+    }
+  }
+
+  /// Writes a backup from the data directories of stopped servers, which are not modified.
+  ///
+  /// @param output receives the command's report line by line, as in the other methods
+  public void recover(Path backup, Path masterKey, List<Path> survivors, Consumer<String> output)
+      throws IOException {
+    List<String> arguments =
+        new ArrayList<>(List.of("recover", backup.toString(), masterKey.toString()));
+    survivors.forEach(dir -> arguments.add(dir.toString()));
+    run(arguments, output);
+  }
+
+  /// A certificate to issue.
+  ///
+  /// @param role `admin` or `metadata`
+  /// @param dir a new directory for the certificate, private key and CA certificate
+  public record CertificateRequest(String role, String name, Path dir) {}
+
+  /// Signs a certificate with the CA key in the data directory of a stopped server.
+  public void issueCertificate(
+      CertificateRequest request, Path masterKey, Path data, Consumer<String> output)
+      throws IOException {
+    run(
+        List.of(
+            "issue-cert",
+            request.role(),
+            request.name(),
+            request.dir().toString(),
+            masterKey.toString(),
+            data.toString()),
+        output);
+  }
+
+  /// Runs the placement planner on the topology in a spec file.
+  public void simulate(Path spec, Consumer<String> output) throws IOException {
+    run(List.of("simulate", "--spec", spec.toString()), output);
+  }
+
+  /// Runs the command and forwards its output, omitting log records.
+  private void run(List<String> arguments, Consumer<String> output) throws IOException {
+    List<String> command = jvm.command(ServerRole.METADATA, arguments);
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    process.getOutputStream().close();
+    String reason = arguments.getFirst() + " failed";
+    try (var lines = process.inputReader()) {
+      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+        if (line.startsWith(ERROR_PREFIX)) {
+          reason = line.substring(ERROR_PREFIX.length());
+        } else if (!line.startsWith(LOG_PREFIX)) {
+          output.accept(line);
+        }
+      }
+      if (process.waitFor() != 0) {
+        throw ProvisionException.of(reason);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw ProvisionException.of("interrupted");
+    } finally {
+      process.destroy();
+    }
+  }
+}

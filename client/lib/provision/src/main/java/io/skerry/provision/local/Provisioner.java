@@ -1,0 +1,150 @@
+package io.skerry.provision.local;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterDescription;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.admin.UserAccount;
+import io.skerry.client.auth.JoinClient;
+import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NamespaceRole;
+import io.skerry.provision.NodeFiles;
+import io.skerry.provision.ServerRole;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/// Joins servers and users to a local cluster through join tokens, and creates its first namespace.
+public final class Provisioner {
+  private static final String NAMESPACE = "demo";
+  static final String OWNER = "alice";
+  private static final int MAX_JOIN_ATTEMPTS = 5;
+
+  /// The default replica count of a namespace.
+  public static final int REPLICAS = 3;
+
+  private static final Duration TOKEN_TTL = Duration.ofMinutes(10);
+  private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(30);
+
+  private final LocalLayout layout;
+  private final Skerry admin;
+
+  public Provisioner(LocalLayout layout, Skerry admin) {
+    this.layout = layout;
+    this.admin = admin;
+  }
+
+  /// Gets a certificate for a server and writes its configuration.
+  public void join(LocalNode node) throws IOException {
+    JoinedIdentity identity =
+        joinWithRetry(
+            node.host(),
+            () ->
+                admin
+                    .cluster()
+                    .createJoinToken(
+                        node.role().label(), node.name(), node.site(), node.rack(), TOKEN_TTL));
+    NodeFiles.writeServer(
+        layout.node(node.name()),
+        identity,
+        new NodeFiles.Addresses(
+            node.listenAddress(), node.address(), node.statusAddress(), node.joinAddress()),
+        layout.masterKey(),
+        false);
+  }
+
+  /// Returns whether a metadata server is a voter in every metadata group.
+  public boolean isVoter(String name) throws SkerryException {
+    return admin.cluster().describe().groups().stream()
+        .allMatch(group -> group.members().contains(name));
+  }
+
+  /// Returns whether each storage node is up and either draining or a member of a placement group.
+  public boolean arePlaced(List<LocalNode> servers) throws SkerryException {
+    ClusterDescription description = admin.cluster().describe();
+    Set<Integer> members = new HashSet<>();
+    description.placementGroups().forEach(group -> members.addAll(group.nodes()));
+    Set<String> placed = new HashSet<>();
+    for (ClusterDescription.Node node : description.nodes()) {
+      if (node.role().equals(ServerRole.STORAGE.label())
+          && node.state().equals("up")
+          && (node.isDraining() || members.contains(node.id()))) {
+        placed.add(node.name());
+      }
+    }
+    return servers.stream().allMatch(server -> placed.contains(server.name()));
+  }
+
+  /// Creates the users alice and bob and the namespace /demo, unless they exist. Everybody is a
+  /// writer in it.
+  ///
+  /// @param history whether a new namespace has the trash and file versions
+  public void createDemo(int storageNodes, boolean history) throws IOException {
+    for (String name : List.of(OWNER, "bob")) {
+      ensureUser(name);
+    }
+    ensureNamespace(
+        NamespaceSpec.of(NAMESPACE)
+            .withOwner(OWNER)
+            .withDefaultRole(NamespaceRole.WRITER)
+            .withHistory(history),
+        storageNodes);
+  }
+
+  /// Creates a namespace unless it exists, with at most one replica per storage node.
+  public void ensureNamespace(NamespaceSpec spec, int storageNodes) throws SkerryException {
+    if (admin.cluster().namespaces().stream().noneMatch(it -> it.name().equals(spec.name()))) {
+      boolean tooFewNodes = storageNodes < REPLICAS;
+      admin
+          .cluster()
+          .createNamespace(tooFewNodes ? spec.withReplicas(storageNodes, storageNodes) : spec);
+    }
+  }
+
+  /// Returns whether every metadata group has a leader.
+  public boolean leadersElected() throws SkerryException {
+    return admin.cluster().describe().groups().stream().allMatch(it -> it.leader().isPresent());
+  }
+
+  private void ensureUser(String name) throws IOException {
+    List<UserAccount> users = admin.cluster().users();
+    if (users.stream().noneMatch(user -> user.name().equals(name))) {
+      try {
+        admin.cluster().createUser(name, 0, List.of());
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
+          throw e;
+        }
+      }
+    }
+    if (!layout.hasIdentity(name)) {
+      JoinedIdentity identity =
+          joinWithRetry(
+              LocalNode.HOST,
+              () -> admin.cluster().createJoinToken("user", name, "", "", TOKEN_TTL));
+      NodeFiles.writeIdentity(layout.identityDir(name), identity);
+    }
+  }
+
+  /// Creates join tokens.
+  private interface TokenSource {
+    String next() throws SkerryException;
+  }
+
+  /// Joins, retrying with a new token if one is rejected. On a busy machine, a request can time out
+  /// after it has consumed its token.
+  private static JoinedIdentity joinWithRetry(String host, TokenSource tokens) throws IOException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return JoinClient.join(tokens.next(), List.of(host, "localhost"), JOIN_TIMEOUT);
+      } catch (SkerryException e) {
+        if (e.errorCode() != ErrorCode.TOKEN_REFUSED || attempt == MAX_JOIN_ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,307 @@
+package io.skerry.provision.local;
+
+import io.skerry.client.Skerry;
+import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.client.config.LocalClusterFile;
+import io.skerry.provision.NodeFiles;
+import io.skerry.provision.ProvisionException;
+import io.skerry.provision.ServerRole;
+import io.skerry.provision.local.LocalLayout.Description;
+import io.skerry.transport.net.HostPort;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The directory of a standalone server, locked by this process. It has the layout of a local
+/// cluster, so `SKERRY_DIR` and the `dev` commands work on it and each node can later run as a
+/// separate files. An interrupted first start resumes at the next start. Not thread-safe.
+public final class StandaloneDirectory implements AutoCloseable {
+  /// The namespace that a new server gets unless it is a demo.
+  public static final String NAMESPACE = "data";
+
+  private static final int DEFAULT_PORT = 9400;
+  private static final int MAX_PORT = 65_535 - 22;
+  private static final int CONNECT_MILLIS = 5_000;
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration STEP_TIMEOUT = Duration.ofSeconds(90);
+
+  /// Settings that are fixed at the first start. An empty value selects the stored or default one.
+  ///
+  /// @param host the name or IP address that others connect to
+  /// @param port the first port; 0 selects free ports
+  /// @param demo whether to create the sample users and /demo instead of /data
+  public record Options(
+      Optional<String> host, Optional<Integer> port, Optional<String> site, boolean demo) {
+    public Options {
+      host =
+          host.map(HostPort::stripBrackets)
+              .map(it -> List.of("localhost", "::1").contains(it) ? LocalNode.HOST : it);
+      if (port.filter(it -> it < 0 || it > MAX_PORT).isPresent()) {
+        throw ProvisionException.usage("--port must be 1 to " + MAX_PORT + ", or 0 for free ports");
+      }
+      if (!site.orElse("a").matches("[a-z0-9][a-z0-9-]{0,62}")) {
+        throw ProvisionException.usage(
+            "--site must be 1 to 63 lower-case letters, digits and inner hyphens");
+      }
+    }
+  }
+
+  /// Starts a storage node or worker whose configuration exists.
+  public interface NodeStarter {
+    void start(LocalNode node) throws IOException;
+  }
+
+  private final LocalLayout layout;
+  private final StandaloneFiles files;
+  private final FileChannel lock;
+
+  private StandaloneDirectory(LocalLayout layout) throws IOException {
+    this.layout = layout;
+    this.files = new StandaloneFiles(layout.dir());
+    this.lock =
+        FileChannel.open(
+            layout.dir().resolve(StandaloneFiles.LOCK),
+            StandardOpenOption.CREATE,
+            StandardOpenOption.WRITE);
+  }
+
+  /// Locks a directory and initializes it if it is missing or empty.
+  ///
+  /// @throws ProvisionException if the directory is in use, holds something else, or contradicts
+  ///   the options; its contents are unchanged
+  public static StandaloneDirectory open(
+      LocalLayout layout, Options options, LocalLayout.Initializer initializer) throws IOException {
+    requireUsable(layout);
+    if (!Files.exists(layout.dir())) {
+      NodeFiles.createPrivateDir(layout.dir());
+    }
+    StandaloneDirectory directory = new StandaloneDirectory(layout);
+    try {
+      directory.acquire();
+      if (!Files.exists(layout.file())) {
+        directory.initialize(options, initializer);
+      }
+      directory.requireUnchanged(options);
+      return directory;
+    } catch (IOException | RuntimeException e) {
+      directory.lock.close();
+      throw e;
+    }
+  }
+
+  /// Checks that the directory is missing, empty or that of a standalone server.
+  public static void requireUsable(LocalLayout layout) throws IOException {
+    layout.requireCompatible();
+    Path dir = layout.dir();
+    if (Files.exists(layout.file())) {
+      if (!layout.readOrFail().standalone()) {
+        throw ProvisionException.of(
+            dir + " contains a multi-process cluster; start it with: skerry dev start");
+      }
+    } else if (Files.exists(dir)) {
+      Set<String> allowed = new HashSet<>(StandaloneFiles.FILES);
+      allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.CREATION_MARKER));
+      if (Files.exists(dir.resolve(LocalLayout.CREATION_MARKER))) {
+        allowed.addAll(LocalLayout.MANAGED_ENTRIES);
+      }
+      if (!list(dir).stream().allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
+        throw ProvisionException.of(
+            dir + " is not empty and has no " + LocalClusterFile.FILE + "; use an empty directory");
+      }
+    }
+  }
+
+  private void acquire() throws IOException {
+    if (lock.tryLock() == null) {
+      throw ProvisionException.of(layout.dir() + " is in use by another standalone server");
+    }
+    files.pid().write(ProcessHandle.current().pid());
+  }
+
+  private void initialize(Options options, LocalLayout.Initializer initializer) throws IOException {
+    List<LocalNode> nodes =
+        plan(
+            options.host().orElse(LocalNode.HOST),
+            options.port().orElse(DEFAULT_PORT),
+            options.site().orElse("a"));
+    for (LocalNode node : nodes) {
+      requireReachable(node.bindHost(), node.host(), node.port());
+      requireReachable(node.bindHost(), node.host(), node.joinPort());
+      requireReachable(LocalNode.HOST, LocalNode.HOST, node.statusPort());
+    }
+    layout.beginCreation();
+    Files.createFile(marker());
+    String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
+    syncConfiguration(layout.dir());
+    layout.write(new Description(name, nodes, options.demo()));
+  }
+
+  /// Returns the three nodes of a standalone server.
+  ///
+  /// @param port the first port; the others have the same offsets as in a multi-machine
+  ///   installation. 0 selects free ports
+  private static List<LocalNode> plan(String host, int port, String site) {
+    List<Integer> ports =
+        port == 0
+            ? Stream.generate(LocalLayout.PORTS::allocate).limit(6).toList()
+            : List.of(port, port + 1, port + 2, port + 10, port + 12, port + 22);
+    return List.of(
+        new LocalNode(
+            "m1",
+            ServerRole.METADATA,
+            site,
+            "r1",
+            ports.get(0),
+            ports.get(1),
+            ports.get(2),
+            0,
+            host,
+            true),
+        new LocalNode(
+            "s1", ServerRole.STORAGE, site, "r1", ports.get(3), 0, ports.get(4), 0, host, true),
+        new LocalNode("w1", ServerRole.WORKER, site, "r1", 0, 0, ports.get(5), 0, host, true));
+  }
+
+  /// The addresses cannot be changed later, so they are tested before they are stored.
+  private static void requireReachable(String bindHost, String host, int port) {
+    if (port == 0) {
+      return;
+    }
+    InetSocketAddress address = new InetSocketAddress(host, port);
+    if (host.isEmpty() || address.isUnresolved() || address.getAddress().isAnyLocalAddress()) {
+      throw ProvisionException.usage(
+          "--host " + host + ": not a name or address that other machines can connect to");
+    }
+    try (ServerSocket server =
+            new ServerSocket(port, 1, new InetSocketAddress(bindHost, port).getAddress());
+        Socket client = new Socket()) {
+      server.setSoTimeout(CONNECT_MILLIS);
+      client.connect(address, CONNECT_MILLIS);
+      server.accept().close();
+    } catch (BindException e) {
+      throw ProvisionException.of(
+          "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
+    } catch (IOException e) {
+      throw ProvisionException.of(
+          "--host " + host + " does not reach this machine: " + e.getMessage());
+    }
+  }
+
+  private void requireUnchanged(Options options) {
+    LocalNode stored = node(ServerRole.METADATA);
+    requireUnchanged("--host", options.host(), stored.host());
+    requireUnchanged("--port", options.port().filter(port -> port != 0), stored.port());
+    requireUnchanged("--site", options.site(), stored.site());
+  }
+
+  private <T> void requireUnchanged(String option, Optional<T> requested, T stored) {
+    if (requested.isPresent() && !requested.get().equals(stored)) {
+      throw ProvisionException.of(
+          ("%s was initialized with %s %s, which cannot be changed in place; see"
+                  + " docs/operations/standalone.md")
+              .formatted(layout.dir(), option, stored));
+    }
+  }
+
+  public LocalLayout layout() {
+    return layout;
+  }
+
+  /// Returns the embedded node that has this role.
+  public LocalNode node(ServerRole role) {
+    return layout.readOrFail().nodes().stream()
+        .filter(node -> node.embedded() && node.role() == role)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  /// Starts the storage node and the worker, and marks the server as ready. On the first start they
+  /// join the cluster and the first namespace is created. The metadata server must be running.
+  public void startNodes(NodeStarter starter) throws IOException {
+    if (Files.exists(marker())) {
+      provision(starter);
+    } else {
+      starter.start(node(ServerRole.STORAGE));
+      starter.start(node(ServerRole.WORKER));
+    }
+    files.ready().write(ProcessHandle.current().pid());
+  }
+
+  private void provision(NodeStarter starter) throws IOException {
+    Description description = layout.readOrFail();
+    try (Skerry admin =
+        layout.connectAsAdmin(List.of(node(ServerRole.METADATA).address()), CALL_TIMEOUT)) {
+      Provisioner members = new Provisioner(layout, admin);
+      new Deadline(STEP_TIMEOUT, "leader election").await(members::leadersElected, () -> {});
+      for (LocalNode node : List.of(node(ServerRole.STORAGE), node(ServerRole.WORKER))) {
+        if (!Files.exists(layout.config(node))) {
+          members.join(node);
+        }
+        starter.start(node);
+      }
+      if (description.demo()) {
+        members.createDemo(1, /* history= */ true);
+      } else {
+        members.ensureNamespace(NamespaceSpec.of(NAMESPACE), 1);
+      }
+      layout.write(description);
+      syncConfiguration(layout.dir());
+      List<LocalNode> storage = List.of(node(ServerRole.STORAGE));
+      new Deadline(STEP_TIMEOUT, "the creation of placement groups")
+          .await(() -> members.arePlaced(storage), () -> {});
+    }
+    Files.delete(marker());
+  }
+
+  /// Makes keys and configuration durable before any data depends on them. Lock files are skipped:
+  /// closing a second descriptor would release a POSIX lock.
+  private static void syncConfiguration(Path directory) throws IOException {
+    for (Path entry : list(directory)) {
+      String name = String.valueOf(entry.getFileName());
+      if (name.endsWith("lock") || name.equals("data") || name.equals("lost+found")) {
+        continue;
+      }
+      try {
+        if (Files.isDirectory(entry)) {
+          syncConfiguration(entry);
+        } else {
+          LocalLayout.sync(entry);
+        }
+      } catch (NoSuchFileException e) {
+        // A running server has removed a temporary file.
+      }
+    }
+    LocalLayout.sync(directory);
+  }
+
+  private static List<Path> list(Path directory) throws IOException {
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries.toList();
+    }
+  }
+
+  private Path marker() {
+    return layout.dir().resolve(LocalLayout.INITIALIZING);
+  }
+
+  /// Releases the lock. The pid file stays, so that `dev stop` waits until the process has exited.
+  @Override
+  public void close() throws IOException {
+    try (lock) {
+      files.ready().delete();
+    }
+  }
+}
