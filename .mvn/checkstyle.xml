@@ -51,6 +51,11 @@
     <property name="files" value="[\\/]src[\\/]test[\\/]"/>
     <property name="checks" value="JavadocPackage"/>
   </module>
+  <!-- Single-file programs that scripts launch from source. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="[\\/]testkit[\\/](checks|benchmarks)[\\/]"/>
+    <property name="checks" value="JavadocPackage|RegexpSinglelineJava"/>
+  </module>
   <!-- One exhaustive switch each, with a line per table. -->
   <module name="SuppressionSingleFilter">
     <property name="files" value="Row(En|De)coder\.java"/>

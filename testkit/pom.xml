@@ -146,6 +146,32 @@
               </includes>
             </configuration>
           </execution>
+          <execution>
+            <!-- Checks and benchmarks launch their Java programs from source. Compiling them here keeps them current. -->
+            <id>default-testCompile</id>
+            <configuration>
+              <compileSourceRoots>
+                <compileSourceRoot>${project.build.testSourceDirectory}</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/checks/lib</compileSourceRoot>
+                <compileSourceRoot>${project.basedir}/benchmarks/skerry</compileSourceRoot>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <artifactId>maven-checkstyle-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>style</id>
+            <configuration>
+              <testSourceDirectories>
+                <testSourceDirectory>${project.build.testSourceDirectory}</testSourceDirectory>
+                <testSourceDirectory>${project.basedir}/checks/lib</testSourceDirectory>
+                <testSourceDirectory>${project.basedir}/benchmarks/skerry</testSourceDirectory>
+              </testSourceDirectories>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -16,9 +16,9 @@ from typing import NamedTuple
 from comparison import cpu, page, tools
 from comparison.clusters import MooseFs, SeaweedFs, Skerry
 from comparison.systems import SYSTEMS, Client
-from harness import DEPLOY, MIB, SKERRY, WORK, isolated, positive, progress, run
+from harness import MIB, REPOSITORY, SKERRY, WORK, isolated, positive, progress, run
 
-GIT = "git", "-C", DEPLOY.parent
+GIT = "git", "-C", REPOSITORY
 CHECKPOINT = WORK / "compare-checkpoint.json"
 SETTINGS = (
     ("rounds", 3, "measured rounds"),
@@ -38,7 +38,7 @@ class Context(NamedTuple):
 def parse_options():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
     parser.add_argument("--distribution", type=Path, default=SKERRY.parents[1], metavar="DIR", help="Skerry's build")
-    parser.add_argument("--output", type=Path, default=DEPLOY.parent / "docs", metavar="DIR",
+    parser.add_argument("--output", type=Path, default=REPOSITORY / "docs", metavar="DIR",
                         help="directory for the page, the chart and the raw results")
     parser.add_argument("--systems", nargs="+", choices=SYSTEMS, default=list(SYSTEMS), metavar="NAME",
                         help="measure only these, and keep the results of the others")

@@ -14,8 +14,10 @@ from collections import defaultdict
 from pathlib import Path
 
 NAME = Path(sys.argv[0]).stem
-DEPLOY = Path(__file__).resolve().parent.parent
-SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", DEPLOY / "target/skerry"), "bin/skerry")
+BENCHMARKS = Path(__file__).resolve().parent
+REPOSITORY = BENCHMARKS.parents[1]
+CHECK_HELPERS = REPOSITORY / "testkit/checks/lib"
+SKERRY = Path(os.environ.get("SKERRY_DISTRIBUTION", REPOSITORY / "deploy/target/skerry"), "bin/skerry")
 WORK = Path(os.environ.get("PEERS_WORK", Path(tempfile.gettempdir(), "peers-data"))).resolve()
 LOCK = os.environ.get("PEERS_LOCK", Path(tempfile.gettempdir(), "bench.lock"))
 TIMEOUT = 900

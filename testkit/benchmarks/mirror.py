@@ -16,7 +16,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from urllib.parse import quote
 
-from harness import (DEPLOY, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, memory_mib,
+from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, memory_mib,
                      parse_options, record, run, sizes, spawn, wait_for)
 
 WEED = os.environ.get("WEED", "weed")
@@ -178,7 +178,7 @@ def copy_tree(mirror, tree, label):
 
 def initial():
     tree = scratch / "real"
-    label = run(sys.executable, DEPLOY / "checks/real-files.py", str(options.files), tree).strip()
+    label = run(sys.executable, CHECK_HELPERS / "real-files.py", str(options.files), tree).strip()
     for system in systems * options.rounds:
         with system() as mirror:
             files = copy_tree(mirror, tree, label)
@@ -261,7 +261,7 @@ systems = [dict(skerry=Skerry, seaweedfs=SeaweedFs)[name] for name in dict.fromk
 programs = ["nsenter", *(SKERRY if it is Skerry else WEED for it in systems)]
 with isolated(programs, warm="skerry" in options.systems and not options.no_warm) as (servers, scratch):
     ports = [str(port) for it in systems for port in it.distant_ports]
-    link = spawn("link", sys.executable, DEPLOY / "checks/wan-link.py", str(options.millis), *ports)
+    link = spawn("link", sys.executable, CHECK_HELPERS / "wan-link.py", str(options.millis), *ports)
     enter = dict(a=(), b=("nsenter", "--net", f"--target={servers.enter_context(link).pid}"))
     wait_for("the link", lambda: "ready" in log_of("link").read_text())
     for each in systems:

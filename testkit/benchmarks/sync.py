@@ -16,8 +16,8 @@ import time
 from pathlib import Path
 from xml.etree import ElementTree
 
-from harness import (DEPLOY, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, measure, memory_mib,
-                     parse_options, record, run, sizes, spawn, wait_for)
+from harness import (CHECK_HELPERS, MIB, SKERRY, TIMEOUT, generate_tree, generated_path, isolated, log_of, measure,
+                     memory_mib, parse_options, record, run, sizes, spawn, wait_for)
 
 
 def loopback_mib():
@@ -191,7 +191,7 @@ def measure_idle(pair, count):
 
 def first():
     tree = scratch / "real"
-    size = run(sys.executable, DEPLOY / "checks/real-files.py", str(options.files), tree).strip()
+    size = run(sys.executable, CHECK_HELPERS / "real-files.py", str(options.files), tree).strip()
     files = sizes(tree)
     for _ in range(options.rounds):
         for system in selected(Skerry, Syncthing, WatchingSkerry, Unison):

@@ -27,6 +27,7 @@ import org.apache.hadoop.fs.FileSystem;
 /// Each input line has the tab-separated fields `OPERATION ROOT DIRECTORY THREADS FILES BYTES
 /// SECONDS`. `ROOT` is a mount point, a Hadoop URI or, for `stat`, an HTTP URL. The response is the
 /// number of completed operations. Any failure ends the process.
+@SuppressWarnings("DefaultPackage") // launched from source
 public final class FsBench {
   private static final int PAGE_BYTES = 4096;
   private static final byte[] RANDOM = new byte[1 << 20];
@@ -64,7 +65,7 @@ public final class FsBench {
     new Random(1).nextBytes(RANDOM);
     try (var input = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
       for (String line = input.readLine(); line != null; line = input.readLine()) {
-        String[] fields = line.split("\t");
+        String[] fields = line.split("\t", -1);
         Access access = access(fields[1], fields[0].equals("read") || fields[0].equals("stat"));
         var bench =
             new FsBench(

@@ -12,7 +12,7 @@ from pathlib import Path
 from xml.sax.saxutils import escape
 
 from comparison import tools
-from harness import DEPLOY, log_of, run, spawn, wait_for
+from harness import BENCHMARKS, CHECK_HELPERS, REPOSITORY, log_of, run, spawn, wait_for
 
 # For the servers of both Skerry and HDFS. Naming the compiler disables the C1-only default of "skerry dev".
 SERVER_JVM = "-Xmx1g", "-XX:+UseSerialGC", "-XX:+TieredCompilation", "-XX:+UseTransparentHugePages"
@@ -74,7 +74,7 @@ class Skerry(Cluster):
 
     def class_path(self):
         """The distribution has no Hadoop connector, so it is compiled against the distribution's library."""
-        connector = DEPLOY.parent / "client/frontends/hadoop/src/main"
+        connector = REPOSITORY / "client/frontends/hadoop/src/main"
         libraries = f"{connector}/resources:{self.context.distribution}/lib/cli/*:{tools.hadoop_jars()}"
         return tools.compile_java(self.context, connector, libraries)
 
@@ -84,7 +84,7 @@ class Skerry(Cluster):
     @functools.cached_property
     def distant_site(self):
         link = self.enter_context(spawn(
-            "link", sys.executable, DEPLOY / "checks/wan-link.py", "--reverse", str(ROUND_TRIP_MILLIS), *self.ports))
+            "link", sys.executable, CHECK_HELPERS / "wan-link.py", "--reverse", str(ROUND_TRIP_MILLIS), *self.ports))
         wait_for("the link", lambda: "ready" in log_of("link").read_text())
         return "nsenter", "--net", f"--target={link.pid}"
 
@@ -199,7 +199,7 @@ class SeaweedFs(Cluster):
     install = staticmethod(tools.weed)
 
     def start(self):
-        script = "env", f"WEED={tools.weed()}", f"PEERS_WORK={self.home}", DEPLOY / "peers/seaweedfs/seaweedfs.sh"
+        script = "env", f"WEED={tools.weed()}", f"PEERS_WORK={self.home}", BENCHMARKS / "seaweedfs/seaweedfs.sh"
         self.version = re.search(r"\d+\.\d+", run(tools.weed(), "version"))[0]
         self.callback(run, *script, "clean")
         self.callback(lambda: [shutil.copy(log, log_of(f"seaweedfs-{log.stem}")) for log in self.home.glob("*/*.out")])

@@ -9,7 +9,7 @@ from comparison import model
 from comparison.clusters import ROUND_TRIP_MILLIS
 from comparison.markdown import number, table
 from comparison.systems import SYSTEMS, THREADS
-from harness import DEPLOY
+from harness import REPOSITORY
 
 RESULTS = "benchmarks.json"
 CHART = "images/benchmarks.svg"
@@ -138,7 +138,7 @@ def replace_section(text, name, blocks):
 
 def render(results, directory):
     """Writes the chart and the page, and returns the path of the page."""
-    text = replace_section((DEPLOY.parent / "docs/benchmarks.md").read_text(), "results", results_section(results))
+    text = replace_section((REPOSITORY / "docs/benchmarks.md").read_text(), "results", results_section(results))
     skerry = results["systems"].get("skerry")
     text = replace_section(text, "model", model.section(skerry["rounds"]) if skerry else ["Skerry was not measured."])
     draw_chart(results, directory / CHART)

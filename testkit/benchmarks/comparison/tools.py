@@ -6,10 +6,10 @@ import sys
 import tempfile
 from pathlib import Path
 
-from harness import DEPLOY, progress, run
+from harness import BENCHMARKS, progress, run
 
 SOURCES = Path(__file__).resolve().parent
-TARGET = DEPLOY / "peers/target"
+TARGET = BENCHMARKS / "target"
 HADOOP_VERSION = "3.5.0"
 SEAWEEDFS_VERSION = "4.18"
 

@@ -10,7 +10,9 @@ import java.util.List;
 /// Compares candidates for the ciphertext digest (ADR 0037), in MB per second of thread CPU time.
 /// With the distribution in `$D`, and `-XX:TieredStopAtLevel=1` to measure without C2:
 ///
-///     java --enable-native-access=ALL-UNNAMED -cp "$D/lib/cli/*:$D/lib/metadata/*" DigestBench.java
+///     java --enable-native-access=ALL-UNNAMED \
+///         -cp "$D/lib/cli/*:$D/lib/metadata/*" DigestBench.java
+@SuppressWarnings("DefaultPackage") // launched from source
 public final class DigestBench {
   private static final int BLOCK_BYTES = 65_552;
   private static final int BLOCKS = 128;

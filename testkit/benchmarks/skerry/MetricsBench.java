@@ -10,6 +10,7 @@ import java.lang.management.ThreadMXBean;
 /// distribution in `$D`:
 ///
 ///     java -cp "$D/lib/metadata/*" MetricsBench.java
+@SuppressWarnings("DefaultPackage") // launched from source
 public final class MetricsBench {
   private static final int CALLS = 2_000_000;
   private static final int ROUNDS = 8;

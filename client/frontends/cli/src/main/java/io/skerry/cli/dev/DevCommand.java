@@ -17,7 +17,6 @@ import picocli.CommandLine.Command;
       DevResume.class,
       DevRestart.class,
       DevPartition.class,
-      DevFailover.class,
       DevWipe.class
     },
     footerHeading = "%nExamples:%n",

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 /// that accepts the capability reports it as not found.
 ///
 /// Arguments: `FILE IDENTITY_DIR SERVER...`. Used by the key-compromise check.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class CapabilityProbe {
   public static void main(String[] arguments) throws Exception {
     Path file = Path.of(arguments[0]);

@@ -15,6 +15,7 @@ import java.util.concurrent.Executors;
 /// Opens sessions in /demo over one connection, prints "open", and keeps them alive until killed.
 ///
 /// Arguments: `IDENTITY_DIR SERVER COUNT`. Used by the idle-sessions check.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class IdleSessions {
   private static final int OPENING_THREADS = 32;
 

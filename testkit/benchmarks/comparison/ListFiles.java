@@ -12,6 +12,7 @@ import org.apache.hadoop.fs.Path;
 ///
 /// Arguments: `URI DIRECTORIES FILES_PER_DIRECTORY ROUNDS`. Creates a tree of 20 KiB files if it
 /// does not exist, and leaves it for later runs.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class ListFiles {
   private ListFiles() {}
 

@@ -11,7 +11,9 @@ import java.util.concurrent.TimeUnit;
 ///
 /// Arguments: `LISTEN_PORT HOST:PORT MILLIS MEGABITS`. Port 0 selects a free port. MILLIS is the
 /// round-trip time. MEGABITS limits the response bandwidth of each connection; 0 means unlimited.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class LatencyProxy {
+  @SuppressWarnings("ArrayRecordComponent") // never compared
   private record Packet(byte[] bytes, long dueNanos) {}
 
   private LatencyProxy() {}

@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
 
 /// Drives the store of a stopped node for `storage-scale`, and prints `name value` lines.
 /// Arguments: `fill`, `open` or `delete`, the data directory, the chunk count and the scale.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class StorageScale {
   private static final int THREADS = 16;
 

@@ -1,5 +1,3 @@
-package io.skerry.cli.dev;
-
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import java.util.ArrayList;
@@ -9,6 +7,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Generates metadata load and records when requests first succeed after a leader failure. Half of
 /// the threads read and half write.
+@SuppressWarnings("DefaultPackage") // launched from source
 final class FailoverLoad implements AutoCloseable {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long ERROR_BACKOFF_NANOS = 5_000_000;

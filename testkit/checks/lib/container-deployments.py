@@ -269,7 +269,7 @@ def isolate():
 def main(skerry, work, base, sabotage, *parts):
     os.umask(0o022)
     work = Path(work)
-    sources = shutil.copytree(Path(__file__).parent.parent / "containers", work / "sources")
+    sources = shutil.copytree(Path(__file__).parents[3] / "deploy/containers", work / "sources")
     if sabotage == "true":
         run("sed", "-i", 's/if eq .role "metadata"/if eq .role "storage"/; s/list .* "master-key"/list "master-key"/',
             sources / "chart/templates/_helpers.tpl")
