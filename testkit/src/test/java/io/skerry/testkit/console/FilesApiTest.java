@@ -347,6 +347,26 @@ class FilesApiTest {
   }
 
   @Test
+  void trashRestoresATreeThatWasDeletedEntryByEntry() throws IOException {
+    space.write("tree/taken", "old");
+    files.delete(space.write("tree/sub/leaf", "leaf"));
+    files.removeDirectory(space.path("tree/sub"));
+    files.delete(space.path("tree/taken"));
+    space.write("tree/taken", "new");
+
+    restoreTree("tree", -1).expect(400);
+    restoreTree("never-deleted", 0).expect(404);
+    JsonNode outcome = restoreTree("tree", 3_600).ok();
+
+    assertEquals(3, outcome.get("selected").asInt());
+    assertEquals(2, outcome.get("restored").asInt());
+    assertEquals(1, outcome.get("problems").size());
+    assertEquals("leaf", space.read("tree/sub/leaf"));
+    assertEquals("new", space.read("tree/taken"));
+    assertEquals(1, files.trash().empty(space.path("tree")));
+  }
+
+  @Test
   void serversRefuseAnotherUser(LocalCluster cluster) throws IOException {
     String path = space.write("private/file", "secret");
     files.setMode(space.path("private"), 0700);
@@ -395,6 +415,11 @@ class FilesApiTest {
 
   private static TestConsole.Reply replace(String path, String version) throws IOException {
     return console.upload("/api/files/upload", NEW, "path", path, "replace", version);
+  }
+
+  private static TestConsole.Reply restoreTree(String relative, long seconds) throws IOException {
+    return console.post(
+        "/api/trash/restore-tree", Map.of("path", space.path(relative), "withinSeconds", seconds));
   }
 
   private static TestConsole.Reply untrash(String id, String target) throws IOException {

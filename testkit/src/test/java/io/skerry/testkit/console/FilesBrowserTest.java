@@ -144,6 +144,12 @@ class FilesBrowserTest {
     click("Empty trash");
     browser.awaitText("Nothing in the trash");
 
+    space.files().delete(space.write("old/minutes.txt", "minutes"));
+    space.files().removeDirectory(space.path("old"));
+    click("Browse", "Trash", "Restore the contents of old", "Restore all");
+    browser.awaitText("Restored 2 items");
+    assertEquals("minutes", space.read("old/minutes.txt"));
+
     click("Browse", "reports", "Deleted files", "notes.txt");
     browser.awaitText("This file was deleted");
   }

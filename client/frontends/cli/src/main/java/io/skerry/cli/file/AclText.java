@@ -3,6 +3,7 @@ package io.skerry.cli.file;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.transfer.tree.AclChange.EntrySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -10,21 +11,6 @@ import java.util.Locale;
 /// Parses and formats ACL entries in `getfacl` and `setfacl` syntax, such as `user:bob:rw-`.
 final class AclText {
   private AclText() {}
-
-  /// An entry from the command line.
-  ///
-  /// @param defaultAcl whether it applies to the default ACL rather than the access ACL
-  /// @param conditionalExecute whether it has the permission `X`
-  record EntrySpec(boolean defaultAcl, AclEntry entry, boolean conditionalExecute) {
-    /// Resolves `X`, which is `x` for a directory and for a file that is already executable.
-    EntrySpec on(boolean directory, int mode) {
-      boolean execute = conditionalExecute && (directory || (mode & 0111) != 0);
-      return new EntrySpec(
-          defaultAcl,
-          new AclEntry(entry.tag(), entry.name(), entry.permissions() | (execute ? 1 : 0)),
-          false);
-    }
-  }
 
   /// Parses a comma-separated list of `[d:]KIND:[NAME][:PERMISSIONS]`.
   ///

@@ -4,6 +4,7 @@ import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
+import io.skerry.transfer.tree.TreeChange;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -53,6 +54,6 @@ public final class ChangeModeCommand extends PathCommand {
             files.setMode(entry, change.apply(status.mode(), status.isDirectory()));
           }
         };
-    new TreeChange(this, files, setMode).run(start, recursive);
+    new TreeChange(files, setMode, this::reportEntry).run(start, recursive);
   }
 }

@@ -4,6 +4,7 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
+import io.skerry.transfer.tree.TreeChange;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -63,7 +64,8 @@ public final class ChangeOwnerCommand extends PathCommand {
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
     LinkPolicy links = noDereference || recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW;
-    new TreeChange(this, files, (entry, _) -> files.setOwner(entry, user, group, links))
+    new TreeChange(
+            files, (entry, _) -> files.setOwner(entry, user, group, links), this::reportEntry)
         .run(files.stat(path.path()), recursive);
   }
 }

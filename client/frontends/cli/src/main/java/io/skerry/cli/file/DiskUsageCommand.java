@@ -8,6 +8,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.TreeUsage;
+import io.skerry.transfer.tree.IdSet;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;

@@ -13,35 +13,18 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.tree.EntryErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
 /// A command that applies an action to each path argument. As in coreutils, a failure on one path
 /// or tree entry prints an error and sets the exit code, and processing continues.
 public abstract class PathCommand extends Subcommand {
-  /// Errors that affect only one entry, so that a traversal can continue.
-  private static final Set<ErrorCode> PER_ENTRY_ERRORS =
-      EnumSet.of(
-          ErrorCode.NOT_FOUND,
-          ErrorCode.NAME_TOO_LONG,
-          ErrorCode.STALE,
-          ErrorCode.NOT_A_DIRECTORY,
-          ErrorCode.IS_A_DIRECTORY,
-          ErrorCode.SYMBOLIC_LINK_LOOP,
-          ErrorCode.PERMISSION_DENIED,
-          ErrorCode.NOT_PERMITTED,
-          ErrorCode.VERSION_CONFLICT,
-          ErrorCode.CHECKSUM_MISMATCH,
-          ErrorCode.CHUNK_NOT_FOUND,
-          ErrorCode.KEY_DESTROYED);
-
   /// The action applied to each path.
   protected interface Action {
     void accept(FileSystem files, RemotePath path) throws IOException;
@@ -215,8 +198,7 @@ public abstract class PathCommand extends Subcommand {
 
   /// Reports an error that affects only one entry, and rethrows any other.
   void reportOrRethrow(IOException failure) throws IOException {
-    if (!(failure instanceof SkerryException remote
-        && PER_ENTRY_ERRORS.contains(remote.errorCode()))) {
+    if (!EntryErrors.affectsOnlyOneEntry(failure)) {
       throw failure;
     }
     reportEntry(failure);

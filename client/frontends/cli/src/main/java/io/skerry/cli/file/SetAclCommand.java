@@ -1,11 +1,10 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.Operands;
-import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
-import io.skerry.client.FileAcls;
-import io.skerry.client.FileSystem;
-import java.io.IOException;
+import io.skerry.transfer.tree.AclChange;
+import io.skerry.transfer.tree.AclChange.EntrySpec;
+import io.skerry.transfer.tree.TreeChange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -61,56 +60,18 @@ public final class SetAclCommand extends PathCommand {
     if (modify.isEmpty() && remove.isEmpty() && !removeAll && !removeDefault) {
       throw CommandException.usage("setfacl: one of -m, -x, -b or -k is required");
     }
-    List<AclText.EntrySpec> toSet = new ArrayList<>();
+    List<EntrySpec> toSet = new ArrayList<>();
     modify.ifPresent(text -> toSet.addAll(AclText.parse(text, /* withPermissions= */ true)));
-    List<AclText.EntrySpec> toRemove = new ArrayList<>();
+    List<EntrySpec> toRemove = new ArrayList<>();
     remove.ifPresent(text -> toRemove.addAll(AclText.parse(text, /* withPermissions= */ false)));
-    return forEachPath(paths, (files, path) -> change(files, path, toSet, toRemove));
-  }
-
-  private void change(
-      FileSystem files,
-      RemotePath path,
-      List<AclText.EntrySpec> toSet,
-      List<AclText.EntrySpec> toRemove)
-      throws IOException {
-    TreeChange.Change editAcl =
-        (entry, status) -> {
-          if (!status.isSymbolicLink()) {
-            List<AclText.EntrySpec> resolved =
-                toSet.stream().map(it -> it.on(status.isDirectory(), status.mode())).toList();
-            change(files, entry, status.isDirectory(), new AclChanges(resolved, toRemove));
-          }
-        };
-    new TreeChange(this, files, editAcl).run(Operands.referent(files, path), recursive);
-  }
-
-  private record AclChanges(List<AclText.EntrySpec> toSet, List<AclText.EntrySpec> toRemove) {
-    boolean affects(boolean defaultAcl) {
-      return toSet.stream().anyMatch(spec -> spec.defaultAcl() == defaultAcl)
-          || toRemove.stream().anyMatch(spec -> spec.defaultAcl() == defaultAcl);
-    }
-  }
-
-  private void change(FileSystem files, String path, boolean directory, AclChanges changes)
-      throws IOException {
-    FileAcls acls = files.attributes().acl(path);
-    if (removeAll || changes.affects(false)) {
-      AclEdit edit = new AclEdit(acls.access(), removeAll);
-      edit.apply(changes.toSet(), changes.toRemove(), /* defaultAcl= */ false);
-      files.attributes().setAcl(path, edit.entries());
-    }
-    boolean clearDefault = removeAll || removeDefault;
-    if (!directory || (!clearDefault && !changes.affects(true))) {
-      return;
-    }
-    AclEdit edit = new AclEdit(clearDefault ? List.of() : acls.defaults(), /* minimal= */ false);
-    if (changes.affects(true)) {
-      edit.addMissingBaseEntries(new AclEdit(acls.access(), /* minimal= */ true).entries());
-      edit.apply(changes.toSet(), changes.toRemove(), /* defaultAcl= */ true);
-    }
-    if (changes.affects(true) || !acls.defaults().isEmpty()) {
-      files.attributes().setDefaultAcl(path, edit.entries());
-    }
+    AclChange change = new AclChange(toSet, toRemove, removeAll, removeDefault);
+    return forEachPath(
+        paths,
+        (files, path) ->
+            new TreeChange(
+                    files,
+                    (entry, status) -> change.apply(files.attributes(), entry, status),
+                    this::reportEntry)
+                .run(Operands.referent(files, path), recursive));
   }
 }

@@ -11,14 +11,11 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.TrashedFile;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.tree.TrashTreeRestore;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-import java.util.stream.StreamSupport;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -77,20 +74,18 @@ public final class TrashRestore extends PathCommand {
     return forEachDeleted(paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
-  private Predicate<TrashedFile> ageFilter() {
-    Duration age = since.isEmpty() ? Duration.ofDays(36_500) : Quantity.parseDuration(since);
-    Instant from = Instant.now().minus(age);
-    return file -> !file.removedAt().isBefore(from);
+  private Instant from() {
+    return since.isEmpty() ? Instant.MIN : Instant.now().minus(Quantity.parseDuration(since));
   }
 
   private void restoreOne(FileSystem files, RemotePath path) throws IOException {
     if ((id != 0 || to.isPresent()) && hasSeveralPaths()) {
       throw CommandException.of(path + ": --id and --to require a pattern with only one match");
     }
-    Predicate<TrashedFile> filter =
-        ageFilter().and(id != 0 ? f -> f.id() == id : f -> f.path().equals(path.path()));
+    Instant from = from();
     for (TrashedFile file : files.trash().list(path.path())) {
-      if (filter.test(file)) {
+      if (!file.removedAt().isBefore(from)
+          && (id != 0 ? file.id() == id : file.path().equals(path.path()))) {
         if (to.isEmpty() && !file.parentExists()) {
           throw CommandException.of(
               file.path()
@@ -123,8 +118,7 @@ public final class TrashRestore extends PathCommand {
       return files.trash().restore(file);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.ALREADY_EXISTS) {
-        throw CommandException.of(
-            file.path() + ": already exists; use --to to restore to another path");
+        throw CommandException.of(alreadyExists(file));
       }
       throw e;
     }
@@ -141,40 +135,36 @@ public final class TrashRestore extends PathCommand {
     return into ? target.child(RemotePath.parse(file.path()).name()).path() : target.path();
   }
 
+  private static String alreadyExists(TrashedFile file) {
+    return file.path() + ": already exists; use --to to restore to another path";
+  }
+
   private void restoreAll(FileSystem files, RemotePath path) throws IOException {
-    Stream<TrashedFile> found =
-        StreamSupport.stream(files.trash().list(path.path()).spliterator(), false);
-    IdSet tree = RemovedTree.select(found.filter(ageFilter()), path.path());
-    if (tree.isEmpty()) {
+    TrashTreeRestore.Result result =
+        TrashTreeRestore.run(files.trash(), path.path(), from(), new Report());
+    if (result.selected() == 0) {
       throw notInTrash(path);
     }
-    IdSet failedInodes = new IdSet();
-    long total = 0;
-    long restored = 0;
-    // A directory is deleted after its entries, so it is listed before them.
-    for (TrashedFile file : files.trash().list(path.path())) {
-      if (!tree.contains(file.id())) {
-        continue;
-      }
-      total++;
-      if (failedInodes.contains(file.parent())) {
-        failedInodes.add(file.status().inode()); // its parent was not restored
-        continue;
-      }
-      try {
-        printRestored(restoreInPlace(files, file));
-        restored++;
-      } catch (SkerryException | CommandException e) {
-        if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {
-          throw remote;
-        }
-        failedInodes.add(file.status().inode());
-        terminal().error(FailureReason.describe(e));
-      }
-    }
-    if (!failedInodes.isEmpty()) {
+    long failed = result.selected() - result.restored();
+    if (failed > 0) {
       throw CommandException.of(
-          path + ": " + (total - restored) + " of " + total + " not restored");
+          path + ": " + failed + " of " + result.selected() + " not restored");
+    }
+  }
+
+  private final class Report implements TrashTreeRestore.Listener {
+    @Override
+    public void restored(FileStatus status) {
+      printRestored(status);
+    }
+
+    @Override
+    public void failed(TrashedFile file, SkerryException cause) {
+      terminal()
+          .error(
+              cause.errorCode() == ErrorCode.ALREADY_EXISTS
+                  ? alreadyExists(file)
+                  : FailureReason.describe(cause));
     }
   }
 }

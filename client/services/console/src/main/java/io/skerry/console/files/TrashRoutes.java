@@ -3,12 +3,17 @@ package io.skerry.console.files;
 import io.skerry.client.Skerry;
 import io.skerry.client.Trash;
 import io.skerry.client.TrashedFile;
+import io.skerry.client.error.IoFailures;
 import io.skerry.client.error.SkerryException;
+import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.transfer.tree.TrashTreeRestore;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +21,8 @@ import java.util.stream.StreamSupport;
 
 /// Lists, restores and purges the trash of a namespace.
 final class TrashRoutes {
+  private static final int MAX_PROBLEMS = 20;
+
   record Item(String id, FileEntry file, Instant deleted, String deletedBy, boolean parentExists) {
     static Item of(TrashedFile it) {
       return new Item(
@@ -33,6 +40,12 @@ final class TrashRoutes {
   /// @param target empty for the original location
   record Restore(String namespace, String id, String target) {}
 
+  /// @param withinSeconds restores only what was deleted this recently; 0 for no limit
+  record TreeRestore(String path, long withinSeconds) {}
+
+  /// @param problems why entries were not restored; at most [#MAX_PROBLEMS]
+  record TreeOutcome(long selected, long restored, List<String> problems) {}
+
   record Purge(String namespace, String id) {}
 
   record Empty(String namespace) {}
@@ -48,6 +61,7 @@ final class TrashRoutes {
   void register(Routes routes) {
     routes.get("/api/trash", this::list);
     routes.post("/api/trash/restore", call -> restore(call.json(Restore.class)));
+    routes.post("/api/trash/restore-tree", call -> restoreTree(call.json(TreeRestore.class)));
     routes.action("/api/trash/purge", call -> purge(call.json(Purge.class)));
     routes.post(
         "/api/trash/empty",
@@ -68,6 +82,30 @@ final class TrashRoutes {
         request.target().isEmpty()
             ? trash.restore(file)
             : trash.restore(file, ClusterPath.parse(request.target()).text()));
+  }
+
+  private TreeOutcome restoreTree(TreeRestore request) throws IOException {
+    String path = ClusterPath.parse(request.path()).text();
+    Instant now = Instant.now();
+    if (request.withinSeconds() < 0 || request.withinSeconds() > now.getEpochSecond()) {
+      throw ApiException.badRequest("Period out of range: " + request.withinSeconds());
+    }
+    List<String> problems = new ArrayList<>();
+    TrashTreeRestore.Result result =
+        TrashTreeRestore.run(
+            trash,
+            path,
+            request.withinSeconds() == 0 ? Instant.MIN : now.minusSeconds(request.withinSeconds()),
+            (_, cause) -> {
+              if (problems.size() < MAX_PROBLEMS) {
+                problems.add(IoFailures.describe(cause));
+              }
+            });
+    if (result.selected() == 0) {
+      throw new SkerryException(
+          ErrorCode.NOT_FOUND, path, path + ": nothing in the trash that you may restore");
+    }
+    return new TreeOutcome(result.selected(), result.restored(), problems);
   }
 
   private void purge(Purge request) throws SkerryException {

@@ -3,12 +3,13 @@ import { bytes, duration, plural } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
 import { useQuery } from '../../lib/query.js';
 import { Async, Button, Card, Empty, Table, Time } from '../../ui/components.js';
-import { confirm, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
+import { confirm, Dialog, Field, FormDialog, openDialog, toast, toastError } from '../../ui/dialogs.js';
 import { Pager, RowAction } from './controls.js';
 import { EntryName, Name, printable } from './names.js';
 import { parentOf } from './paths.js';
 
 const PURGE_NOTE = 'This cannot be undone. Snapshots and file versions keep their copies.';
+const PERIODS = [['0', 'At any time'], ['3600', 'In the last hour'], ['86400', 'In the last day']];
 
 function restore(namespace, { id, file, parentExists }, reload) {
   async function submit({ target }) {
@@ -28,6 +29,26 @@ function restore(namespace, { id, file, parentExists }, reload) {
     if (error.code !== 'ALREADY_EXISTS') toastError(error);
     else askForTarget('Its original name is in use.', file.path.replace(/((?<!\/)\.[^./]+)?$/, ' (restored)$&'));
   });
+}
+
+function restoreFolder(initialPath, reload) {
+  async function submit({ path, within }) {
+    const request = { path, withinSeconds: Number(within) };
+    const { selected, restored, problems } = await post('/api/trash/restore-tree', request).finally(reload);
+    if (restored === selected) return toast(`Restored ${plural(restored, 'item')}`);
+    const dialog = html`
+      <${Dialog} title="Restored ${restored} of ${plural(selected, 'item')}">
+        <p>The others remain in the trash.</p>
+        <ul>${problems.map((problem) => html`<li>${printable(problem)}</li>`)}</ul>
+      <//>`;
+    return { dialog };
+  }
+  openDialog(html`
+    <${FormDialog} title="Restore a folder with its contents" action="Restore all" onSubmit=${submit}>
+      <p>Restores the folder and the items that were deleted from it one by one. Existing files are not replaced.</p>
+      <${Field} label="Folder" name="path" initial=${initialPath} required />
+      <${Field} label="Deleted" name="within" options=${PERIODS} />
+    <//>`);
 }
 
 const purge = (namespace, { id, file }, reload) =>
@@ -59,6 +80,9 @@ function Items({ namespace, listing: { retention, page }, reload }) {
     <${Button} small label="Restore ${printable(item.file.name)}" onClick=${() => restore(namespace, item, reload)}>
       Restore
     <//>
+    ${item.file.type === 'DIRECTORY' && html`
+      <${RowAction} icon="folder" verb="Restore the contents of" name=${item.file.name}
+        onClick=${() => restoreFolder(item.file.path, reload)} />`}
     <${RowAction} icon="trash" verb="Permanently delete" name=${item.file.name}
       onClick=${() => purge(namespace, item, reload)} />`;
   const columns = [
@@ -83,13 +107,17 @@ function Items({ namespace, listing: { retention, page }, reload }) {
 export function Trash({ place: { namespace }, params }) {
   const query = useQuery('/api/trash', { namespace, after: params.after });
   const { data, reload } = query;
+  const isEmpty = !data?.page.entries.length;
   return html`
     ${data?.retention !== 0 && html`
       <div class="row toolbar">
         <p class="muted">${data && `Items stay for up to ${duration(data.retention)} and count toward the quota.`}</p>
-        <${Button} icon="trash" disabled=${!data?.page.entries.length} onClick=${() => emptyTrash(namespace, reload)}>
-          Empty trash
-        <//>
+        <div class="row">
+          <${Button} icon="folder" disabled=${isEmpty} onClick=${() => restoreFolder(`/${namespace}`, reload)}>
+            Restore a folder
+          <//>
+          <${Button} icon="trash" disabled=${isEmpty} onClick=${() => emptyTrash(namespace, reload)}>Empty trash<//>
+        </div>
       </div>`}
     <${Card} flush>
       <${Async} query=${query}>${(listing) => html`<${Items} ...${{ namespace, listing, reload }} />`}<//>

@@ -1,6 +1,5 @@
-package io.skerry.cli.file;
+package io.skerry.transfer.tree;
 
-import io.skerry.cli.shell.RowSpool;
 import io.skerry.client.TrashedFile;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -18,7 +17,7 @@ final class RemovedTree {
   ///   are selected
   static IdSet select(Stream<TrashedFile> found, String path) {
     try (RowSpool rows =
-        new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES, Comparator.comparing(List::getFirst))) {
+        new RowSpool(RowSpool.DEFAULT_MEMORY_BYTES, Comparator.comparing(row -> row.get(0)))) {
       found.forEachOrdered(
           file ->
               rows.add(
@@ -40,7 +39,7 @@ final class RemovedTree {
     String lastSelected = "";
     while (rows.hasNext()) {
       List<String> row = rows.next();
-      String path = row.getFirst();
+      String path = row.get(0);
       boolean parentSelected = inodes.contains(Long.parseLong(row.get(3)));
       boolean parentExists = Boolean.parseBoolean(row.get(4));
       rootRemoved |= path.equals(root);

@@ -1,4 +1,4 @@
-package io.skerry.cli.file;
+package io.skerry.transfer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 

@@ -1,4 +1,4 @@
-package io.skerry.cli.shell;
+package io.skerry.transfer.tree;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
@@ -15,7 +15,7 @@ class RowSpoolTest {
   void orderIsStableAndIndependentOfMemory(int memoryBytes) {
     List<List<String>> rows =
         IntStream.range(0, 300).mapToObj(i -> List.of("k" + i * 7 % 31, "", "é\0\n" + i)).toList();
-    Comparator<List<String>> order = Comparator.comparing(List::getFirst);
+    Comparator<List<String>> order = Comparator.comparing(row -> row.get(0));
     assertEquals(rows, through(new RowSpool(memoryBytes), rows));
     assertEquals(
         rows.stream().sorted(order).toList(), through(new RowSpool(memoryBytes, order), rows));

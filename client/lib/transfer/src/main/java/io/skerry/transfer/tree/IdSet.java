@@ -1,24 +1,24 @@
-package io.skerry.cli.file;
+package io.skerry.transfer.tree;
 
 import java.util.HashMap;
 import java.util.Map;
 
 /// A sparse bitmap of IDs. Sequentially allocated IDs take about one byte each. Not thread-safe.
-final class IdSet {
+public final class IdSet {
   private final Map<Long, Long> words = new HashMap<>();
 
   /// Adds an ID and returns whether it was absent.
-  boolean add(long id) {
+  public boolean add(long id) {
     boolean absent = !contains(id);
     words.merge(id / Long.SIZE, bit(id), (a, b) -> a | b);
     return absent;
   }
 
-  boolean contains(long id) {
+  public boolean contains(long id) {
     return (words.getOrDefault(id / Long.SIZE, 0L) & bit(id)) != 0;
   }
 
-  boolean isEmpty() {
+  public boolean isEmpty() {
     return words.isEmpty();
   }
 

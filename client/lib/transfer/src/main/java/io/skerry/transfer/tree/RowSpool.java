@@ -1,4 +1,4 @@
-package io.skerry.cli.shell;
+package io.skerry.transfer.tree;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -7,6 +7,7 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -19,9 +20,9 @@ import java.util.PriorityQueue;
 
 /// Stores rows of strings in bounded memory and returns them sorted (a stable external merge sort).
 /// Rows beyond the limit go to unlinked temporary files, whose I/O errors are thrown as
-/// [CommandException]. Add all rows, then read them once. Only [#add] is thread-safe.
+/// [UncheckedIOException]. Add all rows, then read them once. Only [#add] is thread-safe.
 public final class RowSpool implements AutoCloseable {
-  /// A memory limit for a command that needs only a few spools at a time.
+  /// A memory limit for a caller that needs only a few spools at a time.
   public static final int DEFAULT_MEMORY_BYTES = 32 << 20;
 
   private static final int STRING_OVERHEAD_BYTES = 64;
@@ -34,7 +35,7 @@ public final class RowSpool implements AutoCloseable {
 
   /// Creates a spool that keeps the insertion order.
   public RowSpool(int memoryBytes) {
-    this(memoryBytes, (_, _) -> 0);
+    this(memoryBytes, (first, second) -> 0);
   }
 
   /// Creates a spool that sorts its rows.
@@ -57,10 +58,10 @@ public final class RowSpool implements AutoCloseable {
   private void spill() {
     buffer.sort(order);
     try {
-      if (runs.isEmpty() || order.compare(runs.getLast().current, buffer.getFirst()) > 0) {
+      if (runs.isEmpty() || order.compare(runs.get(runs.size() - 1).current, buffer.get(0)) > 0) {
         runs.add(new Run(runs.size()));
       }
-      runs.getLast().append(buffer);
+      runs.get(runs.size() - 1).append(buffer);
     } catch (IOException e) {
       throw failure(e);
     }
@@ -115,9 +116,11 @@ public final class RowSpool implements AutoCloseable {
     }
   }
 
-  private static CommandException failure(IOException cause) {
-    return CommandException.of(
-        "cannot use a temporary file in " + System.getProperty("java.io.tmpdir") + ": " + cause);
+  private static UncheckedIOException failure(IOException cause) {
+    return new UncheckedIOException(
+        new IOException(
+            "cannot use a temporary file in " + System.getProperty("java.io.tmpdir") + ": " + cause,
+            cause));
   }
 
   /// A file of sorted rows.
@@ -154,7 +157,7 @@ public final class RowSpool implements AutoCloseable {
       }
       out.flush();
       rowsWritten += rows.size();
-      current = rows.getLast();
+      current = rows.get(rows.size() - 1);
     }
 
     void advance() {

@@ -1,7 +1,8 @@
-package io.skerry.cli.file;
+package io.skerry.transfer.tree;
 
 import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
+import io.skerry.transfer.tree.AclChange.EntrySpec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -40,14 +41,14 @@ final class AclEdit {
     }
   }
 
-  void apply(List<AclText.EntrySpec> toSet, List<AclText.EntrySpec> toRemove, boolean defaultAcl) {
+  void apply(List<EntrySpec> toSet, List<EntrySpec> toRemove, boolean defaultAcl) {
     boolean explicitMask = false;
-    for (AclText.EntrySpec spec : toRemove) {
+    for (EntrySpec spec : toRemove) {
       if (spec.defaultAcl() == defaultAcl) {
         remove(spec.entry());
       }
     }
-    for (AclText.EntrySpec spec : toSet) {
+    for (EntrySpec spec : toSet) {
       if (spec.defaultAcl() == defaultAcl) {
         remove(spec.entry());
         entries.add(spec.entry());
@@ -58,7 +59,7 @@ final class AclEdit {
       recalculateMask(
           toSet.stream()
               .filter(it -> it.defaultAcl() == defaultAcl)
-              .map(AclText.EntrySpec::entry)
+              .map(EntrySpec::entry)
               .toList());
     }
   }

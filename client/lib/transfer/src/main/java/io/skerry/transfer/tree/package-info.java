@@ -1,0 +1,6 @@
+/// Recursive operations within a cluster: changing permissions and restoring a tree from the trash.
+/// Their memory use does not grow with the size of a tree by more than a few bytes for each entry.
+@NullMarked
+package io.skerry.transfer.tree;
+
+import org.jspecify.annotations.NullMarked;
