@@ -107,6 +107,7 @@ class ArchitectureTest {
                         "java.nio.charset",
                         "java.time..",
                         "org.jspecify.annotations",
+                        "io.skerry.proto.settings",
                         "io.skerry.proto.types")
                     .and(not(belongToAnyOf(ErrorTrailer.class, Macs.class)))
                     .or(resideInAnyPackage(CORE))

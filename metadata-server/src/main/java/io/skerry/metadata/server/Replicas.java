@@ -143,7 +143,7 @@ final class Replicas {
   /// server exits if it cannot open one.
   static boolean isAllowedWhenFull(int group, Submission submission) {
     Command command = submission.command();
-    if (command instanceof CreateNamespace create && create.dedicatedGroup().isPresent()) {
+    if (command instanceof CreateNamespace create && create.dedicatedGroup()) {
       return false;
     }
     boolean administration = group == 0 && submission.caller().superuser();

@@ -24,8 +24,9 @@ import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ChunkId;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.HashMap;
 import java.util.List;
@@ -39,10 +40,10 @@ public final class VersionFixture {
 
   public VersionFixture(MetadataFixture fixture) {
     this.fixture = fixture;
-    set(NamespaceUpdate.builder().versions(10));
+    set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 10));
   }
 
-  public void set(NamespaceUpdate.Builder update) {
+  public void set(NamespaceSettings update) {
     fixture.runOk(NamespaceUpdates.of(ADMIN, "demo", update));
   }
 

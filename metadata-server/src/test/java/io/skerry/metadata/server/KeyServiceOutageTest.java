@@ -15,7 +15,6 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListKeysRequest;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -50,10 +49,7 @@ final class KeyServiceOutageTest {
 
   private void createNamespace(LocalServers servers, long session, String name) throws Exception {
     CreateNamespaceRequest request =
-        CreateNamespaceRequest.newBuilder()
-            .setId(id(session))
-            .setNamespace(NamespaceInfo.newBuilder().setName(name))
-            .build();
+        CreateNamespaceRequest.newBuilder().setId(id(session)).setName(name).build();
     var _ =
         servers.onLeader(
             servers.admin(),

@@ -11,7 +11,6 @@ import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.HeartbeatRequest;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.Problem;
 import io.skerry.proto.rpc.RequestId;
@@ -83,17 +82,13 @@ final class P7StorageHealthTest {
   }
 
   private static int createNamespace(Channel channel) {
-    NamespaceInfo.Builder single =
-        NamespaceInfo.newBuilder()
-            .setName("demo")
-            .setOwner("admin")
-            .setReplicas(1)
-            .setMinReplicas(1);
     return ClusterServiceGrpc.newBlockingStub(channel)
         .createNamespace(
             CreateNamespaceRequest.newBuilder()
                 .setId(firstRequestId(channel))
-                .setNamespace(single)
+                .setName("demo")
+                .setOwner("admin")
+                .putSettings("replicas", "1")
                 .build())
         .getNamespace()
         .getId();

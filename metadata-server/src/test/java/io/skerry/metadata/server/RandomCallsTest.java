@@ -16,6 +16,7 @@ import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.proto.rpc.AccessTokenServiceGrpc;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
@@ -35,7 +36,6 @@ import io.skerry.proto.rpc.KeyServiceGrpc;
 import io.skerry.proto.rpc.ListTrashRequest;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.MirrorServiceGrpc;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -185,9 +185,9 @@ final class RandomCallsTest {
                   .createNamespace(
                       CreateNamespaceRequest.newBuilder()
                           .setDefaultRole(NamespaceRole.WRITER.number())
-                          .setWithoutHistory(true)
+                          .putAllSettings(NamespaceUpdates.NO_HISTORY.texts())
                           .setId(id(rootSession))
-                          .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
+                          .setName("demo")
                           .build()));
       openSessions();
     }

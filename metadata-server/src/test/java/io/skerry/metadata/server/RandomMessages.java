@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.skerry.proto.settings.NamespaceSetting;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -22,14 +23,25 @@ final class RandomMessages {
   /// Values that these fields usually get; otherwise almost every lookup would fail.
   private static final Map<String, List<?>> DEFAULT_VALID_VALUES =
       Map.of(
-          "skerry.rpc.v1.FileRef.namespace", List.of("demo"),
-          "skerry.rpc.v1.FileRef.names", List.of("a", "b", "c"),
-          "skerry.rpc.v1.FileRef.base", List.of(0L, 0L, 0L, 1L, 2L, 3L, 4L),
-          "skerry.rpc.v1.FileRef.handle", List.of(ByteString.EMPTY),
-          "skerry.rpc.v1.CommitFileRequest.namespace", List.of("demo"),
-          "skerry.rpc.v1.AllocateChunksRequest.namespace", List.of("demo"),
-          "skerry.rpc.v1.NamespacePatch.quota_bytes", List.of(0L), // a quota would block writes
-          "skerry.rpc.v1.NamespacePatch.quota_inodes", List.of(0L));
+          "skerry.rpc.v1.FileRef.namespace",
+          List.of("demo"),
+          "skerry.rpc.v1.FileRef.names",
+          List.of("a", "b", "c"),
+          "skerry.rpc.v1.FileRef.base",
+          List.of(0L, 0L, 0L, 1L, 2L, 3L, 4L),
+          "skerry.rpc.v1.FileRef.handle",
+          List.of(ByteString.EMPTY),
+          "skerry.rpc.v1.CommitFileRequest.namespace",
+          List.of("demo"),
+          "skerry.rpc.v1.AllocateChunksRequest.namespace",
+          List.of("demo"),
+          "skerry.rpc.v1.UpdateNamespaceRequest.SettingsEntry.key",
+          NamespaceSetting.all().stream()
+              .map(NamespaceSetting::name)
+              .filter(name -> !name.startsWith("quota")) // a quota would block writes
+              .toList(),
+          "skerry.rpc.v1.UpdateNamespaceRequest.SettingsEntry.value",
+          List.of("0", "1", "3", "4096", "1d", "none", "disabled", "rs-2-1", "a=1"));
 
   private final Random random;
   private final Map<String, List<?>> validValues = new HashMap<>(DEFAULT_VALID_VALUES);

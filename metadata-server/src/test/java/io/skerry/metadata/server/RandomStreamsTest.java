@@ -15,6 +15,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.proto.rpc.Call;
 import io.skerry.proto.rpc.CallBatch;
 import io.skerry.proto.rpc.CallReply;
@@ -26,7 +27,6 @@ import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.DelegationStart;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -172,9 +172,9 @@ final class RandomStreamsTest {
     CreateNamespaceRequest create =
         CreateNamespaceRequest.newBuilder()
             .setDefaultRole(NamespaceRole.WRITER.number())
-            .setWithoutHistory(true)
+            .putAllSettings(NamespaceUpdates.NO_HISTORY.texts())
             .setId(id(root))
-            .setNamespace(NamespaceInfo.newBuilder().setName("demo"))
+            .setName("demo")
             .build();
     servers.onLeader(
         servers.admin(),

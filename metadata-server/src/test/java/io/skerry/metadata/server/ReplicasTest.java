@@ -7,16 +7,14 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.policy.CreateNamespace;
-import io.skerry.metadata.model.namespace.Namespace;
-import io.skerry.metadata.rules.cluster.VoterLiveness;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.proto.types.NamespaceRole;
-import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /// Tests which administrative commands are allowed when the disk is full.
 final class ReplicasTest {
-  private static boolean isAllowed(Optional<VoterLiveness> initialVoters) {
+  private static boolean isAllowed(boolean dedicated) {
     Command create =
         new CreateNamespace(
             MetadataFixture.ADMIN,
@@ -24,18 +22,20 @@ final class ReplicasTest {
             "",
             "",
             0,
-            new Namespace.Policy(0, 0, 0, 0),
+            0,
+            0,
             MetadataFixture.KEY,
-            initialVoters,
-            NamespaceRole.WRITER,
-            /* history= */ false);
+            NamespaceUpdates.NO_HISTORY,
+            /* dedicatedGroup= */ dedicated,
+            NamespaceUpdates.NO_SERVERS,
+            NamespaceRole.WRITER);
     return Replicas.isAllowedWhenFull(
         0, new Submission(MetadataFixture.ADMIN, Optional.empty(), create));
   }
 
   @Test
   void allowsNewNamespaceButNotNewMetadataGroup() {
-    assertTrue(isAllowed(Optional.empty()));
-    assertFalse(isAllowed(Optional.of(new VoterLiveness(List.of(), List.of()))));
+    assertTrue(isAllowed(false));
+    assertFalse(isAllowed(true));
   }
 }

@@ -13,6 +13,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoUtils;
 import io.grpc.stub.ClientCalls;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CommitFileRequest;
@@ -25,7 +26,6 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenFileReply;
@@ -81,7 +81,7 @@ final class ThreeServersTest {
     createUser("alice");
     NamespaceReply created = createNamespace("demo", "alice");
     assertEquals("alice", created.getNamespace().getOwner());
-    assertEquals(3, created.getNamespace().getReplicas());
+    assertEquals("3", created.getNamespace().getSettingsOrThrow("replicas"));
     MutualTls alice = servers.join(token("user", "alice"));
     StatReply directory =
         servers.onLeader(
@@ -396,9 +396,10 @@ final class ThreeServersTest {
     CreateNamespaceRequest request =
         CreateNamespaceRequest.newBuilder()
             .setDefaultRole(NamespaceRole.WRITER.number())
-            .setWithoutHistory(true)
+            .putAllSettings(NamespaceUpdates.NO_HISTORY.texts())
             .setId(nextRequestId())
-            .setNamespace(NamespaceInfo.newBuilder().setName(name).setOwner(owner))
+            .setName(name)
+            .setOwner(owner)
             .build();
     return servers.onLeader(
         admin, channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(request));

@@ -34,7 +34,8 @@ import io.skerry.metadata.rules.history.GenerationReader;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Mode;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.VersionPolicy;
 import java.util.HashMap;
 import java.util.List;
@@ -60,7 +61,7 @@ final class RandomVersionsTest {
   @ValueSource(longs = {1, 2, 3, 4, 5, 6})
   void versionsKeepTheirContentAndLeaveNothingBehind(long seed) {
     Random random = new Random(seed);
-    files.set(NamespaceUpdate.builder().versions(COUNT));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, COUNT));
     fixture.mkdir(ALICE, "t", 0755);
     for (int step = 0; step < 600; step++) {
       String directory = DIRECTORIES.get(random.nextInt(DIRECTORIES.size()));

@@ -31,11 +31,12 @@ import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
-import io.skerry.proto.types.NamespaceUpdate;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -114,7 +115,8 @@ final class SimulatedHistory {
   void enableVersionPolicy() {
     policy = true;
     fixture.runOk(
-        NamespaceUpdates.of(MetadataFixture.ADMIN, "demo", NamespaceUpdate.builder().versions(3)));
+        NamespaceUpdates.of(
+            MetadataFixture.ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.VERSIONS, 3)));
   }
 
   /// Copies the data of new versions from the model. Must be called after a command is committed

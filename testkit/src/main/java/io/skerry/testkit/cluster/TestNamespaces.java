@@ -10,6 +10,6 @@ public final class TestNamespaces {
   /// Returns the settings of a test cluster's `/demo`: only modes and ACLs restrict access, and
   /// deleted data is freed at once.
   public static NamespaceSpec plain(String name) {
-    return NamespaceSpec.of(name).withDefaultRole(NamespaceRole.WRITER).withHistory(false);
+    return NamespaceSpec.of(name).withDefaultRole(NamespaceRole.WRITER).withoutHistory();
   }
 }

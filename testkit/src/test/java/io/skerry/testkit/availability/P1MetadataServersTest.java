@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -68,7 +69,7 @@ class P1MetadataServersTest {
         assertEquals(List.of("m1", "m2", "m3", "m4"), votersOf(admin));
         admin
             .cluster()
-            .updateNamespace("demo", NamespaceUpdate.builder().voters(List.of()).build());
+            .updateNamespace("demo", NamespaceSettings.of(NamespaceSetting.VOTERS, List.of()));
         MetadataJoins.ensureRunning(cluster, List.of(killed));
         replaceInitialServers(cluster, cli, admin, writers);
       }
@@ -90,7 +91,7 @@ class P1MetadataServersTest {
     admin
         .cluster()
         .updateNamespace(
-            "demo", NamespaceUpdate.builder().voters(List.of("m1", "m2", "m3", "m4")).build());
+            "demo", NamespaceSettings.of(NamespaceSetting.VOTERS, List.of("m1", "m2", "m3", "m4")));
     String changeMetric = "skerry_raft_voter_change_status{group=\"1\"}";
     String leader =
         await()

@@ -4,13 +4,15 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.PartitionableNetwork;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -46,9 +48,9 @@ final class PartialPartitionTest {
               .cluster()
               .updateNamespace(
                   "demo",
-                  NamespaceUpdate.builder()
-                      .leaderSite(String.valueOf((char) ('a' + next)))
-                      .build());
+                  NamespaceSettings.of(
+                      NamespaceSetting.LEADER_SITE,
+                      Optional.of(String.valueOf((char) ('a' + next)))));
       await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(1).equals(preferred));
 
       network.blockLinks((caller, callee) -> !caller.equals(bridge) && !callee.equals(bridge));

@@ -16,7 +16,8 @@ import io.skerry.client.admin.Mirrors;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -106,18 +107,22 @@ class AdministrationBrowserTest {
   @Test
   void asksBeforeReducingRetention() throws IOException {
     admin.createNamespace(TestNamespaces.plain("contracts"));
-    admin.updateNamespace("contracts", NamespaceUpdate.builder().versions(10).build());
+    admin.updateNamespace("contracts", NamespaceSettings.of(NamespaceSetting.VERSIONS, 10));
+    Contents.write(files, "/contracts/lease", Contents.of(1, 10));
+    files.delete("/contracts/lease");
+    await().until(() -> admin.namespace("contracts").historyRows() > 0);
     browser.signIn(console);
     browser.open("namespaces?name=contracts");
     browser.click("Edit settings");
+    NamespaceSetting.all().forEach(it -> browser.find("[name=" + it.name() + "]"));
     browser.fill("versions", "2");
     browser.screenshot("namespace-settings");
     browser.click("Save");
     browser.awaitText("deleted permanently");
-    assertEquals(10, namespace("contracts").orElseThrow().versions().count());
+    assertEquals(10, namespace("contracts").orElseThrow().get(NamespaceSetting.VERSIONS));
     browser.click("Change retention");
     browser.awaitNoText("deleted permanently");
-    assertEquals(2, namespace("contracts").orElseThrow().versions().count());
+    assertEquals(2, namespace("contracts").orElseThrow().get(NamespaceSetting.VERSIONS));
   }
 
   @Test

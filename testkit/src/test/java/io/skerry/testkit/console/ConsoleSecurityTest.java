@@ -157,7 +157,8 @@ class ConsoleSecurityTest {
   @Test
   void deletesOnlyTheNamespaceThatWasConfirmed() throws IOException {
     console
-        .post("/api/namespaces/create", Map.of("name", "replaced", "owner", "", "replicas", 0))
+        .post(
+            "/api/namespaces/create", Map.of("name", "replaced", "owner", "", "settings", Map.of()))
         .ok();
     JsonNode contents = console.get("/api/namespaces/contents", "name", "replaced").ok();
     assertTrue(contents.get("isEmpty").asBoolean());

@@ -20,11 +20,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /// A console in this JVM, and an HTTP client that is signed in to it.
-final class TestConsole implements AutoCloseable {
+public final class TestConsole implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /// A complete HTTP response.
-  record Reply(HttpResponse<byte[]> response) {
+  public record Reply(HttpResponse<byte[]> response) {
     int status() {
       return response.statusCode();
     }
@@ -43,7 +43,7 @@ final class TestConsole implements AutoCloseable {
       return JSON.readTree(response.body());
     }
 
-    JsonNode ok() throws IOException {
+    public JsonNode ok() throws IOException {
       return expect(200);
     }
   }
@@ -54,7 +54,7 @@ final class TestConsole implements AutoCloseable {
   private final Console console;
   private final String session;
 
-  TestConsole(LocalCluster cluster, String user) throws IOException {
+  public TestConsole(LocalCluster cluster, String user) throws IOException {
     this(cluster.config(user, ""));
   }
 
@@ -82,12 +82,12 @@ final class TestConsole implements AutoCloseable {
   }
 
   /// Sends a GET request. Here and below, `query` alternates names and values.
-  Reply get(String path, String... query) throws IOException {
+  public Reply get(String path, String... query) throws IOException {
     return send(request(path, query));
   }
 
   /// Posts a map or record as JSON.
-  Reply post(String path, Object body) throws IOException {
+  public Reply post(String path, Object body) throws IOException {
     return upload(path, JSON.writeValueAsBytes(body));
   }
 

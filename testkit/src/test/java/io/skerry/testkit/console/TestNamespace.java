@@ -11,7 +11,8 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import java.io.IOException;
@@ -47,7 +48,9 @@ record TestNamespace(String name, FileSystem files) {
       admin
           .cluster()
           .updateNamespace(
-              name, NamespaceUpdate.builder().trash(Duration.ofDays(7)).versions(10).build());
+              name,
+              NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(7))
+                  .with(NamespaceSetting.VERSIONS, 10));
     }
     return new TestNamespace(name, alice.skerry().files());
   }

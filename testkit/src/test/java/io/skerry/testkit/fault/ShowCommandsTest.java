@@ -7,13 +7,18 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
+import io.skerry.testkit.console.TestConsole;
 import io.skerry.testkit.support.CliRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -64,7 +69,7 @@ class ShowCommandsTest {
   }
 
   @Test
-  void namespaceSettingsRoundTripAndChangeAtomically() throws IOException {
+  void namespaceSettingsRoundTripAndChangeAtomically(LocalCluster cluster) throws IOException {
     text("namespace create tuned");
     String defaults = settings("tuned");
     String changed =
@@ -83,6 +88,27 @@ class ShowCommandsTest {
 
     assertEquals(json("namespace set tuned " + defaults), json("namespace show tuned"));
     assertEquals(defaults, settings("tuned"));
+
+    try (TestConsole console = new TestConsole(cluster, "admin")) {
+      Map<String, String> fields = new LinkedHashMap<>();
+      Stream.of(changed.split(" ", -1))
+          .map(it -> it.split("=", 2))
+          .forEach(it -> fields.put(it[0], it[1]));
+      List<String> table = NamespaceSetting.all().stream().map(NamespaceSetting::name).toList();
+      assertEquals(table, List.copyOf(fields.keySet()), "give every setting a value above");
+      assertEquals(table, console.get("/api/namespaces/settings").ok().findValuesAsText("name"));
+      console.post("/api/namespaces/update", Map.of("name", "tuned", "settings", fields)).ok();
+      assertEquals(changed, settings("tuned"));
+      assertTrue(
+          console
+              .get("/api/namespaces")
+              .ok()
+              .findValues("settings")
+              .contains(new ObjectMapper().valueToTree(fields)));
+    }
+
+    text("namespace create preset --" + changed.replace(" ", " --"));
+    assertEquals(changed, settings("preset"));
   }
 
   /// Returns the settings that `namespace show` prints, as arguments of `namespace set`.

@@ -10,6 +10,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.history.ContentModel.Access;
@@ -106,7 +107,9 @@ final class DataWorkload implements AutoCloseable {
     try (Skerry admin = connect("admin", "a")) {
       admin
           .cluster()
-          .createNamespace(spec.withSizes(BLOCK_BYTES, CHUNK_BYTES).withInline(INLINE_BYTES));
+          .createNamespace(
+              spec.withSizes(BLOCK_BYTES, CHUNK_BYTES)
+                  .with(NamespaceSetting.INLINE_THRESHOLD, INLINE_BYTES));
     }
     for (int i = 0; i < CLIENTS; i++) {
       int client = i;

@@ -5,7 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.NewEntry;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.namespace.DivergenceRescue;
 import java.io.IOException;
@@ -93,12 +94,14 @@ class DivergenceRescueTest extends TwoNamespaces {
     files.snapshots().create(first.namespace(), "last");
     admin
         .cluster()
-        .updateNamespace(second.namespace(), NamespaceUpdate.builder().quotaBytes(1).build());
+        .updateNamespace(
+            second.namespace(), NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 1L));
     String message = assertThrows(IOException.class, () -> rescue("")).toString();
     assertTrue(message.contains("cannot save 1 "), message);
     admin
         .cluster()
-        .updateNamespace(second.namespace(), NamespaceUpdate.builder().quotaBytes(1 << 20).build());
+        .updateNamespace(
+            second.namespace(), NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 1L << 20));
     assertEquals("alice 600 secret", show(b + rescue("").copies().get("f")));
   }
 }

@@ -19,8 +19,9 @@ import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorService;
 import io.skerry.mirror.MirrorService.Exit;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.sync.namespace.MirrorSide;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -358,7 +359,8 @@ class MirrorServiceTest extends TwoNamespaces {
   private void limitTarget(long inodes) throws IOException {
     admin
         .cluster()
-        .updateNamespace(second.namespace(), NamespaceUpdate.builder().quotaInodes(inodes).build());
+        .updateNamespace(
+            second.namespace(), NamespaceSettings.of(NamespaceSetting.QUOTA_INODES, inodes));
   }
 
   private void write(String path, String text) throws IOException {

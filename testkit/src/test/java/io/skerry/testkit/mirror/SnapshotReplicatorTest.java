@@ -17,7 +17,8 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.spi.InodePath;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.namespace.MirrorSide;
@@ -85,7 +86,7 @@ class SnapshotReplicatorTest {
     long seed = Long.getLong("skerry.seed", System.nanoTime());
     System.out.println("SnapshotReplicatorTest seed " + seed);
     Random random = new Random(seed);
-    configure(NamespaceUpdate.builder().trash(Duration.ofDays(1)));
+    configure(NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
     new RandomChanges(files, source, random).apply(60);
     for (int i = 0; i < 20; i++) {
       new RandomChanges(files, source, random).apply(16);
@@ -233,7 +234,7 @@ class SnapshotReplicatorTest {
     write("/tree/one", 10);
     write("/tree/two", 10);
     mirror();
-    configure(NamespaceUpdate.builder().quotaInodes(4));
+    configure(NamespaceSettings.of(NamespaceSetting.QUOTA_INODES, 4L));
     write("/new", 10);
     write("/newer", 10);
     String message = round(SyncListener.NONE).problems().getFirst().message();
@@ -242,7 +243,7 @@ class SnapshotReplicatorTest {
     files.deleteTree(source + "/tree");
     round(SyncListener.NONE);
     assertFalse(files.exists(target + "/tree"));
-    configure(NamespaceUpdate.builder().quotaInodes(100));
+    configure(NamespaceSettings.of(NamespaceSetting.QUOTA_INODES, 100L));
     mirror();
   }
 
@@ -264,8 +265,8 @@ class SnapshotReplicatorTest {
     assertEquals(3, mirror().bytes());
   }
 
-  private void configure(NamespaceUpdate.Builder update) throws IOException {
-    client.cluster().updateNamespace(target.substring(1), update.build());
+  private void configure(NamespaceSettings update) throws IOException {
+    client.cluster().updateNamespace(target.substring(1), update);
   }
 
   private void write(String path, int length) throws IOException {

@@ -9,8 +9,9 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileWriter;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.ConflictPolicy;
 import io.skerry.sync.Problem;
@@ -123,7 +124,7 @@ class TwoWayReplicatorTest extends TwoNamespaces {
   void carriesAllAttributesAndUpdatesInPlace() throws IOException {
     admin
         .cluster()
-        .updateNamespace(second.namespace(), NamespaceUpdate.builder().versions(5).build());
+        .updateNamespace(second.namespace(), NamespaceSettings.of(NamespaceSetting.VERSIONS, 5));
     files.setMode(a, 0700);
     mkdir(a + "d", "alice", 03550);
     files.attributes().setDefaultAcl(a + "d", BOB_READS);

@@ -20,8 +20,9 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -89,7 +90,9 @@ class P10DeletionTest {
     NamespaceSpec spec = TestNamespaces.plain("doomed").withReplicas(2, 2).withDedicatedGroup(true);
     int group = admin.createNamespace(spec).metadataGroup();
     eventually(P10DeletionTest::hasGroupsOfTwo);
-    admin.updateNamespace("doomed", NamespaceUpdate.builder().versions(3).trash(TIMEOUT).build());
+    admin.updateNamespace(
+        "doomed",
+        NamespaceSettings.of(NamespaceSetting.VERSIONS, 3).with(NamespaceSetting.TRASH, TIMEOUT));
     FileSystem files = client.files();
     Contents.write(files, "/doomed/f", CONTENT);
     Contents.write(files, "/doomed/trashed", CONTENT);

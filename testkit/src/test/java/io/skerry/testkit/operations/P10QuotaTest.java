@@ -11,8 +11,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -45,7 +46,9 @@ class P10QuotaTest {
       admin
           .cluster()
           .updateNamespace(
-              "full", NamespaceUpdate.builder().quotaBytes(QUOTA).quotaInodes(0).build());
+              "full",
+              NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, QUOTA)
+                  .with(NamespaceSetting.QUOTA_INODES, 0L));
       Contents.write(alice.files(), "/full/first", Contents.of(0, FILE_BYTES));
 
       try (ExecutorService pool = Executors.newFixedThreadPool(WRITERS)) {
@@ -74,11 +77,17 @@ class P10QuotaTest {
       Contents.write(alice.files(), "/full/again", Contents.of(2, FILE_BYTES));
       admin
           .cluster()
-          .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(1).build());
+          .updateNamespace(
+              "full",
+              NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 0L)
+                  .with(NamespaceSetting.QUOTA_INODES, 1L));
       assertQuotaExceeded(() -> alice.files().createDirectory("/full/directory", 0755));
       admin
           .cluster()
-          .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(0).build());
+          .updateNamespace(
+              "full",
+              NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 0L)
+                  .with(NamespaceSetting.QUOTA_INODES, 0L));
       assertDirectoryQuotaEnforced(alice.files(), admin.files());
     }
   }

@@ -11,8 +11,9 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -113,11 +114,14 @@ class P10TrashTest {
       create(admin, "brim");
       admin
           .cluster()
-          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+          .updateNamespace(
+              "brim", NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
       admin
           .cluster()
           .updateNamespace(
-              "brim", NamespaceUpdate.builder().quotaBytes(3L * LENGTH).quotaInodes(0).build());
+              "brim",
+              NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 3L * LENGTH)
+                  .with(NamespaceSetting.QUOTA_INODES, 0L));
       Contents.write(files, "/brim/a", Contents.of(1, 2 * LENGTH));
       files.delete("/brim/a");
 
@@ -135,7 +139,8 @@ class P10TrashTest {
       assertTrue(files.trash().list("/brim").iterator().hasNext());
       admin
           .cluster()
-          .updateNamespace("brim", NamespaceUpdate.builder().trash(Duration.ofSeconds(1)).build());
+          .updateNamespace(
+              "brim", NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofSeconds(1)));
       await().atMost(TIMEOUT).until(() -> !files.trash().list("/brim").iterator().hasNext());
       await().atMost(TIMEOUT).until(() -> files.space("brim").contentBytes() == 0);
     }
@@ -149,7 +154,8 @@ class P10TrashTest {
       create(admin, "paused");
       admin
           .cluster()
-          .updateNamespace("paused", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+          .updateNamespace(
+              "paused", NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
       for (int i = 0; i < 100; i++) {
         files.createDirectory("/paused/d", 0755);
         files.removeDirectory("/paused/d");
@@ -159,7 +165,9 @@ class P10TrashTest {
         admin
             .cluster()
             .updateNamespace(
-                "paused", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(102).build());
+                "paused",
+                NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, 0L)
+                    .with(NamespaceSetting.QUOTA_INODES, 102L));
         await().atMost(TIMEOUT).until(() -> countTrashEntries("/paused") < 100);
         await().during(Duration.ofSeconds(3)).until(() -> countTrashEntries("/paused") > 0);
         String explained = succeed("explain namespace paused");

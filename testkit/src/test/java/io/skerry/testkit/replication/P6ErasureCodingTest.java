@@ -11,8 +11,9 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeEntry;
 import io.skerry.client.admin.KeyStatus;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -110,10 +111,9 @@ class P6ErasureCodingTest {
         .cluster()
         .updateNamespace(
             "demo",
-            NamespaceUpdate.builder()
-                .erasureCoding(new ErasureScheme(4, 2))
-                .erasureCodingAfter(Duration.ofSeconds(1))
-                .build());
+            NamespaceSettings.of(
+                    NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(4, 2)))
+                .with(NamespaceSetting.ERASURE_CODING_AFTER, Duration.ofSeconds(1)));
   }
 
   /// Leaves a replicated and an erasure-coded file that only a snapshot references.

@@ -8,8 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -20,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -86,7 +88,8 @@ class P6ShardRedundancyTest {
       throws IOException {
     admin.updateNamespace(
         "single",
-        NamespaceUpdate.builder().erasureCoding(scheme).erasureCodingAfter(after).build());
+        NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(scheme))
+            .with(NamespaceSetting.ERASURE_CODING_AFTER, after));
   }
 
   private static NamespaceStatus status(ClusterAdmin admin) throws IOException {

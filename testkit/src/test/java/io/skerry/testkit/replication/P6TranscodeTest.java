@@ -12,8 +12,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -24,6 +25,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -81,7 +83,8 @@ class P6TranscodeTest {
         }
         assertArrayEquals(LARGE, read);
       }
-      clusterAdmin.updateNamespace("old", NamespaceUpdate.builder().disableErasureCoding().build());
+      clusterAdmin.updateNamespace(
+          "old", NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.empty()));
       cluster.kill("s1");
       assertEquals(LARGE.length + 2L * TEXT.length, clusterAdmin.startTranscode("old"));
       await().atMost(TIMEOUT).until(() -> namespaceStatus(clusterAdmin).transcodeBytes() == 0);
@@ -103,10 +106,8 @@ class P6TranscodeTest {
         TestNamespaces.plain("old").withReplicas(2, 2).withSizes(1 << 16, 64 << 20));
     clusterAdmin.updateNamespace(
         "old",
-        NamespaceUpdate.builder()
-            .erasureCoding(new ErasureScheme(3, 1))
-            .erasureCodingAfter(AGE)
-            .build());
+        NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(3, 1)))
+            .with(NamespaceSetting.ERASURE_CODING_AFTER, AGE));
   }
 
   /// Also verifies that a transcode continues after the metadata server restarts.
@@ -114,10 +115,8 @@ class P6TranscodeTest {
       LocalCluster cluster, ClusterAdmin clusterAdmin, CliRun cli) throws IOException {
     clusterAdmin.updateNamespace(
         "old",
-        NamespaceUpdate.builder()
-            .erasureCoding(new ErasureScheme(2, 1))
-            .erasureCodingAfter(AGE)
-            .build());
+        NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(2, 1)))
+            .with(NamespaceSetting.ERASURE_CODING_AFTER, AGE));
     String refusal = cli.run(List.of("--as", "alice", "namespace", "transcode", "old")).err();
     assertTrue(refusal.contains("administrator"), refusal);
     cluster.pause("w1");

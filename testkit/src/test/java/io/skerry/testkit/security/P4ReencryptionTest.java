@@ -26,8 +26,9 @@ import io.skerry.client.internal.ClusterConnection;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.FileKey;
 import io.skerry.proto.rpc.OpenFileReply;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -43,6 +44,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -133,7 +135,7 @@ class P4ReencryptionTest {
             TestNamespaces.plain("all").withReplicas(2, 1).withSizes(1 << 16, 32 << 20));
     admin
         .cluster()
-        .updateNamespace("all", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
+        .updateNamespace("all", NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
     files.createDirectory("/all/d", 0755);
     List<String> paths = new ArrayList<>();
     for (int i = 0; i < 70; i++) {
@@ -156,10 +158,9 @@ class P4ReencryptionTest {
         .cluster()
         .updateNamespace(
             "coded",
-            NamespaceUpdate.builder()
-                .erasureCoding(new ErasureScheme(2, 1))
-                .erasureCodingAfter(Duration.ofSeconds(1))
-                .build());
+            NamespaceSettings.of(
+                    NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(2, 1)))
+                .with(NamespaceSetting.ERASURE_CODING_AFTER, Duration.ofSeconds(1)));
     byte[] content = Contents.of(2, 2 << 20);
     Mirrors mirrors = admin.cluster().mirrors();
     mirrors.create(
@@ -255,7 +256,7 @@ class P4ReencryptionTest {
   @Test
   void reportsHistoryAndBackupsUntilTheyAreRemoved() throws IOException {
     admin.cluster().createNamespace(TestNamespaces.plain("past"));
-    admin.cluster().updateNamespace("past", NamespaceUpdate.builder().versions(5).build());
+    admin.cluster().updateNamespace("past", NamespaceSettings.of(NamespaceSetting.VERSIONS, 5));
     Contents.write(files, "/past/f", Contents.of(3, 100_000));
     Contents.overwrite(files, "/past/f", DATA);
     files.snapshots().create("past", "old");

@@ -31,11 +31,12 @@ import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorPairing.Result;
 import io.skerry.proto.rpc.ErrorDetail;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -100,7 +101,8 @@ class P5MirrorIdentityTest {
         .cluster()
         .updateNamespace(
             NAMESPACE,
-            NamespaceUpdate.builder().trash(Duration.ofDays(1)).quotaBytes(1 << 20).build());
+            NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1))
+                .with(NamespaceSetting.QUOTA_BYTES, 1L << 20));
     String token = admin.cluster().mirrors().createToken(NAMESPACE, TIMEOUT);
     Result link =
         MirrorPairing.pair(

@@ -17,8 +17,9 @@ import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -76,7 +77,9 @@ class MirrorRolesTest {
       admin
           .cluster()
           .updateNamespace(
-              NAME, NamespaceUpdate.builder().versions(5).trash(Duration.ofHours(1)).build());
+              NAME,
+              NamespaceSettings.of(NamespaceSetting.VERSIONS, 5)
+                  .with(NamespaceSetting.TRASH, Duration.ofHours(1)));
       FileSystem files = admin.files();
       Mirrors mirrors = admin.cluster().mirrors();
       MirrorLink link = mirrors.create(spec(NAME, MirrorLink.Role.PRIMARY));

@@ -7,13 +7,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -44,15 +46,19 @@ class LeaderSiteTest {
                   admin
                       .cluster()
                       .updateNamespace(
-                          "demo", NamespaceUpdate.builder().leaderSite("nowhere").build()));
+                          "demo",
+                          NamespaceSettings.of(
+                              NamespaceSetting.LEADER_SITE, Optional.of("nowhere"))));
       assertEquals(ErrorCode.INVALID_ARGUMENT, refused.errorCode());
       assertTrue(String.valueOf(refused.getMessage()).contains("a, b, c"), refused::getMessage);
       assertEquals(
           site,
           admin
               .cluster()
-              .updateNamespace("demo", NamespaceUpdate.builder().leaderSite(site).build())
-              .leaderSite());
+              .updateNamespace(
+                  "demo", NamespaceSettings.of(NamespaceSetting.LEADER_SITE, Optional.of(site)))
+              .get(NamespaceSetting.LEADER_SITE)
+              .orElseThrow());
       await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals(preferred));
 
       cluster.kill(preferred);

@@ -9,8 +9,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -22,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -53,27 +55,25 @@ class SiteConstrainedErasureCodingTest {
         Skerry admin = cluster.connect("admin")) {
       ClusterAdmin clusterAdmin = admin.cluster();
       clusterAdmin.createNamespace(
-          TestNamespaces.plain("here").withSites(SiteReplicas.parse("a=1,b=1,c=1")));
+          TestNamespaces.plain("here")
+              .with(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=1,c=1")));
       clusterAdmin.updateNamespace(
           "demo",
-          NamespaceUpdate.builder()
-              .erasureCoding(SCHEME)
-              .erasureCodingAfter(Duration.ofSeconds(1))
-              .build()); // the stripes of /demo also use site d
+          NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(SCHEME))
+              .with(
+                  NamespaceSetting.ERASURE_CODING_AFTER,
+                  Duration.ofSeconds(1))); // the stripes of /demo also use site d
       clusterAdmin.updateNamespace(
           "here",
-          NamespaceUpdate.builder()
-              .erasureCoding(new ErasureScheme(4, 2))
-              .erasureCodingAfter(Duration.ofDays(1))
-              .build());
+          NamespaceSettings.of(
+                  NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(4, 2)))
+              .with(NamespaceSetting.ERASURE_CODING_AFTER, Duration.ofDays(1)));
       String problems = clusterAdmin.health().problems().toString();
       assertTrue(problems.contains("at a=2,b=2,c=2; a=1,b=1,c=1 are up"), problems);
       clusterAdmin.updateNamespace(
           "here",
-          NamespaceUpdate.builder()
-              .erasureCoding(SCHEME)
-              .erasureCodingAfter(Duration.ofSeconds(1))
-              .build());
+          NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.of(SCHEME))
+              .with(NamespaceSetting.ERASURE_CODING_AFTER, Duration.ofSeconds(1)));
       for (int i = 0; i < FILES; i++) {
         Contents.write(admin.files(), "/here/f" + i, content(i));
       }
@@ -84,7 +84,7 @@ class SiteConstrainedErasureCodingTest {
       readAll(admin);
       clusterAdmin.updateNamespace(
           List.of("here"),
-          NamespaceUpdate.builder().sites(SiteReplicas.parse("b=1,c=1,d=1")).build());
+          NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse("b=1,c=1,d=1")));
       awaitMebibytes(cluster, 2, List.of(SHARE, SHARE, SHARE));
       cluster.restart("s1");
       awaitMebibytes(cluster, 1, List.of(0L, SHARE, SHARE, SHARE));
@@ -96,8 +96,10 @@ class SiteConstrainedErasureCodingTest {
       throws IOException {
     ClusterAdmin clusterAdmin = admin.cluster();
     long all = stripes(clusterAdmin);
-    clusterAdmin.updateNamespace("here", NamespaceUpdate.builder().disableErasureCoding().build());
-    clusterAdmin.updateNamespace("demo", NamespaceUpdate.builder().disableErasureCoding().build());
+    clusterAdmin.updateNamespace(
+        "here", NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.empty()));
+    clusterAdmin.updateNamespace(
+        "demo", NamespaceSettings.of(NamespaceSetting.ERASURE_CODING, Optional.empty()));
     await().atMost(TIMEOUT).until(() -> stripes(clusterAdmin) < all);
     cluster.kill("s2");
     readAll(admin);
@@ -107,7 +109,9 @@ class SiteConstrainedErasureCodingTest {
         SkerryException.class,
         () ->
             clusterAdmin.updateNamespace(
-                List.of("here"), NamespaceUpdate.builder().sites(small).minReplicas(1).build()));
+                List.of("here"),
+                NamespaceSettings.of(NamespaceSetting.SITES, small)
+                    .with(NamespaceSetting.MIN_REPLICAS, 1)));
 
     for (int i = 0; i < FILES; i++) {
       admin.files().delete("/here/f" + i);
@@ -115,7 +119,8 @@ class SiteConstrainedErasureCodingTest {
     await().atMost(TIMEOUT).until(() -> stripes(clusterAdmin) == 0);
     awaitMebibytes(cluster, 1, List.of(0L, 0L, 0L, 0L));
     clusterAdmin.updateNamespace(
-        List.of("here"), NamespaceUpdate.builder().sites(small).minReplicas(1).build());
+        List.of("here"),
+        NamespaceSettings.of(NamespaceSetting.SITES, small).with(NamespaceSetting.MIN_REPLICAS, 1));
     await()
         .atMost(TIMEOUT)
         .untilAsserted(() -> assertEquals(List.of(), clusterAdmin.health().problems()));

@@ -10,7 +10,8 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -49,8 +50,9 @@ class SiteConstraintTest {
             .withSetting("placement.groupsPerNode", "2");
     try (LocalCluster cluster = LocalCluster.start(spec, directory);
         Skerry admin = Skerry.connect(cluster.config("admin", "b"))) {
-      NamespaceSpec constrained = TestNamespaces.plain("here").withSites(SiteReplicas.parse("a=2"));
-      assertEquals(2, admin.cluster().createNamespace(constrained).replicas());
+      NamespaceSpec constrained =
+          TestNamespaces.plain("here").with(NamespaceSetting.SITES, SiteReplicas.parse("a=2"));
+      assertEquals(2, admin.cluster().createNamespace(constrained).get(NamespaceSetting.REPLICAS));
       for (int i = 0; i < FILES; i++) {
         Contents.write(admin.files(), "/here/f" + i, content(i));
       }
@@ -83,22 +85,27 @@ class SiteConstraintTest {
       throws IOException {
     ClusterAdmin clusterAdmin = admin.cluster();
     SiteReplicas one = SiteReplicas.parse("b=1");
-    clusterAdmin.createNamespace(TestNamespaces.plain("twin").withSites(SiteReplicas.parse("a=2")));
+    clusterAdmin.createNamespace(
+        TestNamespaces.plain("twin").with(NamespaceSetting.SITES, SiteReplicas.parse("a=2")));
     assertRefused(
         "here,twin",
         () ->
             clusterAdmin.updateNamespace(
-                List.of("here"), NamespaceUpdate.builder().sites(one).minReplicas(1).build()));
+                List.of("here"),
+                NamespaceSettings.of(NamespaceSetting.SITES, one)
+                    .with(NamespaceSetting.MIN_REPLICAS, 1)));
     assertRefused(
         "2 of 1 replicas",
         () ->
             clusterAdmin.updateNamespace(
-                List.of("here", "twin"), NamespaceUpdate.builder().sites(one).build()));
+                List.of("here", "twin"), NamespaceSettings.of(NamespaceSetting.SITES, one)));
     assertRefused(
         "anywhere",
         () ->
             clusterAdmin.updateNamespace(
-                List.of("demo"), NamespaceUpdate.builder().sites(one).minReplicas(1).build()));
+                List.of("demo"),
+                NamespaceSettings.of(NamespaceSetting.SITES, one)
+                    .with(NamespaceSetting.MIN_REPLICAS, 1)));
 
     CliRun.of(cluster, directory.resolve("home"), List.of("admin"))
         .succeed("namespace", "set", "here,twin", "sites=b=2");
@@ -123,14 +130,15 @@ class SiteConstraintTest {
   }
 
   private static void assertViolationsAreRejected(ClusterAdmin admin) {
-    NamespaceSpec other = TestNamespaces.plain("other").withSites(SiteReplicas.parse("a=1,b=2"));
+    NamespaceSpec other =
+        TestNamespaces.plain("other").with(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=2"));
     assertRefused("Site b has 1 serving storage nodes", () -> admin.createNamespace(other));
     assertRefused("3 replicas in total", () -> admin.createNamespace(other.withReplicas(2, 1)));
     assertRefused(
         "cannot be combined with inline files",
         () ->
             admin.updateNamespace(
-                "here", NamespaceUpdate.builder().inlineThreshold(4_096).build()));
+                "here", NamespaceSettings.of(NamespaceSetting.INLINE_THRESHOLD, 4_096)));
     assertRefused("add a node at a", () -> admin.drainNode("s1"));
   }
 

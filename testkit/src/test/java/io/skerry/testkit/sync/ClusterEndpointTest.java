@@ -17,9 +17,10 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.NewEntry;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Endpoint;
@@ -92,7 +93,8 @@ class ClusterEndpointTest extends EndpointContract {
         .cluster()
         .updateNamespace(
             "sync-endpoint",
-            NamespaceUpdate.builder().versions(10).trash(Duration.ofDays(1)).build());
+            NamespaceSettings.of(NamespaceSetting.VERSIONS, 10)
+                .with(NamespaceSetting.TRASH, Duration.ofDays(1)));
   }
 
   @AfterAll

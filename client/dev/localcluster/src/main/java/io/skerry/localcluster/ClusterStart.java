@@ -3,7 +3,8 @@ package io.skerry.localcluster;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.Deadline;
@@ -130,11 +131,13 @@ public final class ClusterStart {
     List<String> names =
         admin.namespaces().stream()
             .filter(
-                namespace -> namespace.replicas() < replicas && namespace.sites().isUnconstrained())
+                namespace ->
+                    namespace.get(NamespaceSetting.REPLICAS) < replicas
+                        && namespace.get(NamespaceSetting.SITES).isUnconstrained())
             .map(NamespaceStatus::name)
             .toList();
     if (!names.isEmpty()) {
-      admin.updateNamespace(names, NamespaceUpdate.builder().replicas(replicas).build());
+      admin.updateNamespace(names, NamespaceSettings.of(NamespaceSetting.REPLICAS, replicas));
     }
     launcher.progress(
         "copying existing data to the new nodes; progress: " + launcher.command() + " health");

@@ -139,7 +139,7 @@ class CommandLineRunnerTest {
     "namespace set demo trash=soon, expected trash=DURATION|disabled",
     "namespace set demo quota-bytes=7d, not a size",
     "namespace set demo erasure-coding=rs-1-0, invalid scheme",
-    "namespace create demo --replicas 0, invalid replica count",
+    "namespace create demo --replicas 0, replicas must be 1 to 9",
     "token create console c9, role must be",
     "touch -d yesterday /demo/x, invalid time"
   })

@@ -6,6 +6,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.transport.security.PeerIdentity;
 import java.lang.ref.Cleaner;
 import java.util.Map;
@@ -114,7 +115,7 @@ final class Connection implements AutoCloseable {
       workers.execute(this::refreshPolicies);
     }
     NamespaceStatus found = namespaces.get(namespace);
-    return found == null ? 1 : found.replicas();
+    return found == null ? 1 : found.get(NamespaceSetting.REPLICAS);
   }
 
   private void loadPolicies() throws SkerryException {

@@ -5,7 +5,8 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.DirectoryQuotaStatus;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
@@ -97,7 +98,8 @@ final class SpaceUsage {
                 .cluster()
                 .updateNamespace(
                     namespace,
-                    NamespaceUpdate.builder().quotaBytes(bytes).quotaInodes(inodes).build());
+                    NamespaceSettings.of(NamespaceSetting.QUOTA_BYTES, bytes)
+                        .with(NamespaceSetting.QUOTA_INODES, inodes));
           } else {
             connection.files().quotas().set(path, bytes, inodes);
           }

@@ -9,6 +9,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.mirror.MirrorPairing.Mode;
 import io.skerry.mirror.MirrorPairing.Request;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MirrorToken;
 import java.io.IOException;
@@ -146,10 +147,10 @@ record PairingPlan(
     for (NamespaceStatus namespace : admin.cluster().namespaces()) {
       if (namespace.name().equals(request.namespace())
           && !request.allowSiteBound()
-          && !namespace.sites().isUnconstrained()) {
+          && !namespace.get(NamespaceSetting.SITES).isUnconstrained()) {
         throw new IOException(
             "/%s is bound to the sites %s; to let a mirror copy its data, use --ignore-sites"
-                .formatted(namespace.name(), namespace.sites()));
+                .formatted(namespace.name(), namespace.get(NamespaceSetting.SITES)));
       }
     }
   }

@@ -25,45 +25,37 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.SiteReplicas;
-import io.skerry.proto.types.VersionPolicy;
-import java.util.Optional;
 
-/// Creates a namespace. A zero mode or policy field selects the default. Outcome: the namespace ID.
+/// Creates a namespace. A zero mode or size selects the default. Outcome: the namespace ID.
 ///
 /// @param owner a user name; empty for the caller
 /// @param group a user group name; empty for the owner's primary group
 /// @param wrappedKey a new namespace key, wrapped by the master key
-/// @param dedicatedGroup if present, creates a dedicated metadata group, given this voter liveness;
-///   otherwise the namespace shares one
+/// @param settings the settings that differ from their defaults
+/// @param dedicatedGroup whether to create a metadata group; otherwise the namespace shares one
+/// @param liveness the metadata servers that are running; used to choose and validate voters
 /// @param defaultRole the role of `everybody`
-/// @param history whether to enable the trash and file versions, with the default retention
 public record CreateNamespace(
     Caller caller,
     String name,
     String owner,
     String group,
     int mode,
-    Namespace.Policy policy,
+    int blockBytes,
+    int chunkBytes,
     WrappedKey wrappedKey,
-    Optional<VoterLiveness> dedicatedGroup,
-    NamespaceRole defaultRole,
-    boolean history)
+    NamespaceSettings settings,
+    boolean dedicatedGroup,
+    VoterLiveness liveness,
+    NamespaceRole defaultRole)
     implements Command {
-  private static final long RETENTION_SECONDS_DEFAULT = 30L * 86_400;
-  private static final VersionPolicy VERSIONS_DEFAULT =
-      new VersionPolicy(100, RETENTION_SECONDS_DEFAULT);
   private static final int MODE_DEFAULT = 0755;
-  public static final int REPLICAS_DEFAULT = 3;
-  static final int MIN_REPLICAS_DEFAULT = 2;
-  static final int MAX_REPLICAS = 9;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
-  private static final int INLINE_BYTES_DEFAULT = 16 << 10;
-
-  /// Selects the default for the policy's `inlineBytes`, where 0 disables inlining.
-  public static final int INLINE_BY_DEFAULT = -1;
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
@@ -78,31 +70,39 @@ public record CreateNamespace(
     ClusterIdentity cluster = state.clusterIdentity();
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
-    Namespace.Policy effective = effectivePolicy();
-    if (!effective.sites().isUnconstrained()) {
-      SiteRules.requireMigrationComplete(state, effective.sites());
+    SettingsChange change = SettingsChange.of(state, settings, liveness);
+    Namespace.Policy policy = basePolicy();
+    SiteReplicas sites = settings.get(NamespaceSetting.SITES);
+    if (!sites.isUnconstrained()) {
+      SiteRules.requireMigrationComplete(state, sites);
     }
-    SiteRules.requireNodes(state, effective.sites(), "replica");
-    SiteRules.requireCompatiblePolicy(state, effective);
+    SiteRules.requireNodes(state, sites, "replica");
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
     int dataGroup =
-        dedicatedGroup.isPresent()
-            ? MetadataGroups.create(state, dedicatedGroup.get())
+        dedicatedGroup
+            ? MetadataGroups.create(state, liveness)
             : 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
     Namespace namespace =
-        new Namespace(id, name, uid, gid, bits, dataGroup, effective, wrappedKey.bytes(), 1)
+        new Namespace(id, name, uid, gid, bits, dataGroup, policy, wrappedKey.bytes(), 1)
             .withRoles(GrantRole.withDefaultRole(Roles.OPEN, defaultRole));
-    state.put(history ? withDefaultHistory(state, namespace) : namespace);
+    change.apply(namespace, impliedDefaults(state, policy));
     ReplicatedGroups.reopenRequired(state);
     MapVersions.bump(state);
     return Outcome.done((long) id);
   }
 
-  private static Namespace withDefaultHistory(Overlay state, Namespace namespace) {
-    return namespace
-        .withTrashSeconds(RETENTION_SECONDS_DEFAULT)
-        .withVersions(RestorePoints.isSupported(state) ? VERSIONS_DEFAULT : VersionPolicy.DISABLED);
+  /// Returns the defaults that depend on other settings or on the cluster.
+  private NamespaceSettings impliedDefaults(Overlay state, Namespace.Policy policy) {
+    NamespaceSettings defaults =
+        NamespaceSettings.of(NamespaceSetting.REPLICAS, policy.replicas())
+            .with(NamespaceSetting.MIN_REPLICAS, policy.minReplicas());
+    if (!settings.get(NamespaceSetting.SITES).isUnconstrained()) {
+      defaults = defaults.with(NamespaceSetting.INLINE_THRESHOLD, 0);
+    }
+    return RestorePoints.isSupported(state)
+        ? defaults
+        : defaults.with(NamespaceSetting.VERSIONS, 0);
   }
 
   private User user(Overlay state) throws RejectedException {
@@ -122,59 +122,42 @@ public record CreateNamespace(
         .gid();
   }
 
-  /// Fills in defaults and validates the policy.
-  private Namespace.Policy effectivePolicy() throws RejectedException {
-    SiteReplicas sites = policy.sites();
+  /// Validates the replica counts and the sizes, and fills in their defaults.
+  private Namespace.Policy basePolicy() throws RejectedException {
     int replicas = replicas();
     int minReplicas =
-        policy.minReplicas() == 0 ? Math.min(MIN_REPLICAS_DEFAULT, replicas) : policy.minReplicas();
-    int blockBytes =
-        policy.blockBytes() == 0 ? BlockLayout.DEFAULT_BLOCK_BYTES : policy.blockBytes();
-    int chunkBytes = policy.chunkBytes() == 0 ? CHUNK_BYTES_DEFAULT : policy.chunkBytes();
-    if (replicas < 1 || replicas > MAX_REPLICAS || minReplicas < 1 || minReplicas > replicas) {
+        settings
+            .find(NamespaceSetting.MIN_REPLICAS)
+            .orElse(Math.min(NamespaceSetting.MIN_REPLICAS.defaultValue(), replicas));
+    int block = blockBytes == 0 ? BlockLayout.DEFAULT_BLOCK_BYTES : blockBytes;
+    int chunk = chunkBytes == 0 ? CHUNK_BYTES_DEFAULT : chunkBytes;
+    if (replicas > NamespaceSetting.MAX_REPLICAS || minReplicas > replicas) {
       throw invalidPolicy(
           "replicas must be between 1 and "
-              + MAX_REPLICAS
+              + NamespaceSetting.MAX_REPLICAS
               + ", and min-replicas between 1 and replicas");
     }
-    if (blockBytes < BlockLayout.MIN_BLOCK_BYTES
-        || blockBytes > BlockLayout.MAX_BLOCK_BYTES
-        || Integer.bitCount(blockBytes) != 1) {
+    if (block < BlockLayout.MIN_BLOCK_BYTES
+        || block > BlockLayout.MAX_BLOCK_BYTES
+        || Integer.bitCount(block) != 1) {
       throw invalidPolicy("the block size must be a power of two between 4 KiB and 1 MiB");
     }
-    if (chunkBytes < blockBytes
-        || chunkBytes > BlockLayout.MAX_CHUNK_BYTES
-        || chunkBytes % blockBytes != 0) {
+    if (chunk < block || chunk > BlockLayout.MAX_CHUNK_BYTES || chunk % block != 0) {
       throw invalidPolicy("the chunk size must be a multiple of the block size and at most 64 MiB");
     }
-    int defaultInline = sites.isUnconstrained() ? INLINE_BYTES_DEFAULT : 0;
-    int inline =
-        policy.inlineBytes() == INLINE_BY_DEFAULT
-            ? defaultInline
-            : UpdateNamespace.validInlineThreshold(policy.inlineBytes());
-    return new Namespace.Policy(
-        replicas,
-        minReplicas,
-        blockBytes,
-        chunkBytes,
-        inline,
-        policy.compression(),
-        policy.erasureRule(),
-        sites,
-        policy.asyncSites());
+    return new Namespace.Policy(replicas, minReplicas, block, chunk);
   }
 
   private int replicas() throws RejectedException {
-    if (policy.sites().isUnconstrained()) {
-      return policy.replicas() == 0 ? REPLICAS_DEFAULT : policy.replicas();
+    SiteReplicas sites = settings.get(NamespaceSetting.SITES);
+    if (sites.isUnconstrained()) {
+      return settings.get(NamespaceSetting.REPLICAS);
     }
-    int implied = policy.sites().replicaSites().size();
-    if (policy.replicas() != 0 && policy.replicas() != implied) {
+    int implied = sites.replicaSites().size();
+    int requested = settings.find(NamespaceSetting.REPLICAS).orElse(implied);
+    if (requested != implied) {
       throw invalidPolicy(
-          "the site constraint specifies "
-              + implied
-              + " replicas in total, not "
-              + policy.replicas());
+          "the site constraint specifies " + implied + " replicas in total, not " + requested);
     }
     return implied;
   }

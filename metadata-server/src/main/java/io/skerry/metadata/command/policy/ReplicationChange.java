@@ -9,7 +9,8 @@ import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,12 +24,12 @@ import java.util.stream.Collectors;
 final class ReplicationChange {
   private final Overlay state;
   private final List<Namespace> namespaces;
-  private final NamespaceUpdate update;
+  private final NamespaceSettings changes;
 
-  ReplicationChange(Overlay state, List<Namespace> namespaces, NamespaceUpdate update) {
+  ReplicationChange(Overlay state, List<Namespace> namespaces, NamespaceSettings changes) {
     this.state = state;
     this.namespaces = namespaces;
-    this.update = update;
+    this.changes = changes;
   }
 
   /// Writes the placement groups and returns the updated namespaces, which the caller must write.
@@ -37,19 +38,19 @@ final class ReplicationChange {
     for (Namespace namespace : namespaces) {
       updated.add(patched(namespace));
     }
-    Optional<SiteReplicas> sites = update.sites();
+    Optional<SiteReplicas> sites = changes.find(NamespaceSetting.SITES);
     if (sites.isPresent()
         && namespaces.stream().anyMatch(it -> !it.policy().sites().equals(sites.get()))) {
       moveTo(sites.get());
-    } else if (update.replicas().isPresent()) {
-      growGroups(update.replicas().get());
+    } else if (changes.contains(NamespaceSetting.REPLICAS)) {
+      growGroups(changes.get(NamespaceSetting.REPLICAS));
     }
     return updated;
   }
 
   private Namespace patched(Namespace namespace) throws RejectedException {
     Namespace.Policy policy = namespace.policy();
-    SiteReplicas sites = update.sites().orElse(policy.sites());
+    SiteReplicas sites = changes.find(NamespaceSetting.SITES).orElse(policy.sites());
     if (sites.isUnconstrained() != policy.sites().isUnconstrained()) {
       throw invalid(
           ("Namespace %s has sites=%s, and a site constraint cannot be added or removed; copy the"
@@ -59,9 +60,9 @@ final class ReplicationChange {
     int replicas = replicas(namespace, sites);
     boolean raised = sites.isUnconstrained() && replicas > policy.replicas();
     int defaultQuorum =
-        Math.max(policy.minReplicas(), raised ? CreateNamespace.MIN_REPLICAS_DEFAULT : 1);
-    int quorum = update.minReplicas().orElse(defaultQuorum);
-    if (quorum < 1 || quorum > replicas) {
+        Math.max(policy.minReplicas(), raised ? NamespaceSetting.MIN_REPLICAS.defaultValue() : 1);
+    int quorum = changes.find(NamespaceSetting.MIN_REPLICAS).orElse(defaultQuorum);
+    if (quorum > replicas) {
       throw invalid(
           "A write cannot wait for %d of %d replicas; adjust min-replicas"
               .formatted(quorum, replicas));
@@ -77,9 +78,9 @@ final class ReplicationChange {
   private int replicas(Namespace namespace, SiteReplicas sites) throws RejectedException {
     int implied =
         sites.isUnconstrained() ? namespace.policy().replicas() : sites.replicaSites().size();
-    int replicas = update.replicas().orElse(implied);
-    if (replicas < 1 || replicas > CreateNamespace.MAX_REPLICAS) {
-      throw invalid("The replica count must be 1 to " + CreateNamespace.MAX_REPLICAS);
+    int replicas = changes.find(NamespaceSetting.REPLICAS).orElse(implied);
+    if (replicas > NamespaceSetting.MAX_REPLICAS) {
+      throw invalid("The replica count must be 1 to " + NamespaceSetting.MAX_REPLICAS);
     }
     if (!sites.isUnconstrained() && replicas != implied) {
       throw invalid(

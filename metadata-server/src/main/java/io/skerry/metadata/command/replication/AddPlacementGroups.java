@@ -3,7 +3,6 @@ package io.skerry.metadata.command.replication;
 import static io.skerry.metadata.state.RejectedException.invalid;
 
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
@@ -13,6 +12,7 @@ import io.skerry.metadata.rules.cluster.SiteRules;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +57,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
   /// Whether groups of this size were planned just before [UpdateNamespace] made them unnecessary.
   private boolean isObsolete(Overlay state, int size) {
     List<Namespace> users = SiteRules.namespacesWith(state, sites);
-    return size < CreateNamespace.REPLICAS_DEFAULT
+    return size < NamespaceSetting.REPLICAS.defaultValue()
         && !users.isEmpty()
         && users.stream().allMatch(namespace -> namespace.policy().replicas() > size);
   }

@@ -1,6 +1,5 @@
 package io.skerry.metadata.rpc.admin;
 
-import com.google.protobuf.TextFormat;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.command.Command;
@@ -64,6 +63,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.function.Function;
 
 /// gRPC handlers for cluster administration, served by the root group's leader.
@@ -198,14 +198,17 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private NamespaceReply createNamespace(CreateNamespaceRequest request) {
-    String name = request.getNamespace().getName();
+    String name = request.getName();
     return Audit.recordChange(
         "CreateNamespace " + name, () -> namespaces.create(request, nodes.voterLiveness()));
   }
 
   private NamespaceReply updateNamespace(UpdateNamespaceRequest request) {
-    String patch = TextFormat.printer().emittingSingleLine(true).printToString(request.getPatch());
-    String arguments = String.join(",", request.getNamespacesList()) + ' ' + patch.strip();
+
+    String arguments =
+        String.join(",", request.getNamespacesList())
+            + ' '
+            + new TreeMap<>(request.getSettingsMap());
     return Audit.recordChange(
         "UpdateNamespace " + arguments, () -> namespaces.update(request, nodes.voterLiveness()));
   }

@@ -1,6 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.policy.GrantRole;
+import io.skerry.metadata.command.policy.StoredSettings;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.membership.HealthProblem;
@@ -19,7 +20,6 @@ import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
-import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.ListGroupsReply;
@@ -177,44 +177,18 @@ final class ClusterReplies {
   }
 
   static NamespaceInfo namespace(Namespace namespace, RootGroupSnapshot rows) {
-    NamespaceInfo.Builder info = NamespaceInfo.newBuilder();
-    namespace
-        .policy()
-        .erasureRule()
-        .ifPresent(
-            rule ->
-                info.setErasureCoding(
-                    ErasureCodingInfo.newBuilder()
-                        .setDataShards(rule.scheme().data())
-                        .setParityShards(rule.scheme().parity())
-                        .setAfterSeconds(rule.afterSeconds())));
-    return info.setId(namespace.id())
+    return NamespaceInfo.newBuilder()
+        .setId(namespace.id())
         .setName(namespace.name())
         .setOwner(rows.userName(namespace.uid()))
         .setGroup(rows.groupName(namespace.gid()))
         .setMode(namespace.mode())
         .setMetadataGroup(namespace.group())
-        .setReplicas(namespace.policy().replicas())
-        .setMinReplicas(namespace.policy().minReplicas())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
-        .setInlineBytes(namespace.policy().inlineBytes())
-        .setLeaderSite(namespace.leaderSite())
-        .addAllVoters(rows.metadataGroup(namespace.group()).voters())
+        .putAllSettings(
+            StoredSettings.read(namespace, rows.metadataGroup(namespace.group())).texts())
         .addAllRoles(roles(namespace, rows))
-        .addAllSites(namespace.policy().sites().replicaSites())
-        .addAllAsyncSites(namespace.policy().asyncSites())
-        .setQuotaBytes(namespace.quota().bytes())
-        .setQuotaInodes(namespace.quota().inodes())
-        .setSnapshotsHourly(namespace.history().hourly())
-        .setSnapshotsDaily(namespace.history().daily())
-        .setSnapshotsWeekly(namespace.history().weekly())
-        .setHistoryMaxBytes(namespace.history().maxBytes())
-        .setHistoryMaxRows(namespace.history().maxRows())
-        .setVersions(namespace.versions().count())
-        .setVersionsMaxAgeSeconds(namespace.versions().maxAgeSeconds())
-        .setTrashSeconds(namespace.trashSeconds())
-        .setCompression(namespace.policy().compression().number())
         .build();
   }
 

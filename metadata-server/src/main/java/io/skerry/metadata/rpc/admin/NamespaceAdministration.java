@@ -28,24 +28,19 @@ import io.skerry.metadata.state.View;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.GrantRoleRequest;
 import io.skerry.proto.rpc.ListNamespacesReply;
-import io.skerry.proto.rpc.NamespaceInfo;
-import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.TranscodeReply;
 import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.AsyncSiteStatus;
-import io.skerry.proto.types.Compression;
-import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
-import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -75,33 +70,23 @@ final class NamespaceAdministration {
 
   /// @param liveness used to choose the initial voters of a dedicated group
   NamespaceReply create(CreateNamespaceRequest request, VoterLiveness liveness) {
-    NamespaceInfo spec = request.getNamespace();
-    Namespace.Policy policy =
-        new Namespace.Policy(
-            spec.getReplicas(),
-            spec.getMinReplicas(),
-            spec.getBlockBytes(),
-            spec.getChunkBytes(),
-            spec.hasInlineBytes() ? spec.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
-            spec.hasCompression() ? compression(spec.getCompression()) : Compression.ZSTD,
-            Optional.empty(),
-            new SiteReplicas(spec.getSitesList()),
-            spec.getAsyncSitesList());
     return changeAndReply(
         request.getId(),
         caller -> {
-          RequestMapper.name(spec.getName());
+          RequestMapper.name(request.getName());
           return new CreateNamespace(
               caller,
-              spec.getName(),
-              spec.getOwner(),
-              spec.getGroup(),
-              RequestMapper.mode(spec.getMode()),
-              policy,
+              request.getName(),
+              request.getOwner(),
+              request.getGroup(),
+              RequestMapper.mode(request.getMode()),
+              request.getBlockBytes(),
+              request.getChunkBytes(),
               newKey(),
-              request.getDedicatedGroup() ? Optional.of(liveness) : Optional.empty(),
-              role(request.getDefaultRole()),
-              !request.getWithoutHistory());
+              settings(request.getSettingsMap()),
+              request.getDedicatedGroup(),
+              liveness,
+              role(request.getDefaultRole()));
         });
   }
 
@@ -159,11 +144,11 @@ final class NamespaceAdministration {
     return changeAndReply(
         request.getId(),
         caller -> {
-          if (request.getPatch().getAsyncSites().getNamesCount() > 0) {
+          NamespaceSettings changes = settings(request.getSettingsMap());
+          if (!changes.get(NamespaceSetting.ASYNC_SITES).isEmpty()) {
             request.getNamespacesList().forEach(this::requireNoShards);
           }
-          return new UpdateNamespace(
-              caller, request.getNamespacesList(), decode(request.getPatch()), liveness);
+          return new UpdateNamespace(caller, request.getNamespacesList(), changes, liveness);
         });
   }
 
@@ -181,42 +166,12 @@ final class NamespaceAdministration {
     }
   }
 
-  private static NamespaceUpdate decode(NamespacePatch patch) {
-    return new NamespaceUpdate(
-        field(patch.hasReplicas(), patch.getReplicas()),
-        field(patch.hasMinReplicas(), patch.getMinReplicas()),
-        field(patch.hasSites(), new SiteReplicas(patch.getSites().getNamesList())),
-        field(patch.hasAsyncSites(), patch.getAsyncSites().getNamesList()),
-        field(!patch.getErasureCoding().isEmpty(), patch.getErasureCoding())
-            .map(NamespaceAdministration::erasureCoding),
-        field(patch.hasErasureCodingAfterSeconds(), patch.getErasureCodingAfterSeconds())
-            .map(seconds -> Duration.ofSeconds(RequestMapper.size(seconds))),
-        field(patch.hasCompression(), patch.getCompression())
-            .map(NamespaceAdministration::compression),
-        field(patch.hasInlineThreshold(), patch.getInlineThreshold()),
-        field(patch.hasTrashSeconds(), Duration.ofSeconds(patch.getTrashSeconds())),
-        field(patch.hasQuotaBytes(), patch.getQuotaBytes()),
-        field(patch.hasQuotaInodes(), patch.getQuotaInodes()),
-        field(patch.hasSnapshotsHourly(), patch.getSnapshotsHourly()),
-        field(patch.hasSnapshotsDaily(), patch.getSnapshotsDaily()),
-        field(patch.hasSnapshotsWeekly(), patch.getSnapshotsWeekly()),
-        field(patch.hasHistoryMaxBytes(), patch.getHistoryMaxBytes()),
-        field(patch.hasHistoryMaxRows(), patch.getHistoryMaxRows()),
-        field(patch.hasVersions(), patch.getVersions()),
-        field(
-            patch.hasVersionsMaxAgeSeconds(), Duration.ofSeconds(patch.getVersionsMaxAgeSeconds())),
-        field(patch.hasLeaderSite(), patch.getLeaderSite()),
-        field(patch.hasVoters(), patch.getVoters().getNamesList()),
-        patch.hasErasureCoding() && patch.getErasureCoding().isEmpty());
-  }
-
-  private static <T> Optional<T> field(boolean present, T value) {
-    return present ? Optional.of(value) : Optional.empty();
-  }
-
-  private static ErasureScheme erasureCoding(String scheme) {
-    return ErasureScheme.parse(scheme)
-        .orElseThrow(() -> RpcException.invalid("invalid erasure coding scheme"));
+  private static NamespaceSettings settings(Map<String, String> texts) {
+    try {
+      return NamespaceSettings.parse(texts);
+    } catch (IllegalArgumentException e) {
+      throw RpcException.invalid(String.valueOf(e.getMessage()));
+    }
   }
 
   /// Grants a role. This is the only change that does not require an administrator.
@@ -254,14 +209,6 @@ final class NamespaceAdministration {
   private static NamespaceRole role(int number) {
     return NamespaceRole.ofNumber(number)
         .orElseThrow(() -> RpcException.invalid("unknown namespace role"));
-  }
-
-  private static Compression compression(int number) {
-    return Compression.ofNumber(number)
-        .orElseThrow(
-            () ->
-                RpcException.invalid(
-                    "unknown compression type " + Integer.toUnsignedString(number)));
   }
 
   private NamespaceReply changeAndReply(RequestId id, Function<Caller, Command> command) {

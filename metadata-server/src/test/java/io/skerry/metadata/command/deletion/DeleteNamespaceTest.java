@@ -29,10 +29,11 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
-import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ class DeleteNamespaceTest {
         versions.delete("d", false);
       }
       case "trash" -> {
-        versions.set(NamespaceUpdate.builder().trash(Duration.ofDays(1)));
+        versions.set(NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
         fixture.mkdir(ALICE, "t", 0777);
         versions.delete("t", false);
       }

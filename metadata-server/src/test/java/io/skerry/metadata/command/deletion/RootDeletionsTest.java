@@ -21,6 +21,7 @@ import io.skerry.metadata.command.identity.RedeemToken;
 import io.skerry.metadata.command.identity.SetUserGroups;
 import io.skerry.metadata.command.policy.CreateNamespace;
 import io.skerry.metadata.command.policy.GrantRole;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.command.replication.AddPlacementGroups;
 import io.skerry.metadata.fsck.FsckScan;
 import io.skerry.metadata.model.account.User;
@@ -36,12 +37,12 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -83,7 +84,6 @@ class RootDeletionsTest {
   }
 
   private Namespace createNamespace() {
-    var policy = new Namespace.Policy(1, 1, 0, 0);
     long id =
         runOk(
                 new CreateNamespace(
@@ -92,11 +92,13 @@ class RootDeletionsTest {
                     "carol",
                     "",
                     0,
-                    policy,
+                    0,
+                    0,
                     KEY,
-                    Optional.empty(),
-                    NamespaceRole.WRITER,
-                    /* history= */ false))
+                    NamespaceUpdates.NO_HISTORY.with(NamespaceSetting.REPLICAS, 1),
+                    /* dedicatedGroup= */ false,
+                    NamespaceUpdates.NO_SERVERS,
+                    NamespaceRole.WRITER))
             .getFirst();
     return root.get(Namespace.key((int) id)).orElseThrow();
   }

@@ -37,12 +37,14 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -54,7 +56,6 @@ import org.junit.jupiter.api.Test;
 
 class RootCommandsTest {
   private static final Node.Location LOCATION = new Node.Location("a", "r1");
-  private static final Namespace.Policy DEFAULTS = new Namespace.Policy(0, 0, 0, 0);
 
   private final MemoryStore root = new MemoryStore();
 
@@ -104,11 +105,13 @@ class RootCommandsTest {
         "",
         "",
         0,
-        DEFAULTS,
+        0,
+        0,
         MetadataFixture.KEY,
-        Optional.empty(),
-        NamespaceRole.WRITER,
-        /* history= */ false);
+        NamespaceUpdates.NO_HISTORY,
+        /* dedicatedGroup= */ false,
+        NamespaceUpdates.NO_SERVERS,
+        NamespaceRole.WRITER);
   }
 
   @Test
@@ -325,7 +328,18 @@ class RootCommandsTest {
 
     List<Namespace> rows = root.all(Namespace.class);
     assertEquals(List.of(1, 2, 1), rows.stream().map(Namespace::group).toList());
-    assertEquals(new Namespace.Policy(3, 2, 65_536, 16 << 20), rows.get(0).policy());
+    assertEquals(
+        new Namespace.Policy(
+            3,
+            2,
+            65_536,
+            16 << 20,
+            16 << 10,
+            Compression.ZSTD,
+            Optional.empty(),
+            SiteReplicas.ANYWHERE,
+            List.of()),
+        rows.get(0).policy());
     assertEquals(0755, rows.get(0).mode());
     assertEquals(before + 3, mapVersion());
     assertRejected(ErrorCode.ALREADY_EXISTS, namespace("one"));
@@ -338,11 +352,13 @@ class RootCommandsTest {
             "nobody",
             "",
             0,
-            DEFAULTS,
+            0,
+            0,
             MetadataFixture.KEY,
-            Optional.empty(),
-            NamespaceRole.WRITER,
-            /* history= */ false));
+            NamespaceUpdates.NO_HISTORY,
+            /* dedicatedGroup= */ false,
+            NamespaceUpdates.NO_SERVERS,
+            NamespaceRole.WRITER));
     assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         new CreateNamespace(
@@ -351,11 +367,15 @@ class RootCommandsTest {
             "",
             "",
             0,
-            new Namespace.Policy(2, 3, 0, 0),
+            0,
+            0,
             MetadataFixture.KEY,
-            Optional.empty(),
-            NamespaceRole.WRITER,
-            /* history= */ false));
+            NamespaceUpdates.NO_HISTORY
+                .with(NamespaceSetting.REPLICAS, 2)
+                .with(NamespaceSetting.MIN_REPLICAS, 3),
+            /* dedicatedGroup= */ false,
+            NamespaceUpdates.NO_SERVERS,
+            NamespaceRole.WRITER));
   }
 
   @Test
@@ -364,13 +384,17 @@ class RootCommandsTest {
     assertRejected(
         ErrorCode.NOT_PERMITTED,
         NamespaceUpdates.of(
-            MetadataFixture.ALICE, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+            MetadataFixture.ALICE,
+            "one",
+            NamespaceSettings.of(NamespaceSetting.COMPRESSION, Compression.ZSTD)));
     assertRejected(
         ErrorCode.NOT_FOUND,
-        NamespaceUpdates.of(ADMIN, "two", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+        NamespaceUpdates.of(
+            ADMIN, "two", NamespaceSettings.of(NamespaceSetting.COMPRESSION, Compression.ZSTD)));
     long before = mapVersion();
     runOk(
-        NamespaceUpdates.of(ADMIN, "one", NamespaceUpdate.builder().compression(Compression.ZSTD)));
+        NamespaceUpdates.of(
+            ADMIN, "one", NamespaceSettings.of(NamespaceSetting.COMPRESSION, Compression.ZSTD)));
     assertEquals(Compression.ZSTD, root.all(Namespace.class).get(0).policy().compression());
     assertEquals(before + 1, mapVersion());
   }

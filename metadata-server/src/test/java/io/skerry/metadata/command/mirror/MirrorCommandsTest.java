@@ -42,10 +42,11 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.List;
@@ -284,7 +285,9 @@ class MirrorCommandsTest {
   @Test
   void scheduledSnapshotsWaitForTheEndOfTheRound() {
     start(SERVICE, Role.REPLICA);
-    fixture.runOk(NamespaceUpdates.of(ADMIN, "demo", NamespaceUpdate.builder().snapshotsDaily(1)));
+    fixture.runOk(
+        NamespaceUpdates.of(
+            ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1)));
     assertDone(write(SERVICE));
     fixture.runOk(new MaintainSnapshots(0, NAMESPACE));
     assertEquals(List.of(), snapshots());

@@ -41,6 +41,7 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -379,6 +380,6 @@ class TrashTest {
     fixture.assertRejected(ErrorCode.INVALID_ARGUMENT, NamespaceUpdates.trash(ADMIN, "demo", -1));
     fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
-        NamespaceUpdates.trash(ADMIN, "demo", UpdateNamespace.MAX_TRASH_SECONDS + 1));
+        NamespaceUpdates.trash(ADMIN, "demo", Duration.ofDays(3650).toSeconds() + 1));
   }
 }

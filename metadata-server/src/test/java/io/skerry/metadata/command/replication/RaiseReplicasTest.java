@@ -10,7 +10,8 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +38,9 @@ class RaiseReplicasTest {
   }
 
   private void raise(int replicas, int minReplicas, String... names) throws RejectedException {
-    NamespaceUpdate.Builder update = NamespaceUpdate.builder().replicas(replicas);
+    NamespaceSettings update = NamespaceSettings.of(NamespaceSetting.REPLICAS, replicas);
     if (minReplicas != 0) {
-      update.minReplicas(minReplicas);
+      update = update.with(NamespaceSetting.MIN_REPLICAS, minReplicas);
     }
     var _ =
         NamespaceUpdates.of(MetadataFixture.ADMIN, String.join(",", names), update).execute(state);
@@ -78,7 +79,9 @@ class RaiseReplicasTest {
         RejectedException.class,
         () ->
             NamespaceUpdates.of(
-                    MetadataFixture.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
+                    MetadataFixture.ALICE,
+                    "demo",
+                    NamespaceSettings.of(NamespaceSetting.REPLICAS, 2))
                 .execute(state));
     raise(2, 0, "demo");
     assertRejected("cannot be lowered", () -> raise(1, 0, "demo"));

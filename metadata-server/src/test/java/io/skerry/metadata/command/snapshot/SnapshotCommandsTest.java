@@ -21,10 +21,11 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -53,7 +54,7 @@ class SnapshotCommandsTest {
     return new LockSnapshot(millis(0), caller, NAMESPACE, name, millis(hours));
   }
 
-  private void set(NamespaceUpdate.Builder update) {
+  private void set(NamespaceSettings update) {
     fixture.runOk(NamespaceUpdates.of(ADMIN, "demo", update));
   }
 
@@ -150,7 +151,10 @@ class SnapshotCommandsTest {
 
   @Test
   void eachScheduleKeepsItsNewestPeriods() {
-    set(NamespaceUpdate.builder().snapshotsHourly(2).snapshotsDaily(1).snapshotsWeekly(2));
+    set(
+        NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_HOURLY, 2)
+            .with(NamespaceSetting.SNAPSHOTS_DAILY, 1)
+            .with(NamespaceSetting.SNAPSHOTS_WEEKLY, 2));
     for (int hour : List.of(0, 0, 1, 2, 2, 3)) {
       maintainAt(hour);
     }
@@ -164,7 +168,7 @@ class SnapshotCommandsTest {
 
   @Test
   void clockJumpNeitherExpiresSnapshotsNorStopsTheSchedule() {
-    set(NamespaceUpdate.builder().snapshotsDaily(2));
+    set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 2));
     maintainAt(0);
     maintainAt(365 * 24);
     maintainAt(0);
@@ -177,13 +181,13 @@ class SnapshotCommandsTest {
   @Test
   void retentionSkipsManualRenamedAndLockedSnapshots() {
     fixture.runOk(create(ALICE, "a"));
-    set(NamespaceUpdate.builder().snapshotsDaily(1));
+    set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1));
     maintainAt(0);
     fixture.runOk(new RenameSnapshot(ALICE, NAMESPACE, snapshots().getLast().name(), B));
     maintainAt(24);
     fixture.runOk(lock(ADMIN, snapshots().getLast().name(), 100));
     maintainAt(48);
-    set(NamespaceUpdate.builder().snapshotsDaily(0));
+    set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 0));
     maintainAt(99);
     assertNames("a", "b", "auto-daily-2030-01-07");
     maintainAt(100);
@@ -192,26 +196,27 @@ class SnapshotCommandsTest {
 
   @Test
   void scheduleRotatesButCannotGrowAtTheSnapshotLimit() {
-    set(NamespaceUpdate.builder().snapshotsDaily(1));
+    set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1));
     maintainAt(0);
     for (int i = 1; i < SnapshotRules.MAX_SNAPSHOTS; i++) {
       fixture.runOk(create(ALICE, "s" + i));
     }
     fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, create(ALICE, "a"));
     maintainAt(24);
-    set(NamespaceUpdate.builder().snapshotsDaily(2));
+    set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 2));
     maintainAt(48);
     assertEquals("auto-daily-2030-01-07", snapshots().getLast().name().value());
     assertTrue(healthAt(48).getFirst().contains("1024 snapshots"));
     fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
-        NamespaceUpdates.of(ADMIN, "demo", NamespaceUpdate.builder().snapshotsHourly(999)));
+        NamespaceUpdates.of(
+            ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_HOURLY, 999)));
   }
 
   @Test
   void administratorsAreExemptFromTheHistoryLimit() {
     fixture.createFile(ALICE, "file", 0644);
-    set(NamespaceUpdate.builder().historyMaxRows(1));
+    set(NamespaceSettings.of(NamespaceSetting.HISTORY_ROWS, 1L));
     fixture.runOk(create(ALICE, "a"));
     fixture.runOk(new DeleteTree(fixture.tick(), ALICE, MetadataFixture.at("file")));
     fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, create(ALICE, "b"));
@@ -221,14 +226,16 @@ class SnapshotCommandsTest {
   @Test
   void historyLimitRefusesNewSnapshotsAndKeepsOldOnes() {
     fixture.createFile(ALICE, "file", 0644);
-    set(NamespaceUpdate.builder().snapshotsDaily(1).historyMaxRows(1));
+    set(
+        NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 1)
+            .with(NamespaceSetting.HISTORY_ROWS, 1L));
     maintainAt(0);
     fixture.runOk(new DeleteTree(fixture.tick(), ALICE, MetadataFixture.at("file")));
     fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, create(ALICE, "a"));
     maintainAt(24);
     assertNames("auto-daily-2030-01-06");
     assertTrue(healthAt(24).getFirst().contains("history-rows"));
-    set(NamespaceUpdate.builder().historyMaxRows(0));
+    set(NamespaceSettings.of(NamespaceSetting.HISTORY_ROWS, 0L));
     assertEquals(List.of(), healthAt(24));
     maintainAt(24);
     assertNames("auto-daily-2030-01-07");

@@ -7,7 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.VersionFixture;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -32,19 +33,19 @@ final class VersionExpiryPlannerTest {
     enforce(Optional.empty());
     assertEquals(4, files.count());
 
-    files.set(NamespaceUpdate.builder().versions(1));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 1));
     enforce(Optional.empty());
     assertEquals(2, files.count());
     files.assertHistory(ALICE, "a", 4, 3);
 
-    files.set(NamespaceUpdate.builder().versions(0));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 0));
     enforce(Optional.empty());
     assertEquals(0, files.count());
   }
 
   @Test
   void ageCountsFromTheReplacementAndNeedsATrustedClock() {
-    files.set(NamespaceUpdate.builder().versionsMaxAge(Duration.ofSeconds(60)));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS_MAX_AGE, Duration.ofSeconds(60)));
     files.save("f", 1, 2);
     Instant between = Instant.ofEpochSecond(0, fixture.tick());
     files.save("f", 3);
@@ -57,7 +58,7 @@ final class VersionExpiryPlannerTest {
   @Test
   void evictionWaitsForReclamationAndStopsAtTheLimit() {
     files.save("f", 100, 101, 102, 103);
-    files.set(NamespaceUpdate.builder().historyMaxBytes(250));
+    files.set(NamespaceSettings.of(NamespaceSetting.HISTORY_BYTES, 250L));
     enforce(Optional.empty());
     files.settle();
     enforce(Optional.empty());
@@ -70,7 +71,7 @@ final class VersionExpiryPlannerTest {
     for (int size = 3; size <= 5; size++) {
       files.save(BOB, "f", size);
     }
-    files.set(NamespaceUpdate.builder().versions(1));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 1));
     enforce(Optional.empty());
     files.assertHistory(ALICE, "f", 5, 4, 2);
     assertEquals(2, files.count());

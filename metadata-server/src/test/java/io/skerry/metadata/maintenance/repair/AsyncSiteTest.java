@@ -34,18 +34,18 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.Name;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -63,20 +63,36 @@ class AsyncSiteTest {
   void setUp() {
     put(GROUP);
     put(demo().withSites(SITES, 2));
-    fixture.runOk(set(it -> it.asyncSites(List.of("b"))));
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of("b"))));
   }
 
   @Test
   void conflictingSettingsAreRejected() {
-    assertRefused("has only 2 outside", set(it -> it.minReplicas(3)));
-    assertRefused("has only 1 outside", set(it -> it.sites(SiteReplicas.parse("a=1,b=2"))));
-    assertRefused("not in sites=a=2", set(it -> it.sites(SiteReplicas.parse("a=2"))));
-    assertRefused("names c", set(it -> it.asyncSites(List.of("c"))));
-    assertRefused("at least one site", set(it -> it.asyncSites(List.of("a", "b"))));
-    assertRefused("combined with erasure", set(it -> it.erasureCoding(new ErasureScheme(2, 2))));
-    fixture.runOk(set(it -> it.minReplicas(3).asyncSites(List.of())));
+    assertRefused(
+        "has only 2 outside", set(NamespaceSettings.of(NamespaceSetting.MIN_REPLICAS, 3)));
+    assertRefused(
+        "has only 1 outside",
+        set(NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse("a=1,b=2"))));
+    assertRefused(
+        "not in sites=a=2",
+        set(NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse("a=2"))));
+    assertRefused("names c", set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of("c"))));
+    assertRefused(
+        "at least one site",
+        set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of("a", "b"))));
+    assertRefused(
+        "combined with erasure",
+        set(
+            NamespaceSettings.of(
+                NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(2, 2)))));
+    fixture.runOk(
+        set(
+            NamespaceSettings.of(NamespaceSetting.MIN_REPLICAS, 3)
+                .with(NamespaceSetting.ASYNC_SITES, List.of())));
     put(MetadataFixture.clusterMapImport(1).namespaces().getFirst());
-    assertRefused("created with --sites", set(it -> it.asyncSites(List.of("b"))));
+    assertRefused(
+        "created with --sites",
+        set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of("b"))));
   }
 
   @Test
@@ -88,7 +104,7 @@ class AsyncSiteTest {
         new AllocateChunks(
             ADMIN, NAMESPACE, new AllocationRequest(session, 1, 0, List.of(), 0), List.of());
     assertRefused("set async-sites=none", allocate);
-    fixture.runOk(set(it -> it.asyncSites(List.of())));
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of())));
     fixture.runOk(allocate);
   }
 
@@ -137,7 +153,7 @@ class AsyncSiteTest {
     assertTrue(statusAfter(0).warnings().getFirst().contains("only 1 of 2"));
     addVoter("m3", "a");
     assertTrue(statusAfter(0).warnings().getFirst().contains("set leader-site"));
-    fixture.runOk(set(it -> it.leaderSite("a")));
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.LEADER_SITE, Optional.of("a"))));
     assertEquals(List.of(), statusAfter(0).warnings());
   }
 
@@ -178,7 +194,7 @@ class AsyncSiteTest {
     advance();
     Chunk chunk = write(1);
     advance();
-    fixture.runOk(set(it -> it.asyncSites(List.of())));
+    fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.ASYNC_SITES, List.of())));
     assertEquals(List.of(1L), advance());
     confirm(3, chunk);
     advance();
@@ -253,8 +269,8 @@ class AsyncSiteTest {
     return state.get(Namespace.key(NAMESPACE)).orElseThrow();
   }
 
-  private static Command set(UnaryOperator<NamespaceUpdate.Builder> change) {
-    return NamespaceUpdates.of(ADMIN, "demo", change.apply(NamespaceUpdate.builder()));
+  private static Command set(NamespaceSettings changes) {
+    return NamespaceUpdates.of(ADMIN, "demo", changes);
   }
 
   private void assertRefused(String expected, Command command) {

@@ -22,6 +22,7 @@ import io.skerry.metadata.command.keys.EraseNamespaceKeys;
 import io.skerry.metadata.command.keys.RotateMasterKey;
 import io.skerry.metadata.command.keys.RotateNamespaceKey;
 import io.skerry.metadata.command.policy.CreateNamespace;
+import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.model.keys.FileKey;
@@ -80,7 +81,6 @@ class KeyRotationTest {
   void bootstrap() {
     Secret mac = new Secret(Secret.Kind.MAC, 1, store(FIRST).newest().wrap(filled(9)));
     runOk(new Bootstrap("home", 7, 1, 1, List.of(mac), "admin"));
-    Namespace.Policy defaults = new Namespace.Policy(0, 0, 0, 0);
     runOk(
         new CreateNamespace(
             ADMIN,
@@ -88,11 +88,13 @@ class KeyRotationTest {
             "",
             "",
             0,
-            defaults,
+            0,
+            0,
             newKey(),
-            Optional.empty(),
-            NamespaceRole.WRITER,
-            /* history= */ false));
+            NamespaceUpdates.NO_HISTORY,
+            /* dedicatedGroup= */ false,
+            NamespaceUpdates.NO_SERVERS,
+            NamespaceRole.WRITER));
   }
 
   private Outcome run(Command command) {

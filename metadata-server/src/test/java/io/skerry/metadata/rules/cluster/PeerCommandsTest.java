@@ -31,10 +31,11 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Map;
@@ -209,18 +210,20 @@ class PeerCommandsTest {
   }
 
   private static CreateNamespace withDedicatedGroup(String name, String... up) {
-    Optional<VoterLiveness> liveness = Optional.of(new VoterLiveness(List.of(up), List.of(up)));
+    VoterLiveness liveness = new VoterLiveness(List.of(up), List.of(up));
     return new CreateNamespace(
         ADMIN,
         name,
         "",
         "",
         0,
-        new Namespace.Policy(0, 0, 0, 0),
+        0,
+        0,
         MetadataFixture.KEY,
+        NamespaceUpdates.NO_HISTORY,
+        /* dedicatedGroup= */ true,
         liveness,
-        NamespaceRole.WRITER,
-        /* history= */ false);
+        NamespaceRole.WRITER);
   }
 
   private static UpdateNamespace voters(String... names) {
@@ -228,7 +231,7 @@ class PeerCommandsTest {
     return new UpdateNamespace(
         ADMIN,
         List.of("lake"),
-        NamespaceUpdate.builder().voters(List.of(names)).build(),
+        NamespaceSettings.of(NamespaceSetting.VOTERS, List.of(names)),
         new VoterLiveness(up, up));
   }
 
@@ -266,7 +269,8 @@ class PeerCommandsTest {
     runOk(new SeedPeers(List.of(peer(1), unreported)));
     runOk(withDedicatedGroup("lake", "m1", "m2"));
     UpdateNamespace setLeaderSite =
-        NamespaceUpdates.of(ADMIN, "lake", NamespaceUpdate.builder().leaderSite("b"));
+        NamespaceUpdates.of(
+            ADMIN, "lake", NamespaceSettings.of(NamespaceSetting.LEADER_SITE, Optional.of("b")));
     assertTrue(
         assertRejected(ErrorCode.INVALID_ARGUMENT, setLeaderSite)
             .endsWith("a, unknown (m2 has not reported yet)"));

@@ -9,7 +9,8 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.types.NamespaceUpdate;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -23,7 +24,8 @@ class SetSitesTest {
 
   private final Overlay state = new Overlay(new MetadataFixture().store());
   private final UpdateNamespace move =
-      NamespaceUpdates.of(MetadataFixture.ADMIN, "demo", NamespaceUpdate.builder().sites(SITE_B));
+      NamespaceUpdates.of(
+          MetadataFixture.ADMIN, "demo", NamespaceSettings.of(NamespaceSetting.SITES, SITE_B));
 
   @BeforeEach
   void setUp() {

@@ -19,8 +19,9 @@ import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
@@ -67,7 +68,8 @@ class ShardSiteConstraintTest {
         NamespaceUpdates.of(
             MetadataFixture.ADMIN,
             name,
-            NamespaceUpdate.builder().sites(SiteReplicas.parse(sites)).minReplicas(1)));
+            NamespaceSettings.of(NamespaceSetting.SITES, SiteReplicas.parse(sites))
+                .with(NamespaceSetting.MIN_REPLICAS, 1)));
   }
 
   private List<Integer> chosen(SiteReplicas sites, long seed) {

@@ -27,9 +27,10 @@ import io.skerry.metadata.query.Lookup;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
-import io.skerry.proto.types.NamespaceUpdate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -69,7 +70,7 @@ final class FileVersionsTest {
   @ParameterizedTest
   @ValueSource(strings = {"notes.tmp", "notes.new", "sedX1b2"})
   void countAppliesAcrossSavesThatRenameOverTheName(String temporary) {
-    files.set(NamespaceUpdate.builder().versions(2));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 2));
     for (int size = 1; size <= 5; size++) {
       files.save(temporary, size);
       files.move(temporary, "notes");
@@ -192,7 +193,7 @@ final class FileVersionsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void savesDoNotEvictAnotherUsersVersions(boolean deleted) {
-    files.set(NamespaceUpdate.builder().versions(3));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 3));
     fixture.mkdir(ALICE, "s", 01777);
     files.save("s/t", 1, 2);
     if (deleted) {
@@ -208,7 +209,7 @@ final class FileVersionsTest {
 
   @Test
   void usersOfAStickyDirectoryEachSeeTheirPrivateHistory() {
-    files.set(NamespaceUpdate.builder().versions(2));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 2));
     fixture.mkdir(ADMIN, "s", 01777);
     files.save("s/t", 1, 2);
     trash.chmod(ALICE, "s/t", 0600);
@@ -223,7 +224,7 @@ final class FileVersionsTest {
 
   @Test
   void renamesNeitherCarryOffNorDisplaceProtectedVersions() {
-    files.set(NamespaceUpdate.builder().versions(2));
+    files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, 2));
     fixture.mkdir(ADMIN, "s", 01777);
     fixture.mkdir(BOB, "b", 0777);
     files.save("s/t", 1, 2);

@@ -1,6 +1,5 @@
 package io.skerry.cli.admin;
 
-import io.skerry.cli.admin.namespace.NamespaceSetting;
 import io.skerry.cli.admin.node.NodeUsage;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.Operands;
@@ -18,6 +17,7 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -247,11 +247,11 @@ public final class ExplainCommand extends Subcommand {
             "/%s: namespace, owner %s, replicas %d, min-replicas %d, metadata group %d",
             name,
             namespace.owner(),
-            namespace.replicas(),
-            namespace.minReplicas(),
+            namespace.get(NamespaceSetting.REPLICAS),
+            namespace.get(NamespaceSetting.MIN_REPLICAS),
             namespace.metadataGroup()));
-    if (namespace.trashSeconds() > 0) {
-      emit("  " + NamespaceSetting.TRASH.line(namespace));
+    if (!namespace.get(NamespaceSetting.TRASH).isZero()) {
+      emit("  trash: " + namespace.settings().text(NamespaceSetting.TRASH));
     }
     printActivities(skerry, name);
     printDiagnosis(skerry, "namespace " + name, true);
@@ -356,15 +356,17 @@ public final class ExplainCommand extends Subcommand {
             "  encrypted in chunks of up to %d bytes; replicas %d, min-replicas %d, metadata group"
                 + " %d%s",
             namespace.chunkBytes(),
-            namespace.replicas(),
-            namespace.minReplicas(),
+            namespace.get(NamespaceSetting.REPLICAS),
+            namespace.get(NamespaceSetting.MIN_REPLICAS),
             namespace.metadataGroup(),
-            status.isRegular() && status.size() <= namespace.inlineBytes()
+            status.isRegular() && status.size() <= namespace.get(NamespaceSetting.INLINE_THRESHOLD)
                 ? " (stores files of this size inline)"
                 : ""));
-    if (namespace.erasureCoding().isPresent()) {
-      emit("  " + NamespaceSetting.ERASURE_CODING.line(namespace));
-      emit("  " + NamespaceSetting.ERASURE_CODING_AFTER.line(namespace));
+    if (namespace.get(NamespaceSetting.ERASURE_CODING).isPresent()) {
+      emit("  erasure-coding: " + namespace.settings().text(NamespaceSetting.ERASURE_CODING));
+      emit(
+          "  erasure-coding-after: "
+              + namespace.settings().text(NamespaceSetting.ERASURE_CODING_AFTER));
     }
     printActivities(skerry, path.names().getFirst());
     String namespaceSubject = "namespace " + path.names().getFirst();

@@ -1,11 +1,13 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.RemotePath;
+import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.admin.DirectoryQuotaStatus;
+import io.skerry.proto.settings.NamespaceSetting;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,10 +89,19 @@ public final class QuotaCommand extends PathCommand {
             directory,
             space.isEmpty()
                 ? current.map(DirectoryQuotaStatus::quotaBytes).orElse(0L)
-                : Quantity.parseLimit(space),
+                : parseLimit(NamespaceSetting.QUOTA_BYTES, space),
             inodes.isEmpty()
                 ? current.map(DirectoryQuotaStatus::quotaInodes).orElse(0L)
-                : Quantity.parseLimit(inodes));
+                : parseLimit(NamespaceSetting.QUOTA_INODES, inodes));
+  }
+
+  /// Directory quotas have the syntax of namespace quotas.
+  private static long parseLimit(NamespaceSetting<Long> quota, String text) {
+    try {
+      return quota.parse(text);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
   }
 
   private static String summary(DirectoryQuotaStatus status) {

@@ -11,6 +11,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.VersionStatus;
 import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
@@ -39,7 +40,7 @@ public final class VersionList extends VersionSubcommand {
   void connected(Skerry skerry, List<RemotePath> operands) throws IOException {
     String namespace = operands.getFirst().names().stream().findFirst().orElse("");
     if (skerry.cluster().namespaces().stream()
-        .anyMatch(it -> it.name().equals(namespace) && !it.versions().isEnabled())) {
+        .anyMatch(it -> it.name().equals(namespace) && it.get(NamespaceSetting.VERSIONS) == 0)) {
       terminal()
           .note(
               "versions are off in /%s; enable them with: %s namespace set %1$s versions=10"

@@ -24,7 +24,7 @@ final class Namespaces {
       throws IOException {
     if (cluster.namespaces().stream().noneMatch(namespace -> namespace.name().equals(name))) {
       NamespaceSpec spec = NamespaceSpec.of(name);
-      cluster.createNamespace(cluster.describe().isSingleNode() ? spec.withReplicas(1, 1) : spec);
+      cluster.createNamespace(spec.fittedTo(cluster.describe()));
       terminal.note(
           "created /"
               + name

@@ -8,7 +8,6 @@ import java.util.Locale;
 public final class Quantity {
   private static final String UNITS = "KMGTPE";
   private static final double UNIT = 1024;
-  private static final String NO_LIMIT = "none";
 
   private Quantity() {}
 
@@ -57,21 +56,6 @@ public final class Quantity {
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
-  }
-
-  /// Parses a positive size, or `none`, for which it returns 0.
-  ///
-  /// @throws CommandException if the text is invalid
-  public static long parseLimit(String text) {
-    if (text.equals(NO_LIMIT)) {
-      return 0;
-    }
-    long limit = parseBytes(text);
-    if (limit == 0) {
-      throw CommandException.usage(
-          "a limit must be positive; to remove it, use \"" + NO_LIMIT + '"');
-    }
-    return limit;
   }
 
   /// Parses a duration such as `90s`, `30m`, `12h` or `7d`.

@@ -1,8 +1,9 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -65,20 +66,20 @@ public interface ClusterAdmin {
   /// and voter changes continue in the background; see [#health] and [#describe]. Thread-safe.
   ///
   /// @param name the namespace, without a leading slash
-  /// @param update the settings to change
+  /// @param changes the settings to change
   /// @return the namespace with its new settings
   /// @throws SkerryException NOT_FOUND if the namespace does not exist; INVALID_ARGUMENT if a value
   ///   is out of range or conflicts with another setting; NOT_PERMITTED if a named voter is down
-  default NamespaceStatus updateNamespace(String name, NamespaceUpdate update)
+  default NamespaceStatus updateNamespace(String name, NamespaceSettings changes)
       throws SkerryException {
-    return updateNamespace(List.of(name), update);
+    return updateNamespace(List.of(name), changes);
   }
 
-  /// Like [#updateNamespace(String, NamespaceUpdate)], for several namespaces in one transaction.
+  /// Like [#updateNamespace(String, NamespaceSettings)], for several namespaces in one transaction.
   /// Namespaces that share placement groups must change their replica count or sites together.
   ///
   /// @return the first namespace; the settings of the others may take effect slightly later
-  NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
+  NamespaceStatus updateNamespace(List<String> names, NamespaceSettings changes)
       throws SkerryException;
 
   /// Starts rewriting data whose erasure scheme differs from the namespace's current setting.
@@ -120,6 +121,20 @@ public interface ClusterAdmin {
 
   /// Lists the namespaces.
   List<NamespaceStatus> namespaces() throws SkerryException;
+
+  /// Returns one element of [#namespaces].
+  ///
+  /// @param name the namespace, without a leading slash
+  /// @throws SkerryException NOT_FOUND if the namespace does not exist
+  default NamespaceStatus namespace(String name) throws SkerryException {
+    return namespaces().stream()
+        .filter(it -> it.name().equals(name))
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new SkerryException(
+                    ErrorCode.NOT_FOUND, "/" + name, "/" + name + ": no such namespace"));
+  }
 
   /// Revokes all certificates and join tokens issued to a user so far, effective within a minute.
   /// The account and its files remain, and the user can join again with a new token. Callers cannot

@@ -86,12 +86,9 @@ public final class Provisioner {
     for (String name : List.of(OWNER, "bob")) {
       ensureUser(name);
     }
-    ensureNamespace(
-        NamespaceSpec.of(NAMESPACE)
-            .withOwner(OWNER)
-            .withDefaultRole(NamespaceRole.WRITER)
-            .withHistory(history),
-        storageNodes);
+    NamespaceSpec spec =
+        NamespaceSpec.of(NAMESPACE).withOwner(OWNER).withDefaultRole(NamespaceRole.WRITER);
+    ensureNamespace(history ? spec : spec.withoutHistory(), storageNodes);
   }
 
   /// Creates a namespace unless it exists, with at most one replica per storage node.

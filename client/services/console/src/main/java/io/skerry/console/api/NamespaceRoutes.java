@@ -1,6 +1,7 @@
 package io.skerry.console.api;
 
 import io.skerry.client.FileSystem;
+import io.skerry.client.HistoryLoss;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
@@ -11,6 +12,8 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
@@ -23,10 +26,10 @@ import java.util.Set;
 
 /// The API of the Namespaces page: settings, quotas and grants.
 public final class NamespaceRoutes {
-  record Namespace(NamespaceStatus status, Map<String, String> settings) {}
+  /// A row of the table of settings, from which the page renders its form.
+  record Setting(String name, String syntax, List<String> choices, String description) {}
 
-  /// @param replicas 0 for the default
-  record Creation(String name, String owner, int replicas) {}
+  record Creation(String name, String owner, Map<String, String> settings) {}
 
   record Update(String name, Map<String, String> settings) {}
 
@@ -34,6 +37,7 @@ public final class NamespaceRoutes {
 
   record Deletion(String name, int id, boolean recursive) {}
 
+  /// A directory quota, in the syntax of a namespace's quota.
   record Limits(String path, String bytes, String inodes) {}
 
   /// @param effective the innermost quota, which is an ancestor's if `inherited`
@@ -52,9 +56,11 @@ public final class NamespaceRoutes {
   /// Adds the endpoints.
   public void register(Routes routes) {
     routes.get("/api/namespaces", _ -> list());
+    routes.get("/api/namespaces/settings", _ -> settings());
     routes.get("/api/namespaces/usage", _ -> usage());
     routes.get("/api/namespaces/contents", call -> cluster.inspectNamespace(call.query("name")));
     routes.action("/api/namespaces/create", call -> create(call.json(Creation.class)));
+    routes.post("/api/namespaces/losses", call -> losses(call.json(Update.class)));
     routes.action("/api/namespaces/update", call -> update(call.json(Update.class)));
     routes.action("/api/namespaces/grant", call -> grant(call.json(Grant.class)));
     routes.action("/api/namespaces/delete", call -> delete(call.json(Deletion.class)));
@@ -62,10 +68,15 @@ public final class NamespaceRoutes {
     routes.action("/api/quota", call -> setQuota(call.json(Limits.class)));
   }
 
-  private List<Namespace> list() throws IOException {
+  private List<NamespaceStatus> list() throws IOException {
     return cluster.namespaces().stream()
         .sorted(Comparator.comparing(NamespaceStatus::name))
-        .map(it -> new Namespace(it, NamespaceSettings.format(it)))
+        .toList();
+  }
+
+  private static List<Setting> settings() {
+    return NamespaceSetting.all().stream()
+        .map(it -> new Setting(it.name(), it.syntax(), it.choices(), it.description()))
         .toList();
   }
 
@@ -88,10 +99,16 @@ public final class NamespaceRoutes {
   }
 
   private void create(Creation request) throws IOException {
-    int replicas =
-        request.replicas() == 0 && cluster.describe().isSingleNode() ? 1 : request.replicas();
     cluster.createNamespace(
-        NamespaceSpec.of(request.name()).withOwner(request.owner()).withReplicas(replicas, 0));
+        NamespaceSpec.of(request.name())
+            .withOwner(request.owner())
+            .with(NamespaceSettings.parse(request.settings()))
+            .fittedTo(cluster.describe()));
+  }
+
+  private List<HistoryLoss> losses(Update request) throws IOException {
+    NamespaceSettings changes = NamespaceSettings.parse(request.settings());
+    return HistoryLoss.predict(files, cluster.namespace(request.name()), changes);
   }
 
   private void update(Update request) throws IOException {
@@ -122,12 +139,14 @@ public final class NamespaceRoutes {
         !own.equals(effective),
         new Limits(
             path,
-            own.map(it -> NamespaceSettings.formatSize(it.quotaBytes())).orElse(""),
-            own.map(it -> NamespaceSettings.formatCount(it.quotaInodes())).orElse("")));
+            NamespaceSetting.QUOTA_BYTES.format(
+                own.map(DirectoryQuotaStatus::quotaBytes).orElse(0L)),
+            NamespaceSetting.QUOTA_INODES.format(
+                own.map(DirectoryQuotaStatus::quotaInodes).orElse(0L))));
   }
 
   private void setQuota(Limits limits) throws IOException {
-    long bytes = NamespaceSettings.parseLimit(limits.bytes());
-    files.quotas().set(limits.path(), bytes, NamespaceSettings.parseLimit(limits.inodes()));
+    long bytes = NamespaceSetting.QUOTA_BYTES.parse(limits.bytes());
+    files.quotas().set(limits.path(), bytes, NamespaceSetting.QUOTA_INODES.parse(limits.inodes()));
   }
 }

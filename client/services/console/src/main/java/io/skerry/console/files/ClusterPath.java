@@ -7,7 +7,6 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
-import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
@@ -58,10 +57,7 @@ record ClusterPath(List<String> names) {
 
   /// Fetches the current settings of the path's namespace.
   NamespaceStatus settings(Skerry skerry) throws SkerryException {
-    return skerry.cluster().namespaces().stream()
-        .filter(it -> it.name().equals(namespace()))
-        .findAny()
-        .orElseThrow(() -> SkerryException.of(ErrorCode.NOT_FOUND, "/" + namespace()));
+    return skerry.cluster().namespace(namespace());
   }
 
   /// Opens a version of the file, or its current content. The caller must close the reader.

@@ -10,6 +10,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.util.stream.Stream;
@@ -93,11 +94,11 @@ final class DirectoryRoutes {
   private DeletionPlan plan(ClusterPath path) throws SkerryException {
     FileStatus status = files.stat(path.text());
     NamespaceStatus namespace = path.settings(skerry);
-    Effect effect = namespace.trashSeconds() > 0 ? Effect.TRASH : Effect.DELETE;
+    Effect effect = !namespace.get(NamespaceSetting.TRASH).isZero() ? Effect.TRASH : Effect.DELETE;
     return new DeletionPlan(
         !status.isDirectory() && status.links() > 1 ? Effect.UNLINK : effect,
-        Duration.ofSeconds(namespace.trashSeconds()),
-        namespace.versions().isEnabled());
+        namespace.get(NamespaceSetting.TRASH),
+        namespace.get(NamespaceSetting.VERSIONS) > 0);
   }
 
   private void delete(Deletion request) throws SkerryException {

@@ -11,6 +11,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Download;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -53,7 +54,7 @@ final class TransferRoutes {
     }
     return new UploadPlan(
         existing.map(FileEntry::of),
-        existing.isPresent() && path.settings(skerry).versions().isEnabled());
+        existing.isPresent() && path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0);
   }
 
   private Optional<FileStatus> findReplaceable(String path) throws SkerryException {

@@ -8,6 +8,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transfer.tree.TrashTreeRestore;
 import java.io.IOException;
@@ -72,7 +73,7 @@ final class TrashRoutes {
     ClusterPath root = root(call.query("namespace"));
     long cursor = call.optionalQuery("after").map(Long::parseLong).orElse(Long.MAX_VALUE);
     return new Listing(
-        Duration.ofSeconds(root.settings(skerry).trashSeconds()),
+        root.settings(skerry).get(NamespaceSetting.TRASH),
         Page.of(olderThan(root, cursor).map(Item::of), Item::id));
   }
 

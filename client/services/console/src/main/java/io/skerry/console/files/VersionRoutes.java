@@ -6,6 +6,7 @@ import io.skerry.client.VersionedName;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.settings.NamespaceSetting;
 import java.time.Instant;
 import java.util.List;
 
@@ -39,7 +40,7 @@ final class VersionRoutes {
 
   private History history(ClusterPath path) throws SkerryException {
     return new History(
-        path.settings(skerry).versions().isEnabled(),
+        path.settings(skerry).get(NamespaceSetting.VERSIONS) > 0,
         versions.list(path.text()).stream()
             .map(it -> new Version(it.id(), it.time(), it.author(), it.size(), it.current()))
             .toList());

@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -26,6 +27,7 @@ final class JsonCodec {
       JsonMapper.builder()
           .addModule(
               new SimpleModule()
+                  .addSerializer(NamespaceSettings.class, writtenAs(NamespaceSettings::texts))
                   .addSerializer(Instant.class, writtenAs(Instant::toEpochMilli))
                   .addSerializer(Duration.class, writtenAs(Duration::toMillis))
                   .addSerializer(Optional.class, writtenAs(it -> it.isPresent() ? it.get() : null))

@@ -6,22 +6,27 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.SiteReplicas;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.IModelTransformer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /// Creates a namespace.
 @Command(
     name = "create",
     header = "Create a namespace.",
+    modelTransformer = NamespaceCreate.SettingOptions.class,
     description = {
       "The namespace is private to its owner until \"share add\" or \"namespace grant\" gives",
-      "others access. It keeps deleted files and earlier versions for 30 days."
+      "others access. On a cluster with one storage node, it has one replica by default."
     },
     footer = {
       "  skerry --as admin namespace create photos --owner alice",
@@ -51,43 +56,6 @@ public final class NamespaceCreate extends Subcommand {
   private String mode = "0";
 
   @Option(
-      names = "--replicas",
-      paramLabel = "N",
-      description = "Replicas of each chunk (default: 3, or 1 on a standalone server).")
-  private Optional<String> replicas = Optional.empty();
-
-  @Option(
-      names = "--min-replicas",
-      paramLabel = "N",
-      description = "Replicas that must be durable before a write is acknowledged.")
-  private Optional<String> minReplicas = Optional.empty();
-
-  @Option(
-      names = "--sites",
-      paramLabel = "SITE=N,...",
-      description = "Store this many replicas at each site and none elsewhere (default: anywhere).")
-  private Optional<String> sites = Optional.empty();
-
-  @Option(
-      names = "--async-sites",
-      paramLabel = "SITE,...",
-      description = "Those of --sites that writes do not wait for (default: none).")
-  private Optional<String> asyncSites = Optional.empty();
-
-  @Option(
-      names = "--inline-threshold",
-      paramLabel = "SIZE",
-      description =
-          "Store files up to this size on the metadata servers: a size such as 4K, or disabled.")
-  private Optional<String> inlineThreshold = Optional.empty();
-
-  @Option(
-      names = "--compression",
-      paramLabel = "ALGORITHM",
-      description = "Data compression: zstd (default) or none.")
-  private Optional<String> compression = Optional.empty();
-
-  @Option(
       names = "--dedicated-group",
       description =
           "Create a metadata group (Raft group) for this namespace only. Cannot be changed later.")
@@ -99,33 +67,42 @@ public final class NamespaceCreate extends Subcommand {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
+  @Spec private CommandSpec command;
+
+  /// Adds an option for each setting.
+  static final class SettingOptions implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec spec) {
+      for (NamespaceSetting<?> setting : NamespaceSetting.all()) {
+        spec.addOption(
+            OptionSpec.builder("--" + setting.name())
+                .type(String.class)
+                .paramLabel(setting.syntax())
+                .description(setting.description() + " Default: " + setting.defaultText() + ".")
+                .build());
+      }
+      return spec;
+    }
+  }
+
   @Override
   public Integer call() throws IOException {
     if (!mode.matches("[0-7]{1,4}")) {
       throw CommandException.usage("invalid mode: \"" + mode + '"');
     }
-    NamespaceUpdate settings = settings();
-    NamespaceSpec base =
+    NamespaceSpec requested =
         NamespaceSpec.of(name.startsWith("/") ? name.substring(1) : name)
             .withOwner(owner)
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
-            .withReplicas(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
-            .withSites(settings.sites().orElse(SiteReplicas.ANYWHERE))
-            .withAsyncSites(settings.asyncSites().orElse(List.of()))
+            .with(settings())
             .withDedicatedGroup(dedicatedGroup);
-    NamespaceSpec sized = settings.inlineThreshold().map(base::withInline).orElse(base);
-    NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
     return AdminRunner.run(
         context(),
         cluster -> {
-          boolean single =
-              replicas.isEmpty()
-                  && spec.minReplicas() <= 1
-                  && spec.sites().isUnconstrained()
-                  && cluster.describe().isSingleNode();
-          NamespaceStatus created =
-              cluster.createNamespace(single ? spec.withReplicas(1, 1) : spec);
+          NamespaceSpec spec = requested.fittedTo(cluster.describe());
+          boolean single = !spec.equals(requested);
+          NamespaceStatus created = cluster.createNamespace(spec);
           String message =
               "created /"
                   + created.name()
@@ -148,14 +125,14 @@ public final class NamespaceCreate extends Subcommand {
         .formatted(created.name());
   }
 
-  private NamespaceUpdate settings() {
-    NamespaceUpdate.Builder settings = NamespaceUpdate.builder();
-    replicas.ifPresent(text -> NamespaceSetting.REPLICAS.parse(settings, text));
-    minReplicas.ifPresent(text -> NamespaceSetting.MIN_REPLICAS.parse(settings, text));
-    sites.ifPresent(text -> NamespaceSetting.SITES.parse(settings, text));
-    asyncSites.ifPresent(text -> NamespaceSetting.ASYNC_SITES.parse(settings, text));
-    inlineThreshold.ifPresent(text -> NamespaceSetting.INLINE_THRESHOLD.parse(settings, text));
-    compression.ifPresent(text -> NamespaceSetting.COMPRESSION.parse(settings, text));
-    return settings.build();
+  private NamespaceSettings settings() {
+    Map<String, String> texts = new LinkedHashMap<>();
+    for (NamespaceSetting<?> setting : NamespaceSetting.all()) {
+      String text = command.findOption("--" + setting.name()).getValue();
+      if (text != null) {
+        texts.put(setting.name(), text);
+      }
+    }
+    return NamespaceSet.parse(texts);
   }
 }

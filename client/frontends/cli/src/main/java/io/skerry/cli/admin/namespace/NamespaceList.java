@@ -5,6 +5,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -45,8 +46,8 @@ public final class NamespaceList extends AdminCommand {
           namespace.owner(),
           namespace.group(),
           octal(namespace),
-          namespace.replicas(),
-          namespace.minReplicas(),
+          namespace.get(NamespaceSetting.REPLICAS),
+          namespace.get(NamespaceSetting.MIN_REPLICAS),
           namespace.metadataGroup());
     }
     table.print(terminal());
@@ -77,10 +78,6 @@ public final class NamespaceList extends AdminCommand {
   static Map<String, Object> json(NamespaceStatus namespace) {
     Map<String, Object> roles = new LinkedHashMap<>();
     namespace.roles().forEach((grantee, role) -> roles.put(grantee, role.toString()));
-    Map<String, Object> settings = new LinkedHashMap<>();
-    for (NamespaceSetting setting : NamespaceSetting.values()) {
-      settings.put(setting.key(), setting.format(namespace));
-    }
     return Json.object(
         "id",
         namespace.id(),
@@ -99,7 +96,7 @@ public final class NamespaceList extends AdminCommand {
         "chunkBytes",
         namespace.chunkBytes(),
         "settings",
-        settings,
+        namespace.settings().texts(),
         "roles",
         roles,
         "mirrors",

@@ -3,25 +3,18 @@ package io.skerry.cli.admin.namespace;
 import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.FileSystem;
+import io.skerry.client.HistoryLoss;
 import io.skerry.client.Skerry;
-import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
-import io.skerry.proto.types.HistoryPolicy;
-import io.skerry.proto.types.NamespaceUpdate;
-import io.skerry.proto.types.VersionPolicy;
+import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
@@ -69,7 +62,7 @@ public final class NamespaceSet extends Subcommand {
     @Override
     public CommandSpec transform(CommandSpec spec) {
       Map<String, String> keys = new LinkedHashMap<>();
-      for (NamespaceSetting setting : NamespaceSetting.values()) {
+      for (NamespaceSetting<?> setting : NamespaceSetting.all()) {
         keys.put(setting.usage(), setting.description());
       }
       spec.usageMessage().width(KEY_TABLE_WIDTH);
@@ -81,75 +74,78 @@ public final class NamespaceSet extends Subcommand {
 
   @Override
   public Integer call() throws IOException {
-    Set<NamespaceSetting> settings = EnumSet.noneOf(NamespaceSetting.class);
-    NamespaceUpdate.Builder update = NamespaceUpdate.builder();
+    Map<String, String> texts = new LinkedHashMap<>();
     for (String assignment : assignments) {
       String[] parts = assignment.split("=", 2);
       if (parts.length != 2) {
         throw CommandException.usage("expected KEY=VALUE, not \"" + assignment + '"');
       }
-      NamespaceSetting setting = NamespaceSetting.ofKey(parts[0]);
-      if (!settings.add(setting)) {
-        throw CommandException.usage("duplicate key \"" + setting.key() + '"');
+      if (texts.put(parts[0], parts[1]) != null) {
+        throw CommandException.usage("duplicate key \"" + parts[0] + '"');
       }
-      setting.parse(update, parts[1]);
     }
-    return AdminRunner.run(context(), List.of(), skerry -> apply(skerry, update.build(), settings));
+    NamespaceSettings changes = parse(texts);
+    return AdminRunner.run(context(), List.of(), skerry -> apply(skerry, changes));
   }
 
-  private void apply(Skerry skerry, NamespaceUpdate update, Set<NamespaceSetting> settings)
-      throws IOException {
+  /// Parses settings, reporting an invalid one as a usage error.
+  static NamespaceSettings parse(Map<String, String> texts) {
+    try {
+      return NamespaceSettings.parse(texts);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.usage(String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void apply(Skerry skerry, NamespaceSettings changes) throws IOException {
     ClusterAdmin cluster = skerry.cluster();
     Map<String, NamespaceStatus> before = new LinkedHashMap<>();
     for (String name : names.split(",", -1)) {
       NamespaceStatus found = NamespaceShow.find(cluster, name);
-      if (!force && mayPurgeTrash(skerry.files(), found, update)) {
-        throw CommandException.of(
-            "/"
-                + found.name()
-                + ": this change can permanently delete files in the trash; restore them first, or"
-                + " use --force");
-      }
-      if (!force && deletesSnapshots(skerry.files(), found, update)) {
-        throw CommandException.of(
-            "/"
-                + found.name()
-                + ": this change deletes scheduled snapshots; rename those to keep, or use"
-                + " --force");
-      }
-      if (!force && mayDeleteVersions(found, update)) {
-        throw CommandException.of(
-            "/" + found.name() + ": this change can permanently delete file versions; use --force");
+      List<HistoryLoss> losses =
+          force ? List.of() : HistoryLoss.predict(skerry.files(), found, changes);
+      if (!losses.isEmpty()) {
+        throw CommandException.of("/" + found.name() + ": " + refusal(losses.getFirst()));
       }
       before.put(found.name(), found);
     }
-    cluster.updateNamespace(List.copyOf(before.keySet()), update);
+    cluster.updateNamespace(List.copyOf(before.keySet()), changes);
     for (NamespaceStatus after : cluster.namespaces()) {
       NamespaceStatus previous = before.get(after.name());
       if (previous != null) {
-        print(previous, after, settings);
+        print(previous, after, changes);
       } else if (!json && before.values().stream().anyMatch(it -> sharesNewVoters(it, after))) {
-        print(after, after, Set.of(NamespaceSetting.VOTERS));
+        printLine("/" + after.name() + ": " + assignment(after, NamespaceSetting.VOTERS));
       }
     }
+  }
+
+  private static String refusal(HistoryLoss loss) {
+    return switch (loss) {
+      case TRASH_ENTRIES ->
+          "this change can permanently delete files in the trash; restore them first, or use"
+              + " --force";
+      case SCHEDULED_SNAPSHOTS ->
+          "this change deletes scheduled snapshots; rename those to keep, or use --force";
+      case FILE_VERSIONS -> "this change can permanently delete file versions; use --force";
+    };
   }
 
   private static boolean sharesNewVoters(NamespaceStatus before, NamespaceStatus other) {
     return before.metadataGroup() == other.metadataGroup()
-        && !before.voters().equals(other.voters());
+        && differs(before, other, NamespaceSetting.VOTERS);
   }
 
   /// Prints the requested settings and any others that changed as a result.
-  private void print(
-      NamespaceStatus before, NamespaceStatus after, Set<NamespaceSetting> requested) {
+  private void print(NamespaceStatus before, NamespaceStatus after, NamespaceSettings requested) {
     if (json) {
       terminal().json(NamespaceList.json(after));
       return;
     }
     String values =
-        Stream.of(NamespaceSetting.values())
-            .filter(it -> requested.contains(it) || !it.format(before).equals(it.format(after)))
-            .map(it -> it.key() + '=' + it.format(after))
+        NamespaceSetting.all().stream()
+            .filter(it -> requested.contains(it) || differs(before, after, it))
+            .map(it -> assignment(after, it))
             .collect(Collectors.joining(" "));
     printLine("/" + after.name() + ": " + values);
     if (requested.contains(NamespaceSetting.ASYNC_SITES)) {
@@ -157,75 +153,20 @@ public final class NamespaceSet extends Subcommand {
           .flatMap(site -> site.warnings().stream())
           .forEach(warning -> printLine("warning: " + warning));
     }
-    if (!before.sites().equals(after.sites())) {
+    if (differs(before, after, NamespaceSetting.SITES)) {
       printLine("data moves in the background; see: skerry health");
       printLine("take a new backup: existing backups refer to the old sites");
-    } else if (before.replicas() != after.replicas()) {
+    } else if (differs(before, after, NamespaceSetting.REPLICAS)) {
       printLine("existing data is copied in the background; see: skerry health");
     }
   }
 
-  private static boolean deletesSnapshots(
-      FileSystem files, NamespaceStatus namespace, NamespaceUpdate update) throws IOException {
-    HistoryPolicy current = namespace.history();
-    Map<String, Integer> lowered = new LinkedHashMap<>();
-    update
-        .snapshotsHourly()
-        .filter(n -> n < current.hourly())
-        .ifPresent(n -> lowered.put("hourly", n));
-    update
-        .snapshotsDaily()
-        .filter(n -> n < current.daily())
-        .ifPresent(n -> lowered.put("daily", n));
-    update
-        .snapshotsWeekly()
-        .filter(n -> n < current.weekly())
-        .ifPresent(n -> lowered.put("weekly", n));
-    if (lowered.isEmpty()) {
-      return false;
-    }
-    List<String> schedules =
-        files.snapshots().list(namespace.name()).stream()
-            .flatMap(it -> it.schedule().stream())
-            .toList();
-    return lowered.entrySet().stream()
-        .anyMatch(it -> Collections.frequency(schedules, it.getKey()) > it.getValue());
+  private static boolean differs(
+      NamespaceStatus a, NamespaceStatus b, NamespaceSetting<?> setting) {
+    return !a.get(setting).equals(b.get(setting));
   }
 
-  private static boolean mayDeleteVersions(NamespaceStatus namespace, NamespaceUpdate update) {
-    VersionPolicy policy = namespace.versions();
-    Duration age = update.versionsMaxAge().orElse(Duration.ZERO);
-    HistoryPolicy limits =
-        new HistoryPolicy(
-            0, 0, 0, update.historyMaxBytes().orElse(0L), update.historyMaxRows().orElse(0L));
-    return policy.isEnabled()
-        && namespace.historyRows() > 0
-        && (update.versions().orElse(policy.count()) < policy.count()
-            || (!age.isZero()
-                && (policy.maxAgeSeconds() == 0 || age.toSeconds() < policy.maxAgeSeconds()))
-            || limits.isExceededBy(namespace.historyBytes(), namespace.historyRows()));
-  }
-
-  private static boolean mayPurgeTrash(
-      FileSystem files, NamespaceStatus namespace, NamespaceUpdate update) throws IOException {
-    if (namespace.trashSeconds() == 0) {
-      return false;
-    }
-    boolean purges =
-        update.trash().filter(it -> it.toSeconds() < namespace.trashSeconds()).isPresent();
-    if (update.quotaBytes().isPresent() || update.quotaInodes().isPresent()) {
-      SpaceStatus space = files.space(namespace.name());
-      purges |=
-          startsEviction(update.quotaBytes().orElse(0L), space.quotaBytes(), space.contentBytes());
-      purges |=
-          startsEviction(update.quotaInodes().orElse(0L), space.quotaInodes(), space.inodes());
-    }
-    return purges && files.trash().list("/" + namespace.name()).iterator().hasNext();
-  }
-
-  /// The servers evict from the trash once less than a sixteenth of a quota is left.
-  private static boolean startsEviction(long limit, long previousLimit, long used) {
-    boolean lowered = limit != 0 && (previousLimit == 0 || limit < previousLimit);
-    return lowered && used > limit - limit / 16;
+  private static String assignment(NamespaceStatus namespace, NamespaceSetting<?> setting) {
+    return setting.name() + '=' + namespace.settings().text(setting);
   }
 }

@@ -1,10 +1,10 @@
 package io.skerry.cli.admin.namespace;
 
 import io.skerry.cli.config.AdminCommand;
-import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.List;
@@ -63,7 +63,7 @@ public final class NamespaceShow extends AdminCommand {
                 Quantity.formatBytes(found.historyBytes()),
                 found.historyBytes() < 1024 ? " bytes" : "",
                 found.historyRows()));
-    int toleratedFailures = found.minReplicas() - 1;
+    int toleratedFailures = found.get(NamespaceSetting.MIN_REPLICAS) - 1;
     printLine(
         toleratedFailures < 1
             ? "survives:       no node loss (writes are acknowledged with one replica)"
@@ -76,9 +76,7 @@ public final class NamespaceShow extends AdminCommand {
 
   private void printSettings(NamespaceStatus found) {
     printLine("settings:");
-    for (NamespaceSetting setting : NamespaceSetting.values()) {
-      printLine("  " + setting.line(found));
-    }
+    found.settings().texts().forEach((key, value) -> printLine("  " + key + ": " + value));
   }
 
   private void printAsyncSite(AsyncSiteStatus site) {
@@ -88,10 +86,6 @@ public final class NamespaceShow extends AdminCommand {
 
   /// Looks up a namespace by name, with or without a leading slash.
   public static NamespaceStatus find(ClusterAdmin cluster, String name) throws IOException {
-    String bareName = name.startsWith("/") ? name.substring(1) : name;
-    return cluster.namespaces().stream()
-        .filter(namespace -> namespace.name().equals(bareName))
-        .findFirst()
-        .orElseThrow(() -> CommandException.of("/" + bareName + ": no such namespace"));
+    return cluster.namespace(name.startsWith("/") ? name.substring(1) : name);
   }
 }

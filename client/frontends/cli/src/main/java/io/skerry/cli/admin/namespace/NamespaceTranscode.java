@@ -5,6 +5,7 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErasureScheme;
 import java.io.IOException;
 import picocli.CommandLine.Command;
@@ -52,7 +53,11 @@ public final class NamespaceTranscode extends AdminCommand {
     if (stop) {
       return bytes == 0 ? "no transcoding in progress" : "stopped; " + size + " left unconverted";
     }
-    String target = namespace.erasureCoding().map(ErasureScheme::toString).orElse("replicas");
+    String target =
+        namespace
+            .get(NamespaceSetting.ERASURE_CODING)
+            .map(ErasureScheme::toString)
+            .orElse("replicas");
     return bytes == 0
         ? "no erasure-coded data to transcode"
         : "transcoding " + size + " to " + target + "; for progress, see: skerry health";

@@ -45,9 +45,6 @@ import io.skerry.proto.rpc.ListGroupsRequest;
 import io.skerry.proto.rpc.ListJobsRequest;
 import io.skerry.proto.rpc.ListNamespacesRequest;
 import io.skerry.proto.rpc.ListUsersRequest;
-import io.skerry.proto.rpc.NameList;
-import io.skerry.proto.rpc.NamespaceInfo;
-import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
@@ -61,13 +58,13 @@ import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.WhoAmIRequest;
-import io.skerry.proto.types.Compression;
-import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.NamespaceUpdate;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /// Implements [ClusterAdmin] with requests to the leader of the root group.
@@ -135,30 +132,17 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException {
-    NamespaceInfo.Builder namespace =
-        NamespaceInfo.newBuilder()
+    var request =
+        CreateNamespaceRequest.newBuilder()
             .setName(spec.name())
             .setOwner(spec.owner())
             .setGroup(spec.group())
             .setMode(spec.mode())
-            .setReplicas(spec.replicas())
-            .addAllSites(spec.sites().replicaSites())
-            .addAllAsyncSites(spec.asyncSites())
-            .setMinReplicas(spec.minReplicas())
             .setBlockBytes(spec.blockBytes())
-            .setChunkBytes(spec.chunkBytes());
-    if (spec.dedicatedGroup()) {
-      // Fails on servers so old that they would silently ignore this option.
-      UpgradeStatus unused = upgradeStatus();
-    }
-    spec.inlineBytes().ifPresent(namespace::setInlineBytes);
-    spec.compression().ifPresent(compression -> namespace.setCompression(compression.number()));
-    var request =
-        CreateNamespaceRequest.newBuilder()
-            .setNamespace(namespace)
+            .setChunkBytes(spec.chunkBytes())
+            .putAllSettings(encode(spec.settings()))
             .setDedicatedGroup(spec.dedicatedGroup())
-            .setDefaultRole(spec.defaultRole().number())
-            .setWithoutHistory(!spec.history());
+            .setDefaultRole(spec.defaultRole().number());
     var reply =
         calls.mutateCluster(
             "namespace " + spec.name(),
@@ -168,46 +152,23 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
+  public NamespaceStatus updateNamespace(List<String> names, NamespaceSettings changes)
       throws SkerryException {
     var request =
-        UpdateNamespaceRequest.newBuilder().addAllNamespaces(names).setPatch(encode(update));
+        UpdateNamespaceRequest.newBuilder().addAllNamespaces(names).putAllSettings(encode(changes));
     var reply =
         calls.administer(
             ClusterServiceGrpc.getUpdateNamespaceMethod(), id -> request.setId(id).build());
     return ClusterMapper.namespace(reply.getNamespace());
   }
 
-  private static NamespacePatch encode(NamespaceUpdate update) {
-    NamespacePatch.Builder patch = NamespacePatch.newBuilder();
-    update.replicas().ifPresent(patch::setReplicas);
-    update.minReplicas().ifPresent(patch::setMinReplicas);
-    update
-        .sites()
-        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.replicaSites())));
-    update.asyncSites().ifPresent(it -> patch.setAsyncSites(NameList.newBuilder().addAllNames(it)));
-    update.erasureCoding().map(ErasureScheme::toString).ifPresent(patch::setErasureCoding);
-    if (update.disableErasureCoding()) {
-      patch.setErasureCoding("");
+  private static Map<String, String> encode(NamespaceSettings settings) throws SkerryException {
+    try {
+      settings.requireValid();
+    } catch (IllegalArgumentException e) {
+      throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()));
     }
-    update.erasureCodingAfter().ifPresent(it -> patch.setErasureCodingAfterSeconds(it.toSeconds()));
-    update.compression().map(Compression::number).ifPresent(patch::setCompression);
-    update.inlineThreshold().ifPresent(patch::setInlineThreshold);
-    update.trash().ifPresent(it -> patch.setTrashSeconds(it.toSeconds()));
-    update.quotaBytes().ifPresent(patch::setQuotaBytes);
-    update.quotaInodes().ifPresent(patch::setQuotaInodes);
-    update.snapshotsHourly().ifPresent(patch::setSnapshotsHourly);
-    update.snapshotsDaily().ifPresent(patch::setSnapshotsDaily);
-    update.snapshotsWeekly().ifPresent(patch::setSnapshotsWeekly);
-    update.historyMaxBytes().ifPresent(patch::setHistoryMaxBytes);
-    update.historyMaxRows().ifPresent(patch::setHistoryMaxRows);
-    update.versions().ifPresent(patch::setVersions);
-    update
-        .versionsMaxAge()
-        .ifPresent(it -> patch.setVersionsMaxAgeSeconds(it.plusNanos(999_999_999).toSeconds()));
-    update.leaderSite().ifPresent(patch::setLeaderSite);
-    update.voters().ifPresent(it -> patch.setVoters(NameList.newBuilder().addAllNames(it)));
-    return patch.build();
+    return settings.texts();
   }
 
   @Override

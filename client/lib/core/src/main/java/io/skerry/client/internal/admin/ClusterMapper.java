@@ -18,7 +18,6 @@ import io.skerry.proto.rpc.CallTotals;
 import io.skerry.proto.rpc.DataMovementInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.DiskInfo;
-import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
@@ -27,20 +26,15 @@ import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
+import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.AsyncSiteStatus;
-import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.DataMovement;
-import io.skerry.proto.types.ErasureScheme;
-import io.skerry.proto.types.HistoryPolicy;
 import io.skerry.proto.types.NamespaceRole;
-import io.skerry.proto.types.SiteReplicas;
 import io.skerry.proto.types.TokenScope;
-import io.skerry.proto.types.VersionPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -155,36 +149,15 @@ final class ClusterMapper {
         namespace.getGroup(),
         namespace.getMode(),
         namespace.getMetadataGroup(),
-        namespace.getReplicas(),
-        namespace.getMinReplicas(),
         namespace.getBlockBytes(),
         namespace.getChunkBytes(),
-        namespace.getInlineBytes(),
-        namespace.getQuotaBytes(),
-        namespace.getQuotaInodes(),
-        namespace.getTrashSeconds(),
-        Compression.ofNumber(namespace.getCompression()).orElse(Compression.NONE),
-        namespace.hasErasureCoding()
-            ? Optional.of(erasureScheme(namespace.getErasureCoding()))
-            : Optional.empty(),
-        namespace.getErasureCoding().getAfterSeconds(),
-        namespace.getLeaderSite(),
-        List.copyOf(namespace.getVotersList()),
+        NamespaceSettings.parseKnown(namespace.getSettingsMap()),
+        roles(namespace),
         namespace.getErasureCodedBytes(),
         namespace.getPendingTranscodeBytes(),
-        new SiteReplicas(namespace.getSitesList()),
-        List.copyOf(namespace.getAsyncSitesList()),
-        namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
-        roles(namespace),
-        new HistoryPolicy(
-            namespace.getSnapshotsHourly(),
-            namespace.getSnapshotsDaily(),
-            namespace.getSnapshotsWeekly(),
-            namespace.getHistoryMaxBytes(),
-            namespace.getHistoryMaxRows()),
         namespace.getHistoryBytes(),
         namespace.getHistoryRows(),
-        new VersionPolicy(namespace.getVersions(), namespace.getVersionsMaxAgeSeconds()),
+        namespace.getAsyncSiteStatusList().stream().map(ClusterMapper::asyncSite).toList(),
         Collections.unmodifiableMap(new TreeMap<>(namespace.getMirrorRolesMap())));
   }
 
@@ -208,10 +181,6 @@ final class ClusterMapper {
           .ifPresent(role -> roles.put(grant.getGrantee(), role));
     }
     return Collections.unmodifiableMap(roles);
-  }
-
-  private static ErasureScheme erasureScheme(ErasureCodingInfo coding) {
-    return new ErasureScheme(coding.getDataShards(), coding.getParityShards());
   }
 
   static UserAccount user(UserInfo user) {

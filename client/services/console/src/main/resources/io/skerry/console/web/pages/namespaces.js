@@ -21,21 +21,23 @@ const COLUMNS = [
   { title: 'Owner', cell: (it) => it.owner },
   {
     title: 'Redundancy',
-    cell: ({ replicas, erasureCoding: code }) =>
-      plural(replicas, 'replica') + (code ? `, then rs-${code.data}-${code.parity}` : ''),
+    cell: ({ settings: { replicas, 'erasure-coding': scheme } }) =>
+      plural(Number(replicas), 'replica') + (scheme === 'none' ? '' : `, then ${scheme}`),
   },
   { title: 'Inodes', kind: 'number', cell: ({ usage }) => (usage ? count(usage.inodes) : '–') },
   { title: 'History', kind: 'number', cell: ({ usage }) => (usage ? bytes(usage.historyBytes) : '–') },
   { title: 'Data', kind: 'number', cell: ({ usage }) => (usage ? bytes(usage.contentBytes) : '–') },
   {
     title: 'Quota',
-    cell: (it) => html`<${QuotaUsage} used=${it.usage?.contentBytes} limit=${it.quotaBytes} format=${bytes} />`,
+    cell: ({ usage, settings }) => html`
+      <${QuotaUsage} used=${usage?.contentBytes} limit=${usage?.quotaBytes} format=${bytes}
+        text=${settings['quota-bytes']} />`,
   },
 ];
 
 function create(change) {
   const submit = ({ name, owner, replicas }) =>
-    change('/api/namespaces/create', { name, owner, replicas: Number(replicas) }, `Created /${name}`);
+    change('/api/namespaces/create', { name, owner, settings: replicas ? { replicas } : {} }, `Created /${name}`);
   openDialog(html`
     <${FormDialog} title="New namespace" action="Create" onSubmit=${submit}>
       <${Field} label="Name" name="name" required hint="The top-level directory, without the slash." />
@@ -49,7 +51,7 @@ export function NamespacesPage({ params: { name } }) {
   const list = useQuery('/api/namespaces', {}, { every: 15_000 });
   const usage = useQuery('/api/namespaces/usage', {}, { every: 60_000 });
   const change = changeAndReload(list, usage);
-  const rows = list.data?.map(({ status, settings }) => ({ ...status, settings, usage: usage.data?.[status.id] }));
+  const rows = list.data?.map((it) => ({ ...it, usage: usage.data?.[it.id] }));
   const selected = rows?.find((it) => it.name === name);
   const empty = html`<${Empty} icon="layers" title="No namespaces">Create one to start storing files.<//>`;
   return html`

@@ -48,7 +48,7 @@ export const Dialog = ({ title, wide, footer, children }) => html`
   </div>`;
 
 /** Passes the values of its fields to `onSubmit`. Closes when that succeeds, and otherwise shows the error. */
-export function FormDialog({ title, action, danger, disabled, onSubmit, children }) {
+export function FormDialog({ title, wide, action, danger, disabled, onSubmit, children }) {
   const [{ busy, error }, setState] = useState({});
   async function submit(event) {
     event.preventDefault();
@@ -71,7 +71,7 @@ export function FormDialog({ title, action, danger, disabled, onSubmit, children
     <//>`;
   return html`
     <form onSubmit=${submit}>
-      <${Dialog} title=${title} footer=${footer}>
+      <${Dialog} title=${title} wide=${wide} footer=${footer}>
         ${children}
         ${error && html`<${Notice} tone="danger" title=${errorTitle(error)}>${error.message}<//>`}
       <//>

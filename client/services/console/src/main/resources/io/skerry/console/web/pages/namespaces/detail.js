@@ -36,7 +36,7 @@ async function deleteNamespace(name, change) {
 }
 
 export function NamespaceDetail({ namespace, change }) {
-  const { name, owner, group, usage } = namespace;
+  const { name, owner, group, settings, usage } = namespace;
   return html`
     <${PageHeader} title="/${name}" description="Namespace owned by ${owner}, group ${group}.">
       <a class="button" href=${href('files', { path: `/${name}` })}><${Icon} name="folder" />Browse</a>
@@ -45,10 +45,12 @@ export function NamespaceDetail({ namespace, change }) {
     <//>
     <div class="grid">
       <${Stat} label="Data" value=${usage ? bytes(usage.contentBytes) : '–'}>
-        <${QuotaUsage} used=${usage?.contentBytes} limit=${namespace.quotaBytes} format=${bytes} />
+        <${QuotaUsage} used=${usage?.contentBytes} limit=${usage?.quotaBytes} format=${bytes}
+          text=${settings['quota-bytes']} />
       <//>
       <${Stat} label="Inodes" value=${usage ? count(usage.inodes) : '–'}>
-        <${QuotaUsage} used=${usage?.inodes} limit=${namespace.quotaInodes} format=${count} />
+        <${QuotaUsage} used=${usage?.inodes} limit=${usage?.quotaInodes} format=${count}
+          text=${settings['quota-inodes']} />
       <//>
       <${Stat} label="History" value=${usage ? bytes(usage.historyBytes) : '–'}>Held by snapshots and versions<//>
     </div>

@@ -6,23 +6,27 @@ import { changeAndReload } from '../../ui/change.js';
 import { Async, Button, Card, Meter, Notice, Properties } from '../../ui/components.js';
 import { Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 
-export function QuotaUsage({ used, limit, format }) {
-  if (!limit) return html`<div class="muted small">No limit</div>`;
-  if (used === undefined) return html`<div class="muted small">Limit of ${format(limit)}</div>`;
+/** `text` describes the limit if the usage is unknown. */
+export function QuotaUsage({ used, limit, format, text = 'none' }) {
+  if (!limit) return html`<div class="muted small">${text === 'none' ? 'No limit' : `Limit of ${text}`}</div>`;
   return html`
     <div class="muted small">${percent(used, limit)} of ${format(limit)}</div>
     <${Meter} label="Quota used" value=${used} max=${limit} />`;
 }
 
 /** Edits `limits`, which has a `path` and the texts `bytes` and `inodes`. */
-export const openQuotaDialog = (limits, onSubmit) => openDialog(html`
-  <${FormDialog} title="Quota of ${limits.path}" action="Save" onSubmit=${onSubmit}>
-    <${Field} label="Data" name="bytes" initial=${limits.bytes} placeholder="No limit"
-      hint="A size such as 500 GiB, excluding redundancy." />
-    <${Field} label="Inodes" name="inodes" type="number" min="1" initial=${limits.inodes} placeholder="No limit"
-      hint="Files, directories and links." />
-    <p class="muted">The trash counts toward a quota. Near a namespace's limit, its oldest entries are purged.</p>
-  <//>`);
+export function openQuotaDialog(limits, onSubmit) {
+  const initial = (text) => (text === 'none' ? '' : text);
+  const submit = (fields) => onSubmit({ bytes: fields.bytes.trim() || 'none', inodes: fields.inodes || 'none' });
+  openDialog(html`
+    <${FormDialog} title="Quota of ${limits.path}" action="Save" onSubmit=${submit}>
+      <${Field} label="Data" name="bytes" initial=${initial(limits.bytes)} placeholder="No limit"
+        hint="A size such as 500 GiB, excluding redundancy." />
+      <${Field} label="Inodes" name="inodes" type="number" min="1" initial=${initial(limits.inodes)}
+        placeholder="No limit" hint="Files, directories and links." />
+      <p class="muted">The trash counts toward a quota. Near a namespace's limit, its oldest entries are purged.</p>
+    <//>`);
+}
 
 function DirectoryQuota({ effective, inherited, limits, change }) {
   const { path } = limits;

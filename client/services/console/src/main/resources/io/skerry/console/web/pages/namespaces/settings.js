@@ -1,36 +1,31 @@
+import { post } from '../../lib/api.js';
+import { capitalize } from '../../lib/format.js';
 import { html } from '../../lib/html.js';
-import { Button, Card, Properties } from '../../ui/components.js';
+import { useQuery } from '../../lib/query.js';
+import { Async, Button, Card, Properties } from '../../ui/components.js';
 import { Confirmation, Field, FormDialog, openDialog } from '../../ui/dialogs.js';
 import { openQuotaDialog } from './quotas.js';
 
-const REPLICAS = { type: 'number', min: 1, max: 9, required: true };
-const RETAINED = { type: 'number', min: 0, placeholder: 'Disabled' };
-const FIELDS = [
-  { name: 'replicas', label: 'Replicas', hint: 'Can only be raised.', ...REPLICAS },
-  { name: 'min-replicas', label: 'Minimum replicas', hint: 'Durable before a write returns.', ...REPLICAS },
-  { name: 'compression', label: 'Compression', hint: 'Applies to new data.', options: ['zstd', 'none'] },
-  { name: 'trash', label: 'Trash retention', hint: 'Such as 12h or 7d.', placeholder: 'Disabled' },
-  { name: 'versions', label: 'Versions per file', ...RETAINED },
-  { name: 'snapshots-hourly', label: 'Hourly snapshots kept', ...RETAINED },
-  { name: 'snapshots-daily', label: 'Daily snapshots kept', ...RETAINED },
-  { name: 'snapshots-weekly', label: 'Weekly snapshots kept', ...RETAINED },
-];
+const LOSSES = {
+  'trash-entries': 'files in the trash',
+  'scheduled-snapshots': 'scheduled snapshots',
+  'file-versions': 'file versions',
+};
 
-function mayDeleteHistory(key, before, after) {
-  if (key === 'trash') return before !== '';
-  return (key === 'versions' || key.startsWith('snapshots-')) && Number(after) < Number(before);
-}
+const title = (name) => capitalize(name.replaceAll('-', ' '));
 
 /** Sends only the changed fields, so that concurrent changes to the others survive. */
-function save({ name, settings }, fields, change) {
+async function save({ name, settings }, fields, change) {
   const changed = Object.entries(fields).filter(([key, value]) => value !== settings[key]);
   if (changed.length === 0) return undefined;
-  const send = () =>
-    change('/api/namespaces/update', { name, settings: Object.fromEntries(changed) }, `Updated /${name}`);
-  if (!changed.some(([key, value]) => mayDeleteHistory(key, settings[key], value))) return send();
+  const request = { name, settings: Object.fromEntries(changed) };
+  const send = () => change('/api/namespaces/update', request, `Updated /${name}`);
+  const losses = await post('/api/namespaces/losses', request);
+  if (losses.length === 0) return send();
+  const lost = new Intl.ListFormat('en').format(losses.map((it) => LOSSES[it]));
   const dialog = html`
     <${Confirmation} title="Change the retention of /${name}?" action="Change retention" onConfirm=${send}
-      message="Existing snapshots, versions and trash beyond the new limits are deleted permanently." />`;
+      message=${`Existing ${lost} beyond the new limits are deleted permanently.`} />`;
   return { dialog };
 }
 
@@ -42,20 +37,31 @@ export function editQuota(namespace, change) {
   );
 }
 
+/** One field for each row of the table of settings. */
+function Fields({ settings }) {
+  const field = ({ name, syntax, choices, description }) => html`
+    <${Field} label=${title(name)} name=${name} initial=${settings[name]} required placeholder=${syntax}
+      options=${choices.length > 0 ? choices : undefined}
+      hint=${choices.length > 0 ? description : html`<code>${syntax}</code> ${description}`} />`;
+  return html`
+    <${Async} query=${useQuery('/api/namespaces/settings')}>
+      ${(table) => html`<div class="grid">${table.map(field)}</div>`}
+    <//>`;
+}
+
 export function Settings({ namespace, change }) {
-  const { name, settings, sites, erasureCoding: code } = namespace;
+  const { name, settings } = namespace;
   const edit = () => openDialog(html`
-    <${FormDialog} title="Settings of /${name}" action="Save" onSubmit=${(fields) => save(namespace, fields, change)}>
-      <div class="grid">${FIELDS.map((field) => html`<${Field} initial=${settings[field.name]} ...${field} />`)}</div>
+    <${FormDialog} wide title="Settings of /${name}" action="Save"
+      onSubmit=${(fields) => save(namespace, fields, change)}>
+      <${Fields} settings=${settings} />
     <//>`);
   const items = [
-    ...FIELDS.map((field) => [field.label, settings[field.name] || 'Disabled']),
-    ['Erasure coding', code ? `rs-${code.data}-${code.parity}` : 'Disabled'],
-    ['Replica sites', sites.replicaSites.join(', ') || 'Anywhere'],
+    ...Object.entries(settings).map(([key, value]) => [title(key), value]),
     ['Metadata group', namespace.metadataGroup],
   ];
   return html`
-    <${Card} title="Settings" description="Redundancy and retention."
+    <${Card} title="Settings" description="Redundancy, retention and limits."
       actions=${html`<${Button} small icon="edit" onClick=${edit}>Edit settings<//>`}>
       <${Properties} items=${items} />
     <//>`;

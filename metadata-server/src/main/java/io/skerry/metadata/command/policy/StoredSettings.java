@@ -1,0 +1,94 @@
+package io.skerry.metadata.command.policy;
+
+import static io.skerry.proto.settings.NamespaceSetting.ASYNC_SITES;
+import static io.skerry.proto.settings.NamespaceSetting.COMPRESSION;
+import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING;
+import static io.skerry.proto.settings.NamespaceSetting.ERASURE_CODING_AFTER;
+import static io.skerry.proto.settings.NamespaceSetting.HISTORY_BYTES;
+import static io.skerry.proto.settings.NamespaceSetting.HISTORY_ROWS;
+import static io.skerry.proto.settings.NamespaceSetting.INLINE_THRESHOLD;
+import static io.skerry.proto.settings.NamespaceSetting.LEADER_SITE;
+import static io.skerry.proto.settings.NamespaceSetting.MIN_REPLICAS;
+import static io.skerry.proto.settings.NamespaceSetting.QUOTA_BYTES;
+import static io.skerry.proto.settings.NamespaceSetting.QUOTA_INODES;
+import static io.skerry.proto.settings.NamespaceSetting.REPLICAS;
+import static io.skerry.proto.settings.NamespaceSetting.SITES;
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_DAILY;
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_HOURLY;
+import static io.skerry.proto.settings.NamespaceSetting.SNAPSHOTS_WEEKLY;
+import static io.skerry.proto.settings.NamespaceSetting.TRASH;
+import static io.skerry.proto.settings.NamespaceSetting.VERSIONS;
+import static io.skerry.proto.settings.NamespaceSetting.VERSIONS_MAX_AGE;
+import static io.skerry.proto.settings.NamespaceSetting.VOTERS;
+
+import io.skerry.metadata.model.cluster.MetadataGroup;
+import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.metadata.model.namespace.Namespace.ErasureRule;
+import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.HistoryPolicy;
+import io.skerry.proto.types.VersionPolicy;
+import java.time.Duration;
+import java.util.Optional;
+
+/// Maps each [NamespaceSetting] to the field of a row that stores it.
+public final class StoredSettings {
+  private StoredSettings() {}
+
+  /// Returns all settings of a namespace.
+  ///
+  /// @param group its metadata group, which stores the voters
+  public static NamespaceSettings read(Namespace row, MetadataGroup group) {
+    Namespace.Policy policy = row.policy();
+    Optional<ErasureRule> erasure = policy.erasureRule();
+    return NamespaceSettings.of(REPLICAS, policy.replicas())
+        .with(MIN_REPLICAS, policy.minReplicas())
+        .with(SITES, policy.sites())
+        .with(ASYNC_SITES, policy.asyncSites())
+        .with(ERASURE_CODING, erasure.map(ErasureRule::scheme))
+        .with(
+            ERASURE_CODING_AFTER,
+            erasure
+                .map(it -> Duration.ofSeconds(it.afterSeconds()))
+                .orElse(ERASURE_CODING_AFTER.defaultValue()))
+        .with(COMPRESSION, policy.compression())
+        .with(INLINE_THRESHOLD, policy.inlineBytes())
+        .with(TRASH, Duration.ofSeconds(row.trashSeconds()))
+        .with(QUOTA_BYTES, row.quota().bytes())
+        .with(QUOTA_INODES, row.quota().inodes())
+        .with(SNAPSHOTS_HOURLY, row.history().hourly())
+        .with(SNAPSHOTS_DAILY, row.history().daily())
+        .with(SNAPSHOTS_WEEKLY, row.history().weekly())
+        .with(VERSIONS, row.versions().count())
+        .with(VERSIONS_MAX_AGE, Duration.ofSeconds(row.versions().maxAgeSeconds()))
+        .with(HISTORY_BYTES, row.history().maxBytes())
+        .with(HISTORY_ROWS, row.history().maxRows())
+        .with(LEADER_SITE, Optional.of(row.leaderSite()).filter(it -> !it.isEmpty()))
+        .with(VOTERS, group.voters());
+  }
+
+  /// Returns the row with these settings, except for the voters.
+  static Namespace write(Namespace row, NamespaceSettings settings) {
+    Namespace replicated =
+        settings.get(SITES).isUnconstrained()
+            ? row.withReplicas(settings.get(REPLICAS), settings.get(MIN_REPLICAS))
+            : row.withSites(settings.get(SITES), settings.get(MIN_REPLICAS));
+    long erasureAge = settings.get(ERASURE_CODING_AFTER).toSeconds();
+    return replicated
+        .withAsyncSites(settings.get(ASYNC_SITES))
+        .withErasureRule(settings.get(ERASURE_CODING).map(it -> new ErasureRule(it, erasureAge)))
+        .withCompression(settings.get(COMPRESSION))
+        .withInlineBytes(settings.get(INLINE_THRESHOLD))
+        .withTrashSeconds(settings.get(TRASH).toSeconds())
+        .withQuota(new Namespace.Quota(settings.get(QUOTA_BYTES), settings.get(QUOTA_INODES)))
+        .withHistory(
+            new HistoryPolicy(
+                settings.get(SNAPSHOTS_HOURLY),
+                settings.get(SNAPSHOTS_DAILY),
+                settings.get(SNAPSHOTS_WEEKLY),
+                settings.get(HISTORY_BYTES),
+                settings.get(HISTORY_ROWS)))
+        .withVersions(
+            new VersionPolicy(settings.get(VERSIONS), settings.get(VERSIONS_MAX_AGE).toSeconds()))
+        .withLeaderSite(settings.get(LEADER_SITE).orElse(""));
+  }
+}
