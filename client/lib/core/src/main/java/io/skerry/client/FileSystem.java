@@ -39,6 +39,12 @@ public interface FileSystem {
   /// Returns the attributes of a path, following a final symbolic link if `links` says so.
   FileStatus stat(String path, LinkPolicy links) throws SkerryException;
 
+  /// Returns the path of an existing file without symbolic links, like `realpath -e`. Sends one
+  /// request per component and is not atomic.
+  default String realPath(String path) throws SkerryException {
+    return LinkExpansion.expand(this, path);
+  }
+
   /// Returns a conditional path to an entry. An operation on it atomically checks that the path
   /// still refers to the same inode and data version, and otherwise fails with VERSION_CONFLICT and
   /// changes nothing. For example, `files.delete(files.ifDataUnchanged(status))`.

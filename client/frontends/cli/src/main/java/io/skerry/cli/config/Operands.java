@@ -8,13 +8,12 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Interprets cluster paths as the shell and the kernel interpret local ones. A path without a
 /// pattern, `.`, `..` or a trailing slash costs no request. Thread-safe.
@@ -27,7 +26,6 @@ public final class Operands {
           ErrorCode.SYMBOLIC_LINK_LOOP,
           ErrorCode.CROSS_NAMESPACE);
 
-  private static final int MAX_LINKS = 40;
   private static final int SEARCH = 1;
 
   private Operands() {}
@@ -178,30 +176,11 @@ public final class Operands {
     return real(files, path);
   }
 
-  /// Expands the links of a resolved path as the server does: they never leave their namespace.
   private static RemotePath real(FileSystem files, RemotePath path) throws IOException {
-    files.stat(path.path(), LinkPolicy.FOLLOW); // the server rejects what cannot be followed
-    RemotePath root = new RemotePath(path.cluster(), List.of(), false);
-    RemotePath current = root;
-    Deque<String> remaining = new ArrayDeque<>(path.names());
-    int links = 0;
-    while (!remaining.isEmpty()) {
-      String name = remaining.remove();
-      if (name.equals("..")) {
-        current = current.isNamespaceRoot() ? current : current.parent();
-      } else if (!name.isEmpty() && !name.equals(".")) {
-        Optional<String> target = files.stat(current.child(name).path()).linkTarget();
-        if (target.isEmpty()) {
-          current = current.child(name);
-        } else if (++links > MAX_LINKS) {
-          throw SkerryException.of(ErrorCode.SYMBOLIC_LINK_LOOP, path.path());
-        } else {
-          current = target.get().startsWith("/") ? root : current;
-          List.of(target.get().split("/", -1)).reversed().forEach(remaining::addFirst);
-        }
-      }
-    }
-    return current;
+    return new RemotePath(
+        path.cluster(),
+        Stream.of(files.realPath(path.path()).split("/")).filter(it -> !it.isEmpty()).toList(),
+        false);
   }
 
   /// A depth-first expansion that holds one page of a listing per component.

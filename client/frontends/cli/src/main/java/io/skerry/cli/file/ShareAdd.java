@@ -3,6 +3,7 @@ package io.skerry.cli.file;
 import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
@@ -41,14 +42,11 @@ public final class ShareAdd extends ShareChange {
 
   @Override
   void change(Skerry skerry, RemotePath directory, String grantee) throws IOException {
-    String named = Operands.resolve(skerry.files(), directory).path();
-    String path = Operands.realPath(skerry.files(), named);
-    if (!path.equals(named)) {
-      throw CommandException.of(
-          "%s leads through a symbolic link; to share its target, name %s".formatted(named, path));
-    }
+    String path = Operands.resolve(skerry.files(), directory).path();
     NamespaceRole role = write ? NamespaceRole.WRITER : NamespaceRole.READER;
-    ShareUpdate update = skerry.files().shares().add(path, grantee, role, this::progress);
+    AccessChanges.ShareResult result =
+        new AccessChanges(skerry).share(path, grantee, role, this::progress);
+    ShareUpdate update = result.update();
     print(
         "%s can %s %s".formatted(grantee, write ? "read and write" : "read", path),
         path,
@@ -72,6 +70,6 @@ public final class ShareAdd extends ShareChange {
                   .formatted(
                       grantee, entries(Math.max(update.restricted(), update.unreadable())), path));
     }
-    warnIfPublic(skerry, path);
+    warnIfPublic(result);
   }
 }

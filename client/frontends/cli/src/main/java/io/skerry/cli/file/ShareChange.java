@@ -1,11 +1,10 @@
 package io.skerry.cli.file;
 
 import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.Operands;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
-import io.skerry.client.LinkPolicy;
+import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareUpdate;
 import io.skerry.client.Skerry;
 import io.skerry.proto.types.NamespaceRole;
@@ -86,28 +85,13 @@ abstract class ShareChange extends PathCommand {
   }
 
   /// Warns if users without a share can read a directory, which its members would not expect.
-  void warnIfPublic(Skerry skerry, String directory) throws IOException {
-    String name = RemotePath.parse(directory).names().getFirst();
-    boolean open =
-        skerry.cluster().namespaces().stream()
-            .filter(it -> it.name().equals(name))
-            .anyMatch(
-                it ->
-                    it.roles().getOrDefault("everybody", NamespaceRole.NONE) != NamespaceRole.NONE);
-    for (RemotePath next = RemotePath.parse(directory);
-        open && !next.isRoot();
-        next = next.parent()) {
-      open =
-          Operands.find(skerry.files(), next, LinkPolicy.FOLLOW)
-              .filter(it -> (it.mode() & 01) != 0)
-              .isPresent();
-    }
-    if (open) {
+  void warnIfPublic(AccessChanges.ShareResult result) {
+    if (result.openToEverybody()) {
       terminal()
           .error(
               ("every user has a role in /%s and may enter %s; to admit only members, run:"
-                      + " skerry setfacl -m other::--- %s")
-                  .formatted(name, directory, directory));
+                      + " skerry setfacl -m other::--- %2$s")
+                  .formatted(RemotePath.parse(result.path()).names().getFirst(), result.path()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import java.time.Duration;
+import java.util.Optional;
 
 /// When the metadata service writes backups to its `backupDir`.
 ///
@@ -9,4 +10,12 @@ import java.time.Duration;
 public record BackupSchedule(Duration every, int keep) {
   /// No scheduled backups.
   public static final BackupSchedule OFF = new BackupSchedule(Duration.ZERO, 0);
+
+  private static final BackupSchedule INITIAL = new BackupSchedule(Duration.ofDays(1), 7);
+
+  /// Returns an enabled schedule with these changes. [#OFF] starts from seven daily backups.
+  public BackupSchedule with(Optional<Duration> newEvery, Optional<Integer> newKeep) {
+    BackupSchedule base = equals(OFF) ? INITIAL : this;
+    return new BackupSchedule(newEvery.orElse(base.every), newKeep.orElse(base.keep));
+  }
 }

@@ -2,6 +2,8 @@ package io.skerry.client.admin;
 
 import io.skerry.client.error.SkerryException;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,6 +22,29 @@ public interface Backups {
   /// @throws IOException if a request fails or the file cannot be written
   /// @throws IllegalArgumentException if `retention` is out of range
   BackupStatus create(Path file, Duration retention) throws IOException;
+
+  /// Like [#create(Path, Duration)], but writes to a stream, which it flushes and leaves open. The
+  /// backup passes through a temporary file, because a failover restarts the download. If the
+  /// stream fails, the backup is released.
+  default Streamed create(OutputStream out, Duration retention) throws IOException {
+    Path temporary = Files.createTempFile("skerry-backup", null);
+    try {
+      BackupStatus backup = create(temporary, retention);
+      try {
+        long bytes = Files.copy(temporary, out);
+        out.flush();
+        return new Streamed(backup, bytes);
+      } catch (IOException e) {
+        release(backup.id());
+        throw e;
+      }
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
+  }
+
+  /// A backup that was written to a stream, and its size in bytes.
+  record Streamed(BackupStatus backup, long bytes) {}
 
   /// Returns the backups for which data is retained, oldest first.
   List<BackupStatus> list() throws SkerryException;

@@ -7,6 +7,7 @@ import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// Cluster administration. Thread-safe. Unless stated otherwise, any user may query, and changes
@@ -168,6 +169,19 @@ public interface ClusterAdmin {
   /// Lists the users.
   List<UserAccount> users() throws SkerryException;
 
+  /// Returns the user with this name, if there is one.
+  default Optional<UserAccount> findUser(String name) throws SkerryException {
+    return users().stream().filter(it -> it.name().equals(name)).findFirst();
+  }
+
+  /// Creates a join token for one device of a user. First creates the user and the groups if they
+  /// do not exist, and adds the user to the groups. Not atomic, but safe to repeat after a failure.
+  ///
+  /// @param ttl validity period of the token, at most 30 days
+  default Invitation invite(String name, List<String> groups, Duration ttl) throws SkerryException {
+    return Invitation.create(this, name, groups, ttl);
+  }
+
   /// Creates a user group.
   ///
   /// @param gid the group ID; 0 assigns the next free one
@@ -185,6 +199,11 @@ public interface ClusterAdmin {
   /// @throws SkerryException NOT_PERMITTED if it is a primary group, if it has members and
   ///   `removeMembers` is false, or if a namespace would lose its last owner
   void deleteGroup(String name, boolean removeMembers) throws SkerryException;
+
+  /// Returns the user group with this name, if there is one.
+  default Optional<UserGroup> findGroup(String name) throws SkerryException {
+    return groups().stream().filter(it -> it.name().equals(name)).findFirst();
+  }
 
   /// Lists the user groups.
   List<UserGroup> groups() throws SkerryException;

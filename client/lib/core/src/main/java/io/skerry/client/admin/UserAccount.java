@@ -24,4 +24,9 @@ public record UserAccount(
     groups = List.copyOf(groups);
     impersonationRanges = List.copyOf(impersonationRanges);
   }
+
+  /// Returns whether a group is the user's primary group or a supplementary one.
+  public boolean isMemberOf(String groupName) {
+    return group.equals(groupName) || groups.contains(groupName);
+  }
 }

@@ -8,8 +8,11 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
+import io.skerry.client.error.SkerryException;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -106,25 +109,26 @@ public final class BackupCreate extends Subcommand {
     return ((int) Files.getAttribute(path, "unix:mode") & S_IFMT) == S_IFBLK;
   }
 
-  /// Writes to a pipe or device through a temporary file, because a failover restarts the download.
   private void stream(Backups backups, Duration retention, OutputStream out, Path target)
       throws IOException {
-    Path temporary = Files.createTempFile("skerry-backup", null);
+    // Standard output records its errors instead of throwing them.
+    OutputStream checked =
+        new BufferedOutputStream(out) {
+          @Override
+          public synchronized void flush() throws IOException {
+            super.flush();
+            if (terminal().hasOutputError()) {
+              throw new IOException("write error");
+            }
+          }
+        };
     try {
-      BackupStatus backup = backups.create(temporary, retention);
-      try {
-        Files.copy(temporary, out);
-        out.flush();
-        if (terminal().hasOutputError()) {
-          throw new IOException("write error");
-        }
-      } catch (IOException e) {
-        backups.release(backup.id());
-        throw CommandException.of(target + ": " + FailureReason.of(e));
-      }
-      report(backup, target, Files.size(temporary));
-    } finally {
-      Files.deleteIfExists(temporary);
+      Backups.Streamed written = backups.create(checked, retention);
+      report(written.backup(), target, written.bytes());
+    } catch (SkerryException | FileSystemException e) {
+      throw e;
+    } catch (IOException e) {
+      throw CommandException.of(target + ": " + FailureReason.of(e));
     }
   }
 

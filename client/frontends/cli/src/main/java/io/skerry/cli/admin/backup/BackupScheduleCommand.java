@@ -25,8 +25,6 @@ import picocli.CommandLine.Option;
       "  skerry --as admin backup schedule --off"
     })
 public final class BackupScheduleCommand extends Subcommand {
-  private static final BackupSchedule INITIAL = new BackupSchedule(Duration.ofDays(1), 7);
-
   @Option(
       names = "--every",
       paramLabel = "DURATION",
@@ -63,10 +61,7 @@ public final class BackupScheduleCommand extends Subcommand {
             backups.setSchedule(BackupSchedule.OFF);
             terminal().note("existing backups retain data until you run: skerry backup release ID");
           } else if (change) {
-            BackupSchedule current = backups.schedule();
-            BackupSchedule base = current.equals(BackupSchedule.OFF) ? INITIAL : current;
-            backups.setSchedule(
-                new BackupSchedule(interval.orElse(base.every()), keep.orElse(base.keep())));
+            backups.setSchedule(backups.schedule().with(interval, keep));
             terminal()
                 .note(
                     "unless backupDir is on other storage, copy the files off the metadata"

@@ -4,8 +4,8 @@ import io.skerry.cli.config.AdminRunner;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.client.AccessChanges;
 import io.skerry.client.ShareStatus;
-import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.types.NamespaceRole;
 import java.io.IOException;
@@ -58,29 +58,27 @@ public final class NamespaceGrant extends Subcommand {
         context(),
         List.of(),
         skerry -> {
-          ClusterAdmin cluster = skerry.cluster();
-          String namespaceName = NamespaceShow.find(cluster, name).name();
-          NamespaceStatus changed = cluster.grantRole(namespaceName, grantee, requested);
-          String line = "/" + namespaceName + ": " + formatRoles(changed);
-          printLine(json ? Json.text(NamespaceList.json(changed)) : line);
-          NamespaceRole defaultRole = changed.roles().getOrDefault("everybody", NamespaceRole.NONE);
-          if (!requested.includes(defaultRole)) {
-            terminal()
-                .error(
-                    grantee
-                        + " still has the role "
-                        + defaultRole
-                        + " because it is granted to everybody");
-          }
-          for (ShareStatus share : skerry.files().shares().list("/" + namespaceName)) {
-            if (share.grantee().equals(grantee) && !requested.includes(share.role())) {
-              terminal()
-                  .error(
-                      "%s keeps the share of %s; see: skerry share remove --help"
-                          .formatted(grantee, share.path().orElse("a deleted directory")));
-            }
-          }
+          String namespaceName = NamespaceShow.find(skerry.cluster(), name).name();
+          print(new AccessChanges(skerry).grantRole(namespaceName, grantee, requested));
         });
+  }
+
+  private void print(AccessChanges.GrantResult result) {
+    NamespaceStatus changed = result.namespace();
+    String line = "/" + changed.name() + ": " + formatRoles(changed);
+    printLine(json ? Json.text(NamespaceList.json(changed)) : line);
+    if (result.roleOfEverybody().isPresent()) {
+      terminal()
+          .error(
+              "%s still has the role %s because it is granted to everybody"
+                  .formatted(grantee, result.roleOfEverybody().get()));
+    }
+    for (ShareStatus share : result.remaining()) {
+      terminal()
+          .error(
+              "%s keeps the share of %s; see: skerry share remove --help"
+                  .formatted(grantee, share.path().orElse("a deleted directory")));
+    }
   }
 
   static String formatRoles(NamespaceStatus namespace) {

@@ -34,10 +34,9 @@ public final class GroupDelete extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     long gid =
-        cluster.groups().stream()
-            .filter(it -> it.name().equals(name))
+        cluster
+            .findGroup(name)
             .map(it -> Integer.toUnsignedLong(it.gid()))
-            .findFirst()
             .orElseThrow(() -> CommandException.of(name + ": no such group"));
     confirmation.require(terminal(), name, "group " + name + " with all grants");
     cluster.deleteGroup(name, removeMembers);

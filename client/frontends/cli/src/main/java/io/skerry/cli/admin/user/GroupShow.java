@@ -29,14 +29,13 @@ public final class GroupShow extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
 
     UserGroup group =
-        cluster.groups().stream()
-            .filter(candidate -> candidate.name().equals(name))
-            .findFirst()
+        cluster
+            .findGroup(name)
             .orElseThrow(
                 () -> CommandException.of(name + ": no such group; see: skerry group list"));
     List<String> members =
         cluster.users().stream()
-            .filter(user -> user.gid() == group.gid() || user.groups().contains(name))
+            .filter(user -> user.isMemberOf(name))
             .map(UserAccount::name)
             .sorted()
             .toList();

@@ -32,10 +32,9 @@ public final class UserDelete extends AdminCommand {
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
     long uid =
-        cluster.users().stream()
-            .filter(it -> it.name().equals(name))
+        cluster
+            .findUser(name)
             .map(it -> Integer.toUnsignedLong(it.uid()))
-            .findFirst()
             .orElseThrow(() -> CommandException.of(name + ": no such user"));
     confirmation.require(terminal(), name, "user " + name + " with all credentials and grants");
     cluster.deleteUser(name);

@@ -6,21 +6,12 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.UserAccount;
-import io.skerry.client.admin.UserGroup;
-import io.skerry.proto.types.Role;
-import io.skerry.proto.types.Spelling;
-import io.skerry.transport.net.HostPort;
-import io.skerry.transport.security.JoinToken;
+import io.skerry.client.admin.Invitation;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -70,64 +61,35 @@ public final class UserInvite extends Subcommand {
   }
 
   private void invite(ClusterAdmin cluster, Duration ttl) throws IOException {
-    Optional<UserAccount> existing =
-        cluster.users().stream().filter(user -> user.name().equals(name)).findFirst();
-    UserAccount user = addGroups(cluster, existing.isPresent() ? existing.get() : create(cluster));
-    Instant expiry = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
-    String token = cluster.createJoinToken(Role.USER.label(), name, "", "", ttl);
-    if (existing.isPresent()) {
+    Invitation invitation = cluster.invite(name, groups, ttl);
+    if (invitation.newUser()) {
+      terminal().note("created user " + name);
+    }
+    for (Invitation.NewGroup group : invitation.newGroups()) {
+      terminal().note("created group " + group.name() + group.suggestion());
+    }
+    if (!invitation.addedTo().isEmpty()) {
+      terminal().note("added " + name + " to " + String.join(", ", invitation.addedTo()));
+    }
+    if (!invitation.newUser()) {
       terminal().note("user " + name + " already exists; inviting another device");
     }
-    if (JoinToken.parse(token).servers().stream().allMatch(UserInvite::isLoopback)) {
+    if (invitation.isLoopbackOnly()) {
       terminal()
           .error(
               "warning: the server listens only on loopback, so other machines cannot join; see"
                   + " --host in: skerry server standalone --help");
     }
+    String token = invitation.token();
+    Instant expiry = invitation.expires();
     String command = "skerry join " + token;
     if (json) {
-      Map<String, Object> fields = Json.object("user", name, "groups", user.groups());
+      Map<String, Object> fields = Json.object("user", name, "groups", invitation.user().groups());
       fields.putAll(Json.object("command", command, "token", token, "expires", expiry));
       terminal().json(fields);
     } else {
       terminal().note("send this line privately to " + name + "; it works once, until " + expiry);
       printLine(command);
     }
-  }
-
-  private UserAccount create(ClusterAdmin cluster) throws IOException {
-    UserAccount user = cluster.createUser(name, 0, List.of());
-    terminal().note("created user " + name);
-    return user;
-  }
-
-  private UserAccount addGroups(ClusterAdmin cluster, UserAccount user) throws IOException {
-    List<String> added =
-        groups.stream()
-            .distinct()
-            .filter(group -> !group.equals(user.group()) && !user.groups().contains(group))
-            .toList();
-    if (added.isEmpty()) {
-      return user;
-    }
-    List<String> known = cluster.groups().stream().map(UserGroup::name).toList();
-    for (String group : added) {
-      if (!known.contains(group)) {
-        cluster.createGroup(group, 0);
-        terminal().note("created group " + group + Spelling.suggestion(group, known));
-      }
-    }
-    UserAccount updated =
-        cluster.setUserGroups(name, Stream.concat(user.groups().stream(), added.stream()).toList());
-    terminal().note("added " + name + " to " + String.join(", ", added));
-    return updated;
-  }
-
-  private static boolean isLoopback(String server) {
-    HostPort address = HostPort.parse(server);
-    return address
-        .literal()
-        .map(InetAddress::isLoopbackAddress)
-        .orElseGet(() -> address.host().equals("localhost"));
   }
 }

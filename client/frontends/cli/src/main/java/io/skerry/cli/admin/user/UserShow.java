@@ -26,9 +26,8 @@ public final class UserShow extends AdminCommand {
   protected void run(ClusterAdmin cluster) throws IOException {
 
     UserAccount user =
-        cluster.users().stream()
-            .filter(candidate -> candidate.name().equals(name))
-            .findFirst()
+        cluster
+            .findUser(name)
             .orElseThrow(() -> CommandException.of(name + ": no such user; see: skerry user list"));
     if (json) {
       terminal().json(UserList.json(user));

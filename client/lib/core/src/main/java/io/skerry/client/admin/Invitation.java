@@ -1,0 +1,87 @@
+package io.skerry.client.admin;
+
+import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.types.Spelling;
+import io.skerry.transport.net.HostPort;
+import io.skerry.transport.security.JoinToken;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The result of [ClusterAdmin#invite].
+///
+/// @param user the account, with all its groups
+/// @param newUser whether the account was created
+/// @param addedTo the groups of which the user was not yet a member
+/// @param newGroups those of them that were created
+/// @param token the join token, which is a secret
+/// @param expires when the token expires, by the caller's clock
+public record Invitation(
+    UserAccount user,
+    boolean newUser,
+    List<String> addedTo,
+    List<NewGroup> newGroups,
+    String token,
+    Instant expires) {
+
+  /// A group that did not exist.
+  ///
+  /// @param suggestion a remark for the user if the name resembles that of an existing group, as
+  ///   from [Spelling#suggestion]; otherwise empty
+  public record NewGroup(String name, String suggestion) {}
+
+  public Invitation {
+    addedTo = List.copyOf(addedTo);
+    newGroups = List.copyOf(newGroups);
+  }
+
+  static Invitation create(ClusterAdmin cluster, String name, List<String> groups, Duration ttl)
+      throws SkerryException {
+    Optional<UserAccount> existing = cluster.findUser(name);
+    UserAccount before =
+        existing.isPresent() ? existing.get() : cluster.createUser(name, 0, List.of());
+    List<String> added = groups.stream().distinct().filter(it -> !before.isMemberOf(it)).toList();
+    List<NewGroup> created = new ArrayList<>();
+    UserAccount user = before;
+    if (!added.isEmpty()) {
+      List<String> known = cluster.groups().stream().map(UserGroup::name).toList();
+      for (String group : added) {
+        if (!known.contains(group)) {
+          cluster.createGroup(group, 0);
+          created.add(new NewGroup(group, Spelling.suggestion(group, known)));
+        }
+      }
+      user =
+          cluster.setUserGroups(
+              name, Stream.concat(before.groups().stream(), added.stream()).toList());
+    }
+    Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
+    String token = cluster.createJoinToken(Role.USER.label(), name, "", "", ttl);
+    return new Invitation(user, existing.isEmpty(), added, created, token, expires);
+  }
+
+  /// Returns whether the token names only loopback addresses, so that no other machine can join.
+  public boolean isLoopbackOnly() {
+    return JoinToken.parse(token).servers().stream().allMatch(Invitation::isLoopback);
+  }
+
+  private static boolean isLoopback(String server) {
+    HostPort address = HostPort.parse(server);
+    return address
+        .literal()
+        .map(InetAddress::isLoopbackAddress)
+        .orElseGet(() -> address.host().equals("localhost"));
+  }
+
+  /// Omits the token.
+  @Override
+  public String toString() {
+    return "invitation of " + user.name();
+  }
+}
