@@ -51,6 +51,18 @@
     <!-- Library modules set this to "package" to get source and Javadoc jars in the profile release. -->
     <library.phase>none</library.phase>
 
+    <!-- The layers, and the Skerry modules that a module may depend on directly. The default, which applies to proto
+         and the servers, is the strictest. client/pom.xml widens it by directory, and deploy and testkit for
+         themselves. Nothing can depend on a new module until it is added to its layer. -->
+    <layer.proto>io.skerry:skerry-proto,io.skerry:skerry-transport,io.skerry:skerry-daemon</layer.proto>
+    <layer.servers>io.skerry:skerry-metadata-server,io.skerry:skerry-storage-node</layer.servers>
+    <layer.lib>io.skerry:skerry-client,io.skerry:skerry-transfer,io.skerry:skerry-sync,io.skerry:skerry-provision</layer.lib>
+    <layer.services>io.skerry:skerry-worker,io.skerry:skerry-mirror,io.skerry:skerry-sync-daemon,io.skerry:skerry-console</layer.services>
+    <layer.dev>io.skerry:skerry-localcluster</layer.dev>
+    <layer.frontends>io.skerry:skerry-cli,io.skerry:skerry-fuse,io.skerry:skerry-client-hadoop</layer.frontends>
+    <layer.tests>io.skerry:skerry-testkit:*:*:test</layer.tests>
+    <layers.allowed>${layer.proto}</layers.allowed>
+
     <!-- Options for Maven and other short-lived JVMs: reduced inlining for faster JIT warm-up, and transparent huge
          pages where supported. -->
     <jvm.options.file>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</jvm.options.file>
@@ -786,6 +798,14 @@
                     <exclude>log4j:log4j</exclude>
                     <exclude>org.apache.logging.log4j:*</exclude>
                   </excludes>
+                </bannedDependencies>
+                <bannedDependencies>
+                  <message>This dependency points to a higher layer, or to a module in no layer. See docs/ARCHITECTURE.md and the layer properties in pom.xml.</message>
+                  <searchTransitive>false</searchTransitive>
+                  <excludes>
+                    <exclude>io.skerry</exclude>
+                  </excludes>
+                  <includes>${layers.allowed}</includes>
                 </bannedDependencies>
               </rules>
             </configuration>

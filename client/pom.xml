@@ -30,4 +30,53 @@
     <module>services/worker</module>
     <module>frontends/hadoop</module>
   </modules>
+
+  <!-- The direction of dependencies, which the enforcer checks. A module's directory selects its profile: each is
+       activated by a module that has the same parent directory. -->
+  <profiles>
+    <profile>
+      <id>layer-lib</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../core/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <layers.allowed>${layer.proto},${layer.lib},${layer.tests}</layers.allowed>
+      </properties>
+    </profile>
+    <profile>
+      <id>layer-services</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../worker/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <layers.allowed>${layer.proto},${layer.lib},${layer.services},${layer.tests}</layers.allowed>
+      </properties>
+    </profile>
+    <profile>
+      <id>layer-dev</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../localcluster/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <layers.allowed>${layer.proto},${layer.lib},${layer.dev},${layer.tests}</layers.allowed>
+      </properties>
+    </profile>
+    <profile>
+      <id>layer-frontends</id>
+      <activation>
+        <file>
+          <exists>${basedir}/../cli/pom.xml</exists>
+        </file>
+      </activation>
+      <properties>
+        <layers.allowed>${layer.proto},${layer.lib},${layer.services},${layer.dev},${layer.frontends},${layer.tests}</layers.allowed>
+      </properties>
+    </profile>
+  </profiles>
 </project>

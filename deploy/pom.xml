@@ -18,6 +18,7 @@
   <description>Assembles the distribution: launcher, jars for each role, systemd units and licence.</description>
 
   <properties>
+    <layers.allowed>${layer.servers},${layer.services},${layer.frontends},io.skerry:skerry-standalone</layers.allowed>
     <accp.jar>AmazonCorrettoCryptoProvider-${version.accp}-linux-x86_64.jar</accp.jar>
     <cli.lib>${maven.multiModuleProjectDirectory}/client/frontends/cli/target/lib</cli.lib>
     <metadata.lib>${maven.multiModuleProjectDirectory}/metadata-server/target/lib</metadata.lib>

@@ -17,6 +17,7 @@
   <description>Test clusters, fault injection and contract suites. Not part of the distribution.</description>
 
   <properties>
+    <layers.allowed>io.skerry</layers.allowed>
     <startCaches>false</startCaches>
     <!-- Dozens of servers share the test JVM; each sizes its caches for 256 MiB. -->
     <test.heap>-Xms2g -Xmx2g -Xmn384m -XX:MetaspaceSize=256m -Dskerry.heapShares=8</test.heap>

@@ -17,6 +17,7 @@
   <description>A metadata server, a storage node and a worker in one process.</description>
 
   <properties>
+    <layers.allowed>${layer.proto},${layer.servers},${layer.lib},${layer.services}</layers.allowed>
     <class-path.phase>package</class-path.phase>
   </properties>
 
