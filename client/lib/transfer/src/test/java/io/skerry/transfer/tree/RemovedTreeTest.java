@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RemovedTreeTest {
-  private static final long ROOT = 1;
+  static final long ROOT = 1;
 
-  private static TrashedFile removed(long id, String path, long parent, long inode) {
+  static TrashedFile removed(long id, String path, long parent, long inode) {
     Instant time = Instant.ofEpochSecond(id);
     FileStatus status =
         new FileStatus(
