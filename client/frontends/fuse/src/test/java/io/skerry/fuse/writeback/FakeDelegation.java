@@ -34,6 +34,11 @@ final class FakeDelegation implements WriteDelegation {
   final CompletableFuture<List<String>> returned = new CompletableFuture<>();
 
   volatile boolean valid = true;
+
+  /// Makes commits throw, as a defect in the library would.
+  volatile boolean broken;
+
+  volatile boolean refusesEdits;
   volatile Runnable recall = () -> {};
   private final CompletableFuture<Boolean> resumed = new CompletableFuture<>();
   private final AtomicLong lastInode = new AtomicLong(1);
@@ -113,6 +118,9 @@ final class FakeDelegation implements WriteDelegation {
   public List<CreateOutcome> commit(List<Change> changes) {
     firstCommit.complete(true);
     resumed.join();
+    if (broken) {
+      throw new IllegalStateException("broken");
+    }
     return changes.stream()
         .map(
             change ->
@@ -140,7 +148,10 @@ final class FakeDelegation implements WriteDelegation {
   }
 
   @Override
-  public FileEditor edit(String path) {
+  public FileEditor edit(String path) throws SkerryException {
+    if (refusesEdits) {
+      throw SkerryException.of(ErrorCode.LOCK_LOST, path);
+    }
     return proxy(
         FileEditor.class,
         (_, method, _) -> {

@@ -22,6 +22,9 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Each test starts with the creation of `/demo/top/dir` in flight, so later changes stay queued.
 @Timeout(60)
@@ -183,6 +186,135 @@ final class WriteBackCacheTest implements QueuedHandle.Handover {
       errors.check(user.uid(), ancestor);
     }
     assertEquals(message, errors.summary(_ -> true));
+  }
+
+  private boolean mustWait(Footprint footprint) {
+    try {
+      cache.prepare(user, footprint);
+      return false;
+    } catch (SkerryException e) {
+      assertEquals(ErrorCode.UNAVAILABLE, e.errorCode());
+      return true;
+    }
+  }
+
+  @Test
+  void attributeChangesAndRenamesMergeIntoTheCreation() throws Exception {
+    Node file = write("temporary", "1");
+    assertTrue(tree.update(file, AttributeUpdate.ofMode(0600)).isPresent());
+    assertTrue(tree.rename(dir, "temporary", dir, "final"));
+    assertEquals(0600, tree.queue.remaining().getLast().attributes.mode());
+    drain();
+
+    assertEquals(List.of("dir", "final=1"), cluster.committed);
+  }
+
+  @Test
+  void unlinkedFileIsNeverSentAndItsNameCanBeReused() throws Exception {
+    write("file", "first");
+    assertTrue(tree.unlink(dir, "file"));
+    assertThrows(FuseException.class, () -> tree.lookUp(dir, "file"));
+    write("file", "second");
+    drain();
+
+    assertEquals(List.of("dir", "dir mode 755", "file=second"), cluster.committed);
+  }
+
+  @Test
+  void existingNameIsNeverReplacedFromMemory() throws Exception {
+    write("old", "1");
+    write("new", "2");
+
+    assertFalse(tree.rename(dir, "new", dir, "old"));
+    assertTrue(tree.createFile(dir, "old", 0644, this).isEmpty());
+    drain();
+    assertEquals(List.of("dir", "old=1", "new=2"), cluster.committed);
+  }
+
+  @Test
+  void onlySequentialAsynchronousWritesAreBuffered() throws Exception {
+    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    assertTrue(append(file, "head"));
+    var data = MemorySegment.ofArray(new byte[1]);
+
+    assertFalse(file.write(new Operation.Write(1, 0, false, false, false, false, data), 1));
+    assertFalse(append(file, "x".repeat(NewFile.MAX_BYTES)));
+    assertTrue(file.complete() && file.release());
+    drain();
+    assertEquals(List.of("dir", "file=head"), cluster.committed);
+  }
+
+  @Test
+  void requestsWaitForTheChangesThatTheyDependOn() throws Exception {
+    Node file = write("file", "1");
+
+    assertFalse(mustWait(Footprint.of(Footprint.Access.READ, root, "unrelated")));
+    assertTrue(mustWait(Footprint.of(Footprint.Access.READ, file)));
+    assertTrue(mustWait(Footprint.of(Footprint.Access.LIST, dir)));
+    assertTrue(mustWait(Footprint.of(Footprint.Access.OPEN, file)));
+    assertTrue(mustWait(Footprint.of(Footprint.Access.MODIFY, root, "unrelated")));
+  }
+
+  @Test
+  void fileThatTheClusterMayChangeIsNoLongerServedFromMemory() throws Exception {
+    Node file = write("file", "1");
+    assertTrue(tree.attributes(file).isPresent());
+
+    assertTrue(mustWait(Footprint.of(Footprint.Access.OPEN, file)));
+
+    assertEquals(Optional.empty(), tree.attributes(file));
+    assertEquals(Optional.empty(), tree.lookUp(dir, "file"));
+    assertEquals(Optional.empty(), tree.update(file, AttributeUpdate.ofMode(0600)));
+  }
+
+  @Test
+  void kernelCachesAreInvalidatedBetweenTheLastCommitAndTheReturn() throws Exception {
+    write("file", "1");
+    cache.beforeReturn(() -> cluster.committed.add("invalidation"));
+    cluster.recall.run();
+    cluster.resume();
+
+    assertEquals(List.of("dir", "file=1", "invalidation"), cluster.returned.get());
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"QUOTA_EXCEEDED", "NO_SPACE"})
+  void fullClusterIsReportedToSyncAndMakesLaterChangesSynchronous(ErrorCode code) throws Exception {
+    cluster.failures.put("file", code);
+    Node file = write("file", "1");
+    assertThrows(SkerryException.class, cache::flush);
+    cluster.resume();
+    cluster.returned.get();
+
+    assertEquals(
+        code == ErrorCode.NO_SPACE ? Errno.ENOSPC : Errno.EDQUOT,
+        assertThrows(FuseException.class, () -> cache.errors().check(user.uid(), file)).errno());
+    cache.makeRoot(user, root, "next", 0755, 0);
+    assertEquals(Optional.empty(), cache.tree(user));
+  }
+
+  @Test
+  void unexpectedExceptionFailsEveryChangeAndOpenHandle() throws Exception {
+    cluster.broken = true;
+    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    drain();
+
+    assertEquals(
+        ErrorCode.INTERNAL, assertThrows(SkerryException.class, file::awaitHandover).errorCode());
+    assertEquals(2, cache.errors().summary(_ -> true).lines().count());
+    assertEquals(List.of(), cluster.returned.get());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void failedHandoverIsALossOnlyIfDataRemains(boolean remains) throws Exception {
+    cluster.refusesEdits = true;
+    QueuedHandle file = tree.createFile(dir, "file", 0644, this).orElseThrow();
+    assertTrue(append(file, "data") && (remains || file.complete()));
+    drain();
+
+    assertThrows(SkerryException.class, file::awaitHandover);
+    assertEquals(remains, !cache.errors().summary(_ -> true).isEmpty());
   }
 
   @Test
