@@ -323,7 +323,7 @@ final class LinkSession implements Closeable {
   /// Returns false if the rows changed during the step.
   private boolean execute(LinkRows rows, Step step) throws IOException {
     try {
-      new RoleChanges(link, rounds).execute(step);
+      new RoleChanges(link, rounds::copy).execute(step);
       error = "";
       return true;
     } catch (IOException | RuntimeException e) {

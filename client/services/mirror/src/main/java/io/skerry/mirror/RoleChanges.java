@@ -21,10 +21,15 @@ final class RoleChanges {
   private static final int MAX_CATCH_UP_ROUNDS = 10;
   private static final int MAX_LISTED = 50;
 
-  private final Link link;
-  private final Rounds rounds;
+  /// Runs a one-way round, as [Rounds#copy] does.
+  interface Copier {
+    void copy(Side source) throws IOException;
+  }
 
-  RoleChanges(Link link, Rounds rounds) {
+  private final Link link;
+  private final Copier rounds;
+
+  RoleChanges(Link link, Copier rounds) {
     this.link = link;
     this.rounds = rounds;
   }

@@ -1,7 +1,5 @@
 package io.skerry.mirror;
 
-import io.skerry.client.admin.MirrorLink;
-import io.skerry.client.admin.MirrorLink.RecoveryPoint;
 import io.skerry.client.admin.MirrorLink.Role;
 import io.skerry.client.admin.MirrorLink.Settings;
 import io.skerry.mirror.MirrorPlanner.Step;
@@ -18,7 +16,6 @@ import io.skerry.sync.namespace.TwoWayReplicator;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,13 +35,8 @@ final class Rounds implements Closeable {
 
   private final Link link;
   private final LinkProgress progress;
+  private final RecoveryPoints recoveryPoints;
   private final Set<String> divergent = ConcurrentHashMap.newKeySet();
-
-  /// Held while a recovery point is replaced or pinned.
-  private final Object retention = new Object();
-
-  private volatile Set<String> pinned = Set.of();
-  private Optional<String> attempted = Optional.empty();
 
   // Guarded by this. The setup is null after a cancellation.
   private @Nullable Setup setup;
@@ -54,63 +46,27 @@ final class Rounds implements Closeable {
   Rounds(Link link, LinkProgress progress) {
     this.link = link;
     this.progress = progress;
+    this.recoveryPoints = new RecoveryPoints(link);
   }
 
   /// Copies a new snapshot of `from`. If that is complete, it becomes the recovery point.
   ///
   /// @throws IOException also if a path could not be copied
   SyncReport copy(Side from) throws IOException {
-    LinkSide source = link.on(from);
-    LinkSide target = link.on(from.other());
     SnapshotReplicator replicator = openOneWay(from);
-    Optional<String> common = target.row().recoveryPoint().map(RecoveryPoint::snapshot);
-    Set<String> retained = new HashSet<>(pinned);
-    common.ifPresent(retained::add);
-    attempted.ifPresent(retained::add);
     progress.roundStarted();
-    RecoveryPoint point = source.createSnapshot(retained);
-    attempted = Optional.of(point.snapshot());
-    // Checked after the snapshot was taken, because a rollback can happen between any two calls.
-    if (common.isPresent() && !source.hasSnapshot(common.get())) {
-      prepareOverwrite(from, common.get());
-      common = Optional.empty();
-    }
-    if (needsRepair()) {
-      replicator.invalidate(takeDivergent());
-    }
-    SyncReport report = replicator.replicate(point.snapshot(), common);
-    if (report.isComplete()) {
-      commit(source, target, point);
-    }
+    SyncReport report =
+        recoveryPoints.advance(
+            from,
+            (snapshot, common) -> {
+              if (needsRepair()) {
+                replicator.invalidate(takeDivergent());
+              }
+              return replicator.replicate(snapshot, common);
+            });
     progress.roundEnded(report.problems(), 0);
     requireNone(report.problems());
     return report;
-  }
-
-  private void prepareOverwrite(Side from, String recoveryPoint) throws IOException {
-    LinkSide target = link.on(from.other());
-    if (!MirrorPlanner.mayOverwrite(link.on(from).refresh(), target.refresh())) {
-      throw new IOException(MirrorPlanner.rollbackMessage(link.rows(), from));
-    }
-    String name = "before-resync-" + recoveryPoint;
-    target.preserve(name);
-    link.log()
-        .accept(
-            "the sides have no common snapshot; comparing all files. The replica's files remain in"
-                + " its snapshot "
-                + name);
-  }
-
-  private void commit(LinkSide source, LinkSide target, RecoveryPoint point) throws IOException {
-    synchronized (retention) {
-      target.commit(point, pinned);
-      source.commit(point, pinned);
-    }
-    long epoch = source.row().epoch();
-    MirrorLink row = target.row();
-    if (row.role() == Role.REPLICA && row.epoch() < epoch) {
-      target.update(row.withRole(Role.REPLICA, epoch));
-    }
   }
 
   /// Runs a two-way pass. See [#failures] for the paths that it could not synchronize.
@@ -173,27 +129,11 @@ final class Rounds implements Closeable {
       return TreeComparison.compare(
           link.on(target.other()).tree(),
           link.on(target).tree(),
-          Optional.of(pin(link.on(target))),
+          Optional.of(recoveryPoints.pin(target)),
           bytesPerSecond,
           SyncListener.NONE);
     } finally {
-      pinned = Set.of();
-    }
-  }
-
-  /// Makes later rounds retain the current recovery point on both sides, and returns its name.
-  private String pin(LinkSide target) throws IOException {
-    synchronized (retention) {
-      String name =
-          target
-              .row()
-              .recoveryPoint()
-              .orElseThrow(
-                  () ->
-                      new IOException("the initial copy is not complete; see skerry mirror status"))
-              .snapshot();
-      pinned = Set.of(name);
-      return name;
+      recoveryPoints.unpin();
     }
   }
 
