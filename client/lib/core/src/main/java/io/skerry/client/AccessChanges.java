@@ -137,9 +137,7 @@ public final class AccessChanges {
   /// Descends from the root, so that it never looks into a directory that is closed to others.
   private boolean isOpenToEverybody(String directory) throws SkerryException {
     List<String> names = List.of(directory.substring(1).split("/", -1));
-    if (cluster.namespaces().stream()
-        .noneMatch(
-            it -> it.name().equals(names.get(0)) && roleOfEverybody(it) != NamespaceRole.NONE)) {
+    if (roleOfEverybody(cluster.namespace(names.get(0))) == NamespaceRole.NONE) {
       return false;
     }
     for (int depth = 1; depth <= names.size(); depth++) {

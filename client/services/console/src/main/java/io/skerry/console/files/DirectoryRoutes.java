@@ -1,18 +1,16 @@
 package io.skerry.console.files;
 
+import io.skerry.client.DeletionPlan;
 import io.skerry.client.DirectoryListing;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.console.http.Call;
 import io.skerry.console.http.Routes;
-import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.types.ErrorCode;
-import java.time.Duration;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -26,18 +24,8 @@ final class DirectoryRoutes {
 
   record Rename(String path, String inode, String name) {}
 
-  /// What a deletion does to an entry.
-  enum Effect {
-    TRASH,
-    /// Other hard links keep the file, so it does not go to the trash.
-    UNLINK,
-    DELETE
-  }
-
-  record DeletionPlan(Effect effect, Duration retention, boolean versioned) {}
-
   /// @param effect what the user agreed to
-  record Deletion(String path, String inode, Effect effect) {}
+  record Deletion(String path, String inode, DeletionPlan.Effect effect) {}
 
   private final Skerry skerry;
   private final FileSystem files;
@@ -56,7 +44,8 @@ final class DirectoryRoutes {
     routes.get("/api/files/list", this::list);
     routes.action("/api/files/mkdir", call -> create(call.json(NewDirectory.class)));
     routes.action("/api/files/rename", call -> rename(call.json(Rename.class)));
-    routes.get("/api/files/deletion-plan", call -> plan(ClusterPath.of(call)));
+    routes.get(
+        "/api/files/deletion-plan", call -> DeletionPlan.of(skerry, ClusterPath.of(call).text()));
     routes.action("/api/files/delete", call -> delete(call.json(Deletion.class)));
   }
 
@@ -91,20 +80,10 @@ final class DirectoryRoutes {
         /* replace= */ false);
   }
 
-  private DeletionPlan plan(ClusterPath path) throws SkerryException {
-    FileStatus status = files.stat(path.text());
-    NamespaceStatus namespace = path.settings(skerry);
-    Effect effect = !namespace.get(NamespaceSetting.TRASH).isZero() ? Effect.TRASH : Effect.DELETE;
-    return new DeletionPlan(
-        !status.isDirectory() && status.links() > 1 ? Effect.UNLINK : effect,
-        namespace.get(NamespaceSetting.TRASH),
-        namespace.get(NamespaceSetting.VERSIONS) > 0);
-  }
-
   private void delete(Deletion request) throws SkerryException {
     ClusterPath path = ClusterPath.parse(request.path());
     String pinned = pin(path, request.inode());
-    if (plan(path).effect() != request.effect()) {
+    if (DeletionPlan.of(skerry, path.text()).effect() != request.effect()) {
       throw changed(path, "its hard links or the trash setting have changed");
     }
     files.deleteTree(pinned);
