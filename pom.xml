@@ -67,7 +67,9 @@
          pages where supported. -->
     <jvm.options.file>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</jvm.options.file>
     <test.heap>-Xms512m -Xmx768m</test.heap>
-    <test.jvm>"-XX:VMOptionsFile=${jvm.options.file}" ${test.heap} -XX:+UseParallelGC</test.jvm>
+    <!-- Set by the profile coverage. -->
+    <coverage.agent/>
+    <test.jvm>@{coverage.agent} "-XX:VMOptionsFile=${jvm.options.file}" ${test.heap} -XX:+UseParallelGC</test.jvm>
 
     <!-- JVM flags required by RocksDB, Netty and JRaft; the launcher uses the same ones. The common pool is
          enlarged because tests submit blocking tasks to it, and on two cores it defaults to one thread for all test
@@ -111,6 +113,7 @@
     <version.guava>33.6.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
     <version.htm>3.1.1</version.htm>
+    <version.jacoco>0.8.16</version.jacoco>
     <version.jackson>2.22.4</version.jackson>
     <version.jetty>12.1.15</version.jetty>
     <version.jgit>7.8.1.202611041320-r</version.jgit>
@@ -1003,7 +1006,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- mvn verify -Pe2e: only the tests that need separate processes, root, FUSE, faketime, Vault or Hadoop. -->
+    <!-- mvn verify -Pe2e: only the tests that are slow or need their own cluster, separate processes or other programs. -->
     <profile>
       <id>e2e</id>
       <properties>
@@ -1057,6 +1060,40 @@
             <configuration>
               <skip>true</skip>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- Records the coverage of all modules and tiers in one file; see .ci/coverage. -->
+    <profile>
+      <id>coverage</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>${version.jacoco}</version>
+            <configuration>
+              <destFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</destFile>
+              <dataFile>${maven.multiModuleProjectDirectory}/target/jacoco.exec</dataFile>
+              <propertyName>coverage.agent</propertyName>
+              <includes>
+                <include>io/skerry/**</include>
+              </includes>
+              <!-- Generated from the .proto files. -->
+              <excludes>
+                <exclude>io/skerry/proto/rpc/**</exclude>
+                <exclude>io/skerry/proto/stored/**</exclude>
+                <exclude>io/skerry/proto/mirror/**</exclude>
+              </excludes>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>prepare-agent</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

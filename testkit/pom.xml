@@ -192,7 +192,7 @@
       <properties>
         <!-- -DstartCaches=false is faster for a single test class. -->
         <startCaches>true</startCaches>
-        <test.classes.parallel>3</test.classes.parallel>
+        <test.classes.parallel>4</test.classes.parallel>
       </properties>
     </profile>
   </profiles>

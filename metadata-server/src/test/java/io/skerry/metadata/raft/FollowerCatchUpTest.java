@@ -22,12 +22,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that a lagging follower catches up despite slow log application or an unreadable leader
 /// snapshot.
+@Tag("e2e")
 @Timeout(120)
 final class FollowerCatchUpTest {
   @TempDir private Path directory;

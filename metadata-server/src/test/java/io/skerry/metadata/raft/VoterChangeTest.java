@@ -33,12 +33,14 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests membership changes on real replicas: a new voter catches up before it votes, a removed
 /// voter stops serving reads, and a restart uses the persisted Raft configuration.
+@Tag("e2e")
 @Timeout(120)
 final class VoterChangeTest {
   private static final String CLUSTER = "skerry-test";

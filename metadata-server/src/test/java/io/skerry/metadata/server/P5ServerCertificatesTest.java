@@ -40,11 +40,13 @@ import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: an administrator can revoke every server certificate, regardless of how its holder behaves.
+@Tag("e2e")
 final class P5ServerCertificatesTest {
   @TempDir static Path directory;
 

@@ -24,11 +24,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P7: tests the health derived from the heartbeats of two storage nodes, with one replica per
 /// chunk.
+@Tag("e2e")
 final class P7StorageHealthTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

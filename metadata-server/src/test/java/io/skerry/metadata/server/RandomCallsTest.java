@@ -66,12 +66,14 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToIntFunction;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /// Fuzzes the unary RPCs. No request may cause an internal error, a hang or a memory leak, and the
 /// servers must remain available. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
+@Tag("e2e")
 @Isolated("measures the memory of the process")
 final class RandomCallsTest {
   private static final int CALLS = Integer.getInteger("calls", 3_000);

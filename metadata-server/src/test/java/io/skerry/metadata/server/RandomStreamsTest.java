@@ -50,6 +50,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 
 /// Fuzzes the streaming RPCs (delegations and multiplexed calls), as [RandomCallsTest] does the
 /// unary ones. `-Dseed=` reproduces a run; `-Dcalls=` sets its length.
+@Tag("e2e")
 @Isolated("measures the memory of the process")
 final class RandomStreamsTest {
   private static final int STREAMS = Integer.getInteger("calls", 300);

@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests the output of `skerry node simulate`.
+@Tag("e2e")
 class SimulationToolTest {
   private static final int NODES = 12_000;
   private static final int DRAINED = 1_000;

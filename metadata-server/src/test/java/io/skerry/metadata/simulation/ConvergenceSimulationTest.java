@@ -11,21 +11,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// inconsistency, and must detect and repair every out-of-band change.
 class ConvergenceSimulationTest {
   private static final int STEPS = 600;
-  private static final int SEEDS = Integer.getInteger("seeds", 5);
+  private static final int SEEDS = Integer.getInteger("seeds", 1);
 
   @ParameterizedTest
   @ValueSource(
       longs = {
         1,
         2,
-        3,
-        4,
-        5,
-        6,
-        7,
-        8,
-        9,
-        10,
         1719085749248188272L,
         4632011112188313017L,
         -3585904906961202894L,

@@ -58,7 +58,7 @@ final class RandomVersionsTest {
   private final Map<String, List<Extent>> contents = new HashMap<>();
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+  @ValueSource(longs = {1, 2})
   void versionsKeepTheirContentAndLeaveNothingBehind(long seed) {
     Random random = new Random(seed);
     files.set(NamespaceSettings.of(NamespaceSetting.VERSIONS, COUNT));

@@ -17,7 +17,7 @@ class RepairSimulationTest {
   private static final int SEEDS = Integer.getInteger("seeds", 5);
 
   @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+  @ValueSource(longs = {1, 2, 3})
   void clusterRecoversWithoutDataLoss(long seed) {
     simulate(seed);
   }

@@ -9,6 +9,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.parallel.Execution;
@@ -25,9 +26,13 @@ class SimulationTest {
   /// Number of user commands per run, excluding background commands and retries.
   private static final int COMMANDS = Integer.getInteger("commands", 10_000);
 
+  /// The same for the short run of the default tier.
+  private static final int SHORT_COMMANDS = Integer.getInteger("commands", 3_000);
+
   private static final int SEEDS = Math.min(10, Integer.getInteger("seeds", 4));
 
   @Test
+  @Tag("e2e")
   void replicasMatchModelAndAllOutcomesAreCovered() throws Exception {
     OutcomeCoverage total = new OutcomeCoverage();
     try (ExecutorService threads = Executors.newFixedThreadPool(2)) {
@@ -46,13 +51,13 @@ class SimulationTest {
   void replicasMatchModelForRandomSeed(TestReporter reporter) {
     long seed = Long.getLong("seed", new Random().nextLong());
     reporter.publishEntry("seed", Long.toString(seed));
-    simulate(seed);
+    simulate(seed, SHORT_COMMANDS);
   }
 
   /// Also requires most commands to succeed. Used only for fixed seeds, because a random seed could
   /// miss the threshold by chance.
   private static OutcomeCoverage simulateAndCheckSuccessRate(long seed) {
-    OutcomeCoverage coverage = simulate(seed);
+    OutcomeCoverage coverage = simulate(seed, COMMANDS);
     double successRate = coverage.successRate();
     assertTrue(
         successRate >= 0.6,
@@ -60,10 +65,10 @@ class SimulationTest {
     return coverage;
   }
 
-  private static OutcomeCoverage simulate(long seed) {
+  private static OutcomeCoverage simulate(long seed, int commands) {
     Simulation simulation = new Simulation(seed);
     try {
-      while (simulation.coverage().commands() < COMMANDS) {
+      while (simulation.coverage().commands() < commands) {
         simulation.step();
       }
       simulation.finish();

@@ -28,11 +28,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: revocation aborts a user's open streams, and capability expiry aborts long reads.
+@Tag("e2e")
 final class P5RevokedStreamTest {
   private static final int BLOCK = 64 * 1024;
 

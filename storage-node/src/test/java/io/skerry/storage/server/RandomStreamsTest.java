@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Fuzzes a storage node as an authenticated client. Every failed call must return a specific
 /// error, leave no temporary files and leave the node usable. `-Dseed=` reproduces a run, and
 /// `-Dcalls=` sets its length.
+@Tag("e2e")
 final class RandomStreamsTest {
   private static final int CALLS = Integer.getInteger("calls", 400);
   private static final long SEED = Long.getLong("seed", new Random().nextLong());

@@ -31,12 +31,14 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests write forwarding with three nodes over TLS. The client sends a chunk to the first node,
 /// which forwards it to the others.
+@Tag("e2e")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class RelayTest {
   private static final int BLOCK = 64 * 1024;

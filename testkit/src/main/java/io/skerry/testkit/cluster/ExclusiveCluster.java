@@ -10,11 +10,11 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 
 /// Gives an end-to-end test class a multi-process cluster whose servers it may kill, stop or pause.
 /// Such classes use one cluster in turn; each finds all servers running and `/demo` empty. Prefer
-/// [PrivateCluster] if the test needs no signal.
+/// [FaultCluster] if the test needs no signal.
 @Tag("e2e")
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
-@ExtendWith(ExclusiveClusterResolver.class)
+@ExtendWith(ReusedClusters.class)
 @ResourceLock("io.skerry.testkit.cluster.ExclusiveCluster")
 public @interface ExclusiveCluster {
   /// The storage nodes are s1 to s4. All servers are assigned round-robin to sites a, b and c.

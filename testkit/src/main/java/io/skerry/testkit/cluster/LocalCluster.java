@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.awaitility.core.ConditionFactory;
@@ -41,6 +42,11 @@ public final class LocalCluster implements AutoCloseable {
   private static final String PROBE = "/demo/.probe";
   private static final int PROBE_BYTES = 100_000; // too large to be stored inline
   private static final Duration POLL = Duration.ofMillis(100);
+
+  /// Starting a cluster takes seconds, so the default tier may start only this many.
+  private static final int MAX_DEFAULT_TIER_CLUSTERS = 5;
+
+  private static final AtomicInteger STARTED = new AtomicInteger();
 
   private final ClusterSpec spec;
   private final LocalLayout layout;
@@ -71,6 +77,11 @@ public final class LocalCluster implements AutoCloseable {
   /// @param beforeStart called for each server before its first start
   public static LocalCluster start(
       ClusterSpec spec, Path directory, Consumer<ClusterNode> beforeStart) {
+    if (TestJvm.isDefaultTier() && STARTED.incrementAndGet() > MAX_DEFAULT_TIER_CLUSTERS) {
+      throw new IllegalStateException(
+          "the default tier starts too many clusters; a new test needs SharedCluster, @FaultCluster"
+              + " or @Tag(\"e2e\")");
+    }
     AotCaches.ensureBuilt();
     return start(new LocalCluster(spec, directory, beforeStart));
   }

@@ -2,6 +2,7 @@ package io.skerry.testkit.cluster;
 
 import io.skerry.provision.ServerRole;
 import java.io.File;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,17 @@ public final class TestJvm {
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01",
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.01");
 
+  /// The coverage agent of the test JVM, if it has one.
+  private static final List<String> AGENTS =
+      ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+          .filter(option -> option.startsWith("-javaagent:") && option.contains("jacoco"))
+          .toList();
+
   private TestJvm() {}
+
+  static boolean isDefaultTier() {
+    return System.getProperty("skerry.test.tier", "").equals("default");
+  }
 
   /// Returns a mutable command line for a client program, to which the caller may add arguments.
   ///
@@ -53,7 +64,7 @@ public final class TestJvm {
   ///
   /// @param dirs class directories, appended after the jars so that the AOT cache remains valid
   static List<String> command(String mainClass, List<String> options, List<Path> dirs) {
-    if (System.getProperty("skerry.test.tier", "").equals("default")) {
+    if (isDefaultTier()) {
       throw new IllegalStateException("a test that starts a JVM needs @Tag(\"e2e\")");
     }
     List<String> command = new ArrayList<>();
@@ -61,6 +72,7 @@ public final class TestJvm {
     command.addAll(FLAGS);
     command.addAll(isClient(mainClass) ? CLIENT_JIT_FLAGS : SERVER_JIT_FLAGS);
     command.addAll(options);
+    command.addAll(AGENTS);
     command.add("-Djava.library.path=" + Libraries.INSTANCE.natives());
     command.add("-cp");
     command.add(

@@ -9,8 +9,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.MetadataJoins;
 import java.time.Duration;
@@ -20,11 +20,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Operations continue when a leader and a storage node crash, and fail with a one-line error when
 /// the quorum is lost.
-@ExtendWith(PrivateCluster.class)
+@FaultCluster
 class FailoverTest {
   private static final int FILES = 60;
 

@@ -18,11 +18,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P1 and P6 for a namespace whose metadata group is created at runtime and whose voters change.
+@Tag("e2e")
 @Order(1)
 class P1DedicatedGroupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

@@ -12,10 +12,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P2: a server that bootstrapped a cluster alone does not bootstrap again after losing its data.
+@Tag("e2e")
 class P2SingleServerBootstrapTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

@@ -23,11 +23,13 @@ import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// An outage shorter than the call timeout delays a writer but does not fail it.
+@Tag("e2e")
 final class ShortOutageTest {
   private static final Duration LEASE = Duration.ofSeconds(2);
   private static final byte[] BYTES = new byte[200_000];

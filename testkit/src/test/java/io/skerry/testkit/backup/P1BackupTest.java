@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 ///
 /// Unreferenced chunks are retained until an administrator finalizes the restore. The backup
 /// contains a consistent prefix of concurrent writes.
+@Tag("e2e")
 class P1BackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String DELETED_METRIC = "skerry_storage_chunks_deleted";

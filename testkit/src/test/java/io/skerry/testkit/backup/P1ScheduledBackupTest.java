@@ -20,10 +20,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P1: the newest scheduled backup stays restorable through failures and a failover.
+@Tag("e2e")
 class P1ScheduledBackupTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String GAUGE = "skerry_backup_last_success_timestamp_seconds";

@@ -34,10 +34,12 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The standalone server, administered through the command line.
+@Tag("e2e")
 @Order(1)
 class StandaloneTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);

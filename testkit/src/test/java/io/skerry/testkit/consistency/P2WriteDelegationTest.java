@@ -33,6 +33,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /// P2 with write delegations (ADR 0044). The cluster is private because a snapshot recalls every
 /// delegation, and because the tests stop servers and need a short lease.
+@Tag("e2e")
 final class P2WriteDelegationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration LEASE = Duration.ofSeconds(5);

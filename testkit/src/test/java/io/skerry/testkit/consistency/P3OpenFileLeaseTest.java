@@ -43,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P3: an open file keeps its version through overwrite, unlink, garbage collection and leader
 /// failover.
+@Tag("e2e")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class P3OpenFileLeaseTest {
@@ -123,7 +124,6 @@ class P3OpenFileLeaseTest {
 
   @Test
   @Order(2)
-  @Tag("e2e")
   void mountRetainsOnlyTheVersionItReads() throws IOException {
     Prerequisites.fuse();
     try (MountProcess mount =

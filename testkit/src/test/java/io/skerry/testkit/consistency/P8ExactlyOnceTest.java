@@ -24,8 +24,8 @@ import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.transport.security.ServerNames;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,11 +35,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P8: a request whose response is lost in a leader crash is applied once, and the retry returns
 /// the original outcome.
-@ExtendWith(PrivateCluster.class)
+@FaultCluster
 class P8ExactlyOnceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

@@ -9,8 +9,8 @@ import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
@@ -18,13 +18,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `explain` suggests an action for every problem that `health` reports, and `node list` shows
 /// every server.
-@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+@FaultCluster
 class ExplainTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final String FILE = "/demo/explained";

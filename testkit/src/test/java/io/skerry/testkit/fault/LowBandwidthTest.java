@@ -12,12 +12,14 @@ import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client keeps waiting for a node while the link is transferring data, even if one frame takes
 /// longer than the inactivity timeout. `testkit/checks/low-bandwidth` covers the equivalent case of
 /// many requests on a faster link.
+@Tag("e2e")
 class LowBandwidthTest {
   @Test
   void slowFrameDoesNotTriggerInactivityTimeout(@TempDir Path directory) throws Exception {

@@ -12,8 +12,10 @@ import io.skerry.sync.namespace.DivergenceRescue;
 import java.io.IOException;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("e2e")
 class DivergenceRescueTest extends TwoNamespaces {
   private DivergenceRescue.Result rescue(String common) throws IOException {
     return DivergenceRescue.run(first, common, "last", second, "old");

@@ -16,11 +16,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The mirror commands, on a link `ID-a` between the namespaces `ID-a` and `ID-b` of one cluster.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class MirrorCommandTest {
   private final CliRun cli;

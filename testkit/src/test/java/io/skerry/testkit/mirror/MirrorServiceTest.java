@@ -40,11 +40,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The service and the operations of a link from `first` to `second`.
+@Tag("e2e")
 class MirrorServiceTest extends TwoNamespaces {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

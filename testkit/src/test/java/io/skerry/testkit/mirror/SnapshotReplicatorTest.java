@@ -44,11 +44,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One-way replication between two namespaces.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SnapshotReplicatorTest {
   private static final int MIB = 1 << 20;
@@ -83,8 +85,8 @@ class SnapshotReplicatorTest {
 
   @Test
   void randomChangesSurviveInterruptionsLostCachesAndReversals() throws IOException {
-    long seed = Long.getLong("skerry.seed", System.nanoTime());
-    System.out.println("SnapshotReplicatorTest seed " + seed);
+    long seed = Long.getLong("seed", System.nanoTime());
+    System.out.println("-Dseed=" + seed);
     Random random = new Random(seed);
     configure(NamespaceSettings.of(NamespaceSetting.TRASH, Duration.ofDays(1)));
     new RandomChanges(files, source, random).apply(60);

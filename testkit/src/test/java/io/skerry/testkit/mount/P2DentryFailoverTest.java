@@ -3,20 +3,19 @@ package io.skerry.testkit.mount;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P2 across a failover: the new leader has no record of the dentries that a kernel caches (ADR
 /// 0030).
-@ExtendWith(PrivateCluster.class)
+@FaultCluster
 @Tag("e2e")
 @Requires(Feature.FUSE)
 class P2DentryFailoverTest {

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import io.skerry.testkit.support.StatusPages;
@@ -17,11 +17,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// The probes and metrics follow what happens in the cluster.
-@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+@FaultCluster
 class MonitoringTest {
   private static final List<String> METADATA = List.of("m1", "m2", "m3");
   private static final List<String> STORAGE = List.of("s1", "s2", "s3", "s4");

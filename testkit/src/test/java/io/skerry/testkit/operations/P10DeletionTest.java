@@ -36,12 +36,14 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P10: the servers complete the deletion of a namespace, and nothing carries over to its
 /// successor.
+@Tag("e2e")
 class P10DeletionTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final byte[] CONTENT = Contents.of(1, 200_000);

@@ -14,8 +14,8 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
 import java.io.IOException;
@@ -27,11 +27,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// P10: quotas are enforced to the byte with concurrent writers and across leader failover.
-@ExtendWith(PrivateCluster.class)
+@FaultCluster
 class P10QuotaTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final int WRITERS = 4;

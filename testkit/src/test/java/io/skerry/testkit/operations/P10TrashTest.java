@@ -23,11 +23,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P10: deleted files move to the trash, can be restored, and are purged automatically.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class P10TrashTest {

@@ -15,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Manages snapshots through the command line.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SnapshotManagementTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

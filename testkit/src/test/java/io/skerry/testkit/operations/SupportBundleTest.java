@@ -26,11 +26,13 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests what a support bundle contains and omits.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SupportBundleTest {
   private static final String PRIVATE = "confidential-marker";

@@ -29,12 +29,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6: erasure-coded data survives the loss of any two nodes and is rebuilt without affecting
 /// readers. Combines compression, key rotation, clones, snapshots and permanent node loss in one
 /// namespace.
+@Tag("e2e")
 class P6ErasureCodingTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration POLL = Duration.ofMillis(300);

@@ -24,11 +24,13 @@ import java.util.concurrent.Callable;
 import java.util.function.BiConsumer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6: a replica that was altered without changing its checksums is never copied. It is reported,
 /// and replaced once a good replica is available.
+@Tag("e2e")
 class P6ForgedReplicaTest {
   private static final List<String> NODES = List.of("s1", "s2", "s3");
   private static final byte[] CONTENT = Contents.of(1, 600_000);

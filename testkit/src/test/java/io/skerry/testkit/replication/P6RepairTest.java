@@ -27,12 +27,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6 while storage nodes fail or are added, drained and removed under write load. New replicas are
 /// created before old ones are dropped, the cluster returns to health, and existing data is
 /// rebalanced to a new node.
+@Tag("e2e")
 @Order(1)
 class P6RepairTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -23,11 +23,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.core.ThrowingRunnable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P6: in a namespace with one replica, transcoded data is stored as shards from its commit on,
 /// even ranges with fewer blocks than data shards. Such shards can be rebuilt, moved and read back.
+@Tag("e2e")
 class P6ShardRedundancyTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String FILE = "/single/file";

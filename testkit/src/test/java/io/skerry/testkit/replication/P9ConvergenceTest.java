@@ -32,6 +32,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// repaired. Missing or mismatched chunks are fetched again, unreferenced chunks are deleted, and
 /// chunks of an older incarnation are retained. Scrubs and reads detect corrupt replicas, which are
 /// then replaced.
+@Tag("e2e")
 @Order(1)
 class P9ConvergenceTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

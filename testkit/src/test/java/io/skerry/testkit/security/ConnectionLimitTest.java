@@ -18,10 +18,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Users share a server's connections; servers and administrators do not count (ADR 0014).
+@Tag("e2e")
 final class ConnectionLimitTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

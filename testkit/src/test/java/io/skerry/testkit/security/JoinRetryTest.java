@@ -12,8 +12,8 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
@@ -22,12 +22,13 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// After a lost response, a join can be retried at any leader with the same token and key. The
 /// token is rejected for any other key. Access token login also works after failover.
-@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+@FaultCluster
 class JoinRetryTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(8);

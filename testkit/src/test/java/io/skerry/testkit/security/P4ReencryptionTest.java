@@ -48,12 +48,14 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P4: after a re-encryption, leaked file keys protect no current data, and the report names
 /// everything that still uses them.
+@Tag("e2e")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class P4ReencryptionTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -30,11 +30,13 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: an access token grants at most its user's permissions, and only until it expires or is
 /// revoked.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 @Order(1)
 class P5AccessTokenTest {

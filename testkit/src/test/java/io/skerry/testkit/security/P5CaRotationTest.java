@@ -57,11 +57,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: after a CA rotation, nothing that the previous CA signed gives access.
+@Tag("e2e")
 class P5CaRotationTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final Duration HOUR = Duration.ofHours(1);

@@ -46,6 +46,7 @@ import java.util.UUID;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.function.Executable;
@@ -53,6 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P5: an enrollment secret yields only new identities of its role, and `skerry enroll` creates a
 /// cluster at most once.
+@Tag("e2e")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class P5EnrollmentTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -48,11 +48,13 @@ import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: user certificates renew until they expire or their user is revoked.
+@Tag("e2e")
 class P5IdentityRenewalTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 

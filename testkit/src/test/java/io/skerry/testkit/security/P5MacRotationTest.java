@@ -31,11 +31,13 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: everything derived from a retired MAC secret is refused, and open files are unaffected.
+@Tag("e2e")
 class P5MacRotationTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration HOUR = Duration.ofHours(1);

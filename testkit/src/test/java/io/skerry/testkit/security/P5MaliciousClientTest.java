@@ -54,11 +54,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// P5: requests that the client library would never send affect only their sender.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class P5MaliciousClientTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -12,17 +12,18 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.support.Contents;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: a user who has another user's file open for writing keeps write access after a mode change,
 /// until the file is closed.
-@ExtendWith(PrivateCluster.class)
+@Tag("e2e")
+@FaultCluster
 class P5OpenWriterPermissionTest {
   private static final String PATH = "/demo/write-right";
   private static final CreateOptions UPDATING = CreateOptions.defaults().updating();

@@ -43,11 +43,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: metadata servers and storage nodes reject a revoked certificate.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class P5RevocationTest {
   /// Maximum time for a revocation to take effect (P5).

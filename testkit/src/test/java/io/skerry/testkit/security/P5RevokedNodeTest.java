@@ -12,8 +12,8 @@ import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ExclusiveCluster;
+import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
-import io.skerry.testkit.cluster.PrivateCluster;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,11 +21,10 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
 
 /// P5: a revoked server's certificate is rejected. With a new certificate, the server rejoins with
 /// its data.
-@ExtendWith(PrivateCluster.class)
+@FaultCluster
 @Tag("e2e")
 class P5RevokedNodeTest {
   /// Maximum time for a revocation to take effect (P5).

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -41,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// P5: a share gives access to one directory tree and to nothing else. In each test alice owns a
 /// namespace in which nobody else has a role, and shares `team` below a private directory.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class P5SharingTest {
   private static final AtomicInteger NAMESPACES = new AtomicInteger();

@@ -51,11 +51,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P5: an attacker with a copy of a storage node's directory can impersonate only that node, and
 /// cannot open files or issue certificates.
+@Tag("e2e")
 class P5StolenNodeTest {
   private static final byte[] CONTENT = Contents.of(99, 300_000);
 

@@ -23,11 +23,13 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// P7: a server's data directory and the master key are enough to regain access without a valid
 /// certificate.
+@Tag("e2e")
 class P7CertificateExpiryTest {
   @TempDir Path directory;
 

@@ -15,11 +15,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests that `skerry bench` bypasses client caches and removes its files.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class BenchTest {
   @TempDir Path home;

@@ -15,11 +15,13 @@ import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests tree cloning through the library and `skerry cp -r --reflink`.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ClonedTreeTest {
   private static final int FILES = 50;

@@ -29,11 +29,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// Tests conditional paths and the in-place replacement of file data.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ConditionalOperationsTest {
   private static final EntryAttributes MODE = EntryAttributes.ofMode(0640);

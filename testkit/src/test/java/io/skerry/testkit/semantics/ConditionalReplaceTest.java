@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Tests compare-and-swap replacement of file data.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ConditionalReplaceTest {
   private static final int CLIENTS = 4;

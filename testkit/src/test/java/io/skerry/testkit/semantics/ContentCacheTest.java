@@ -15,11 +15,13 @@ import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Clients on one machine share the disk cache, subject to file permissions.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ContentCacheTest {
   private static final String PATH = "/demo/kept-contents";

@@ -24,10 +24,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /// Each file in a `createAll` batch succeeds or fails independently.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class CreateAllTest {
   private static final String DIR = "/demo/create-all";

@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests advisory locks across clients, including leader failover and suspended clients.
+@Tag("e2e")
 final class LocksTest {
   private static final int DATA_GROUP = 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
@@ -216,7 +217,6 @@ final class LocksTest {
   }
 
   @Test
-  @Tag("e2e")
   void suspendedHolderIsFenced() throws Exception {
     Process locker = startLocker("/demo/fenced");
     try (Skerry other = cluster.connect("alice");

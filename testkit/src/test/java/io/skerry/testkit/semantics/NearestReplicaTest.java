@@ -10,10 +10,12 @@ import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A client reads from the replicas at its own site.
+@Tag("e2e")
 class NearestReplicaTest {
   @Test
   void mostBytesComeFromTheReadersSite(@TempDir Path home) throws Exception {

@@ -20,11 +20,13 @@ import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests how the file commands interpret operands. In command lines, `@` is the test's directory.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class OperandsTest {
   private final String root = "/demo/operands-" + UUID.randomUUID();

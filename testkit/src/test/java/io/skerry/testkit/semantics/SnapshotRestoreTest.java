@@ -45,11 +45,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `skerry snapshot diff` and `skerry snapshot restore`, each in a namespace of its own.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SnapshotRestoreTest {
   private static final AtomicInteger NAMESPACES = new AtomicInteger();

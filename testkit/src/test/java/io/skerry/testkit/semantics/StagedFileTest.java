@@ -23,11 +23,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// A staged file appears complete or not at all, and can be resumed.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class StagedFileTest {
   private static final EntryAttributes MODE = EntryAttributes.ofMode(0640);

@@ -37,11 +37,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Interrupts and disturbs the transfer engine in the middle of a large file.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class TransferInterruptionTest {
   private static final int HALF = 9 << 20;

@@ -13,11 +13,13 @@ import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests server-side tree usage through the library and `skerry du -s`.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class TreeUsageTest {
   @TempDir Path home;

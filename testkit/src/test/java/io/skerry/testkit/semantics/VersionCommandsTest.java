@@ -20,11 +20,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests file versions through the CLI and the library.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 final class VersionCommandsTest {
   @TempDir Path home;

@@ -25,11 +25,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The change feed delivers each event exactly once, reports expired cursors and enforces
 /// permissions.
+@Tag("e2e")
 class WatchTest {
   private static final int WRITERS = 4;
 

@@ -17,11 +17,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Follows a file from the synchronous site a (s1, s3) to the asynchronous site b (s2, s4), and
 /// recovers it there after a is lost with a newer version in the backlog.
+@Tag("e2e")
 class AsyncSiteRecoveryTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final byte[] OLD = Contents.of(1, 300_000);

@@ -16,12 +16,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The leader of a namespace's metadata group runs at the preferred leader site whenever a server
 /// there is available.
+@Tag("e2e")
 class LeaderSiteTest {
   private static final int GROUP = 1;
   private static final Duration TIMEOUT = Duration.ofSeconds(90);

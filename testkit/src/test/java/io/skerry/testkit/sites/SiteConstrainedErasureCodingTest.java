@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// Shards of a site-constrained namespace are stored only at its sites, survive the loss of one
 /// site, and move when the constraint changes. Empty stripes are removed. Nodes s1 to s4 are at
 /// sites a to d.
+@Tag("e2e")
 class SiteConstrainedErasureCodingTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final ErasureScheme SCHEME = new ErasureScheme(2, 1);

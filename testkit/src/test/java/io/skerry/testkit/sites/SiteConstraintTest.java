@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /// Data of a site-constrained namespace never reaches another site until the constraint changes.
 /// Nodes s1 and s3 are at site a and s2 is at b; s4 (b) and s5 (a) join later.
+@Tag("e2e")
 class SiteConstraintTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int FILES = 12;

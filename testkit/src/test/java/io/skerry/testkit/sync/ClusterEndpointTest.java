@@ -49,11 +49,13 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
 /// The endpoint contract, and the cluster's permissions, history and change feed.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ClusterEndpointTest extends EndpointContract {
   private static final List<AclEntry> SHARED_WITH_BOB =

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /// A deleted or recreated namespace never looks as if its files had been deleted, and its successor
 /// does not receive them.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class DeletedNamespaceSyncTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Manages sync jobs through the command line, with the daemon on a thread.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class ManagedJobsTest {
   private final CliRun cli;

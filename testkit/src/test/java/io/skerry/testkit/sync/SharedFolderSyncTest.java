@@ -38,11 +38,13 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Two users with different rights synchronize one directory.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SharedFolderSyncTest {
   private final String root = "/demo/shared-" + UUID.randomUUID();

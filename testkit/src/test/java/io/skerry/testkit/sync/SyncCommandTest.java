@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /// `skerry sync` and its commands for one folder.
+@Tag("e2e")
 @ExtendWith(SharedCluster.class)
 class SyncCommandTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -319,7 +320,6 @@ class SyncCommandTest {
   }
 
   @Test
-  @Tag("e2e")
   void aWatchStartsOfflineReconnectsAndStopsOnSigterm(LocalCluster cluster) throws Exception {
     write("a/f", "offline");
     try (FreePorts ports = new FreePorts(1)) {

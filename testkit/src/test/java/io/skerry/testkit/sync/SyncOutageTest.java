@@ -25,11 +25,13 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// One client keeps synchronizing through the loss of storage nodes, the loss of the metadata
 /// service, a restore from a backup, and a rollback of the metadata disk.
+@Tag("e2e")
 class SyncOutageTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final String ROOT = "/demo/synced";

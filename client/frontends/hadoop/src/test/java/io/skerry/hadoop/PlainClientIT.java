@@ -160,7 +160,8 @@ final class PlainClientIT {
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx512m");
+    // These JVMs spend their time loading classes.
+    command.addAll(List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.add("-cp");
     command.add(String.join(File.pathSeparator, classPath(writeConfig(dir, properties))));
     command.add(program.getName());

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Owns the cluster of [ExclusiveCluster] and resets it between test classes.
-final class ExclusiveClusterResolver implements ParameterResolver {
+/// Owns the clusters of [ExclusiveCluster] and [FaultCluster], and resets them between test
+/// classes.
+final class ReusedClusters implements ParameterResolver {
   /// Shortened because a new leader treats all files as open for this long, so that deleted files
   /// still count toward usage.
   private static final int OPEN_FILE_LEASE_MILLIS = 5_000;
@@ -18,7 +19,7 @@ final class ExclusiveClusterResolver implements ParameterResolver {
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
   private static final ExtensionContext.Namespace STORE =
-      ExtensionContext.Namespace.create(ExclusiveClusterResolver.class);
+      ExtensionContext.Namespace.create(ReusedClusters.class);
 
   @Override
   public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -27,17 +28,20 @@ final class ExclusiveClusterResolver implements ParameterResolver {
 
   @Override
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
+    boolean separate = context.getRequiredTestClass().isAnnotationPresent(ExclusiveCluster.class);
     return context
         .getRoot()
         .getStore(STORE)
         .computeIfAbsent(
-            ReusedCluster.class,
-            key -> new ReusedCluster(TemporaryCluster.start(spec().withProcesses())),
+            separate ? ExclusiveCluster.class : FaultCluster.class,
+            key ->
+                new ReusedCluster(
+                    TemporaryCluster.start(separate ? spec().withProcesses() : spec())),
             ReusedCluster.class)
         .prepareFor(context.getRequiredTestClass());
   }
 
-  static ClusterSpec spec() {
+  private static ClusterSpec spec() {
     return ClusterSpec.standard()
         .withStorage(ExclusiveCluster.STORAGE_NODES)
         .withSites(3)
@@ -46,7 +50,7 @@ final class ExclusiveClusterResolver implements ParameterResolver {
 
   /// Waits until all servers are up. A server restarted by the previous test class may still be
   /// starting, and killing another one would then lose the quorum.
-  static void awaitAllUp(LocalCluster cluster) {
+  private static void awaitAllUp(LocalCluster cluster) {
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
       await()
