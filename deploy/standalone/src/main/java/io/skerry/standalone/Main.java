@@ -17,6 +17,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -111,7 +112,7 @@ public final class Main {
       case CommandLine.ParameterException _, ProvisionException _, ConfigurationException _ ->
           String.valueOf(failure.getMessage());
       case IOException e -> IoFailures.describe(e);
-      case UncheckedIOException e when e.getCause() instanceof IOException cause -> describe(cause);
+      case UncheckedIOException e -> describe(Objects.requireNonNull(e.getCause()));
       default -> "internal error: " + failure;
     };
   }

@@ -52,7 +52,7 @@ final class LinkProgress implements SyncListener {
 
   synchronized void roundStarted() {
     quiet.restart();
-    remaining = remaining.map(unused -> backlog());
+    remaining = remaining.map(_ -> backlog());
     trackers.forEach(ChangeTracker::roundStarted);
   }
 

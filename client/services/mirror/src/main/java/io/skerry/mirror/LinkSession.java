@@ -206,7 +206,7 @@ final class LinkSession implements Closeable {
       } else {
         schedule.request();
       }
-      boolean unused = wakeups.tryAcquire(delay, TimeUnit.MILLISECONDS);
+      boolean _ = wakeups.tryAcquire(delay, TimeUnit.MILLISECONDS);
     }
     return Optional.of(MirrorService.Exit.STOPPED);
   }
@@ -280,7 +280,7 @@ final class LinkSession implements Closeable {
     for (Side side : Side.values()) {
       Optional<Request> request =
           Requests.pending(link.on(side).row(), Request.Kind.CONFIRM)
-              .filter(unused -> link.on(side).row().role() == Role.PEER);
+              .filter(_ -> link.on(side).row().role() == Role.PEER);
       if (request.isPresent()) {
         any = true;
         schedule.request();

@@ -5,7 +5,6 @@ import io.skerry.client.admin.MirrorLink.RecoveryPoint;
 import io.skerry.client.admin.MirrorLink.Role;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncReport;
-import io.skerry.sync.namespace.SnapshotReplicator;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.Optional;
@@ -14,7 +13,7 @@ import java.util.Set;
 /// Decides which snapshots the sides of a one-way link keep, and when one becomes the recovery
 /// point. One thread runs the rounds; any thread may pin.
 final class RecoveryPoints {
-  /// Makes the target equal to a snapshot, as [SnapshotReplicator#replicate] does.
+  /// Makes the target equal to a snapshot, as `SnapshotReplicator.replicate` does.
   interface Replication {
     SyncReport run(String snapshot, Optional<String> common) throws IOException;
   }

@@ -123,7 +123,8 @@ public final class JoinCommand extends Subcommand {
         .ifPresent(
             other ->
                 terminal.line(
-                    "the default cluster is still %s; pass --cluster %s, or change \"default\" in %s"
+                    ("the default cluster is still %s; pass --cluster %s, or change \"default\""
+                            + " in %s")
                         .formatted(other, identity.cluster(), identity.configFile())));
   }
 
