@@ -231,7 +231,7 @@ public final class GroupReplica implements AutoCloseable {
     if (!loop.open()) {
       response.onRefused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
     } else if (reserve.isLow()
-        && !settings.allowedWhenFull().test(submission)
+        && !submission.isAllowedWhenFull()
         && !hasStoredOutcome(submission)) {
       String reason =
           "the metadata server's disk is full; only deletions are accepted (see skerry health)";

@@ -1,10 +1,8 @@
 package io.skerry.metadata.raft;
 
-import io.skerry.metadata.command.batch.Submission;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /// Configuration of one replica of a metadata group.
 ///
@@ -13,8 +11,7 @@ import java.util.function.Predicate;
 /// @param voters the host:port of each initial voter, including `self`, or empty if the leader of
 ///   an existing group will add this server. Used only while the log is empty.
 /// @param openFileLeaseMillis how long an open-file lease lasts without renewal
-/// @param minFreeBytes free space below which only commands matching `allowedWhenFull` are accepted
-/// @param allowedWhenFull matches administrative commands and those that free space
+/// @param minFreeBytes free space below which the disk counts as full
 /// @param fatal called once, on a dedicated thread, when the replica can no longer apply entries;
 ///   should terminate the process
 public record GroupSettings(
@@ -27,7 +24,6 @@ public record GroupSettings(
     int electionTimeoutMillis,
     int openFileLeaseMillis,
     long minFreeBytes,
-    Predicate<Submission> allowedWhenFull,
     Consumer<Throwable> fatal) {
 
   private static final int OPEN_FILE_LEASE_MILLIS = 60_000;
@@ -67,12 +63,11 @@ public record GroupSettings(
         electionTimeoutMillis,
         OPEN_FILE_LEASE_MILLIS,
         MIN_FREE_BYTES,
-        submission -> submission.request().isEmpty(),
         fatal);
   }
 
   /// Returns a copy with a different disk reserve.
-  public GroupSettings withReserve(long freeBytes, Predicate<Submission> allowed) {
+  public GroupSettings withReserve(long freeBytes) {
     return new GroupSettings(
         group,
         cluster,
@@ -83,7 +78,6 @@ public record GroupSettings(
         electionTimeoutMillis,
         openFileLeaseMillis,
         freeBytes,
-        allowed,
         fatal);
   }
 
@@ -99,7 +93,6 @@ public record GroupSettings(
         electionTimeoutMillis,
         millis,
         minFreeBytes,
-        allowedWhenFull,
         fatal);
   }
 }

@@ -2,20 +2,6 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.fs.CloseForWrite;
-import io.skerry.metadata.command.fs.DeleteTree;
-import io.skerry.metadata.command.fs.EmptyTrash;
-import io.skerry.metadata.command.fs.FencedRemoval;
-import io.skerry.metadata.command.fs.PurgeVersions;
-import io.skerry.metadata.command.fs.ReleaseAllocations;
-import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.command.fs.RemoveDirectory;
-import io.skerry.metadata.command.fs.Unlink;
-import io.skerry.metadata.command.policy.CreateNamespace;
-import io.skerry.metadata.command.snapshot.DeleteSnapshot;
-import io.skerry.metadata.command.snapshot.LockSnapshot;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -135,30 +121,6 @@ final class Replicas {
             (int) config.electionTimeout().toMillis(),
             fatal)
         .withOpenFileLease((int) config.openFileLease().toMillis())
-        .withReserve(disk.reserveBytes(), submission -> isAllowedWhenFull(group, submission));
-  }
-
-  /// Allows commands that free space, internal commands, and administrative commands, which write
-  /// few rows and include revoking access. Creating a metadata group is not allowed, because a
-  /// server exits if it cannot open one.
-  static boolean isAllowedWhenFull(int group, Submission submission) {
-    Command command = submission.command();
-    if (command instanceof CreateNamespace create && create.dedicatedGroup()) {
-      return false;
-    }
-    boolean administration = group == 0 && submission.caller().superuser();
-    return administration
-        || submission.request().isEmpty()
-        || command instanceof Unlink
-        || (command instanceof FencedRemoval fenced && fenced.removal() instanceof Unlink)
-        || command instanceof RemoveDirectory
-        || command instanceof DeleteTree
-        || command instanceof EmptyTrash
-        || command instanceof DeleteSnapshot
-        || command instanceof LockSnapshot
-        || command instanceof PurgeVersions
-        || command instanceof CloseForWrite
-        || command instanceof ReleaseAllocations
-        || command instanceof ReleaseLocks;
+        .withReserve(disk.reserveBytes());
   }
 }

@@ -28,9 +28,11 @@ import io.skerry.metadata.rules.chunk.NewChunk;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
+import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
 import io.skerry.metadata.state.OpenFileLeases;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
@@ -138,8 +140,26 @@ public final class MetadataFixture {
   public Outcome submit(Submission submission) {
     Batch batch = new Batch(store, leases);
     Outcome outcome = batch.execute(submission);
-    store.commit(store.appliedIndex() + 1, batch.changes());
+    List<Change> changes = batch.changes();
+    EffectCheck.check(submission.command(), changes);
+    store.commit(store.appliedIndex() + 1, changes);
     return outcome;
+  }
+
+  /// Declares an ad hoc command as a file change, so that it can have a request number.
+  public static ClientCommand fileChange(Command command) {
+    record FileChange(Command command) implements ClientCommand {
+      @Override
+      public CommandProperties properties() {
+        return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+      }
+
+      @Override
+      public Outcome execute(Overlay state) throws RejectedException {
+        return command.execute(state);
+      }
+    }
+    return new FileChange(command);
   }
 
   public Outcome.Done runOk(Command command) {

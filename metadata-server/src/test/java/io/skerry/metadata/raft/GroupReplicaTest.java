@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.model.Counter;
@@ -164,7 +165,7 @@ final class GroupReplicaTest {
         new Submission(
             new Caller("user/alice", 1000, 1000, List.of(), false),
             Optional.of(new RequestKey(1, 1, 1)),
-            state -> Outcome.done(state.add(Counter.Kind.UID, 0, 1)));
+            MetadataFixture.fileChange(state -> Outcome.done(state.add(Counter.Kind.UID, 0, 1))));
     Committed first = cluster.commit(request);
     cluster.stop(cluster.leader());
     Committed repeated = cluster.commit(request);

@@ -16,6 +16,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.Bootstrap;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.cluster.PauseJob;
+import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.identity.ReportSyncJob;
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
@@ -34,6 +35,7 @@ import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.raft.transport.RaftTransport;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
@@ -291,14 +293,15 @@ final class SingleReplicaTest {
 
   @Test
   void fullDiskAcceptsOnlyExemptCommands() throws Exception {
-    GroupSettings full =
-        settings(1, "skerry-test")
-            .withReserve(Long.MAX_VALUE, submission -> submission.request().isEmpty());
+    GroupSettings full = settings(1, "skerry-test").withReserve(Long.MAX_VALUE);
     try (GroupReplica replica = startLeader(full)) {
       Submission internal = TestCluster.putUserGroup("a", 1);
       replica.submit(internal).get(10, TimeUnit.SECONDS);
       Submission fromClient =
-          new Submission(Caller.SERVICE, Optional.of(new RequestKey(1, 1, 1)), internal.command());
+          new Submission(
+              Caller.SERVICE,
+              Optional.of(new RequestKey(1, 1, 1)),
+              new MakeDirectory(1, Caller.SERVICE, MetadataFixture.at("d"), Mode.of(0755)));
       CompletableFuture<Committed> response = replica.submit(fromClient);
       ExecutionException failure =
           assertThrows(ExecutionException.class, () -> response.get(5, TimeUnit.SECONDS));
@@ -331,7 +334,7 @@ final class SingleReplicaTest {
             List.of(self),
             300,
             fatal::set)
-        .withReserve(NO_RESERVE, submission -> true);
+        .withReserve(NO_RESERVE);
   }
 
   private GroupReplica startLeader(GroupSettings settings) {

@@ -54,7 +54,7 @@ final class TestServer {
     AtomicReference<Throwable> fatal = new AtomicReference<>();
     GroupSettings settings =
         new GroupSettings(1, cluster, 7, directory, self, voters, ELECTION_MILLIS, fatal::set)
-            .withReserve(1 << 20, submission -> true);
+            .withReserve(1 << 20);
     return new TestServer(server, transport, GroupReplica.start(settings, transport), fatal);
   }
 

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.metadata.codec.LoggedRows;
 import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.EffectCheck;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.Batch;
 import io.skerry.metadata.command.batch.RequestKey;
@@ -242,6 +243,9 @@ final class Simulation {
       Caller caller = CALLERS.get(random.nextInt(CALLERS.size()));
       Client client = client(caller);
       NamespaceCommand command = commands.next(caller, client.session);
+      if (EffectCheck.declaresNoFileChange(command)) {
+        EffectCheck.check(command, new LeaderAdapter().dryRun(command));
+      }
       client.number++;
       RequestKey key =
           new RequestKey(

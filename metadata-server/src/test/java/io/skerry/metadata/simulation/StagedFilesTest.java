@@ -10,6 +10,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.CommandSequence;
@@ -296,7 +297,7 @@ class StagedFilesTest {
     fixture.runOk(new SetDirectoryQuota(ADMIN, at("q"), new Namespace.Quota(0, 2)));
     Upload abandoned = new Upload(ALICE, "q/a", "t", false);
     abandoned.close();
-    Command mkdir = new MakeDirectory(fixture.tick(), ALICE, at("q/b"), Mode.of(0755));
+    ClientCommand mkdir = new MakeDirectory(fixture.tick(), ALICE, at("q/b"), Mode.of(0755));
     abandoned.submit(new CommandSequence(NAMESPACE, List.of(mkdir)));
     assertTrue(fixture.exists("q/b"));
     assertFalse(abandoned.isStaged());

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.backup;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -15,9 +19,15 @@ import io.skerry.proto.types.ErrorCode;
 /// backup ID.
 ///
 /// @param untilMillis expiry time if the backup is never completed
-public record BeginBackup(long nowMillis, Caller caller, long untilMillis) implements Command {
+public record BeginBackup(long nowMillis, Caller caller, long untilMillis)
+    implements ClientCommand {
   /// Limited because every chunk deletion checks all backups.
   static final int MAX_BACKUPS = 100;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

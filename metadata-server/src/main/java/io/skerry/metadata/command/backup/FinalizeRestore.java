@@ -2,7 +2,11 @@ package io.skerry.metadata.command.backup;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.ClusterIdentity;
 import io.skerry.metadata.model.cluster.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.rules.cluster.MapVersions;
@@ -14,7 +18,12 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Confirms a restore, which allows unreferenced chunks of earlier incarnations to be deleted.
 /// Backups that reference those chunks become unusable.
-public record FinalizeRestore(Caller caller) implements Command {
+public record FinalizeRestore(Caller caller) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.backup;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -12,11 +16,17 @@ import io.skerry.metadata.state.RejectedException;
 import java.time.Duration;
 
 /// Sets the backup schedule, or removes it if both values are 0. Releases no backup.
-public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep) implements Command {
+public record SetBackupSchedule(Caller caller, long intervalSeconds, int keep)
+    implements ClientCommand {
   /// Leaves part of the limit for manual backups.
   private static final int MAX_KEEP = BeginBackup.MAX_BACKUPS - 10;
 
   private static final Duration MAX_INTERVAL = Duration.ofDays(31);
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,5 +1,6 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.deletion.DeleteNamespace;
@@ -96,7 +97,7 @@ public final class Batch {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
       return new RequestDeduplicator(pending, check, feed, submission.caller(), request.get())
-          .execute(submission.command());
+          .execute((ClientCommand) submission.command());
     }
     Overlay overlay = new Overlay(pending);
     Outcome outcome = NamespaceUsage.apply(submission.command(), overlay, pending);

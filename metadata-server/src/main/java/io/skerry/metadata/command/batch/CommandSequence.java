@@ -1,6 +1,9 @@
 package io.skerry.metadata.command.batch;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
@@ -13,12 +16,27 @@ import java.util.List;
 /// accounted and reported to the change feed as if it had been submitted by itself. Execution may
 /// stop after any step. Outcome: for each executed step, its inode ID or its negated error number.
 ///
-/// @param steps commands that return an inode ID, without range deletions or deferred side effects
-public record CommandSequence(int namespace, List<Command> steps) implements Command {
+/// @param steps one or more commands with the same effect that return an inode ID, without range
+///   deletions or deferred side effects
+public record CommandSequence(int namespace, List<ClientCommand> steps) implements ClientCommand {
   public static final int MAX_STEPS = 256;
 
   public CommandSequence {
     steps = List.copyOf(steps);
+    // The sequence is authorized as a whole, so no step may hide behind another one's effect.
+    if (steps.stream().map(step -> step.properties().effect()).distinct().count() != 1) {
+      throw new IllegalArgumentException("a sequence needs steps that all have the same effect");
+    }
+  }
+
+  /// Each step has its own writing session.
+  @Override
+  public CommandProperties properties() {
+    boolean frees = steps.stream().allMatch(step -> step.properties().space() == SpaceUse.FREES);
+    return new CommandProperties(
+        steps.getFirst().properties().effect(),
+        frees ? SpaceUse.FREES : SpaceUse.USES,
+        WritingSession.NONE);
   }
 
   @Override

@@ -1,13 +1,9 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
-import io.skerry.metadata.command.delegation.ReserveInodes;
-import io.skerry.metadata.command.fs.FencedRemoval;
-import io.skerry.metadata.command.fs.NamespaceCommand;
 import io.skerry.metadata.command.mirror.MirrorGuard;
-import io.skerry.metadata.command.session.AllocateChunks;
-import io.skerry.metadata.command.staging.StagingCommand;
 import io.skerry.metadata.model.session.LockFence;
 import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.model.session.Session;
@@ -32,7 +28,7 @@ record RequestDeduplicator(
   static final int WINDOW = 1_024;
 
   /// Returns the outcome, or empty if the command is not admitted yet.
-  Optional<Outcome> execute(Command command) {
+  Optional<Outcome> execute(ClientCommand command) {
     Optional<Session> session = batch.get(Session.key(key.session())).filter(caller::owns);
     if (session.isEmpty()) {
       return key.fencingToken() != 0
@@ -55,7 +51,8 @@ record RequestDeduplicator(
     if (key.namespace() != 0) {
       try {
         Namespaces.requireNotDeleted(batch, key.namespace());
-        MirrorGuard.admit(batch, key.namespace(), caller, key.mirrorFence(), command);
+        MirrorGuard.admit(
+            batch, key.namespace(), caller, key.mirrorFence(), command.properties().effect());
       } catch (RejectedException e) {
         return execute(_ -> e.outcome(), session.get(), acknowledgedBelow);
       }
@@ -77,18 +74,10 @@ record RequestDeduplicator(
             "Request number " + key.number() + " was already used for a different operation");
   }
 
-  private static String name(Command command) {
-    String kind = command.getClass().getSimpleName();
-    return switch (command) {
-      case FencedRemoval it -> kind + ' ' + it.target().namespace();
-      case NamespaceCommand it -> kind + ' ' + it.namespace();
-      case StagingCommand it -> kind + ' ' + it.namespace();
-      case AllocateChunks it -> kind + ' ' + it.namespace();
-      case CommandSequence it -> kind + ' ' + it.namespace();
-      case ReserveInodes it -> kind + ' ' + it.delegation().namespace();
-      case DelegatedCommand it -> name(it.command());
-      default -> kind;
-    };
+  /// A retry may omit the write delegation of the first attempt.
+  private String name(Command command) {
+    Command operation = command instanceof DelegatedCommand it ? it.command() : command;
+    return operation.getClass().getSimpleName() + ' ' + key.namespace();
   }
 
   private static Optional<Outcome> rejected(ErrorCode code, String message) {

@@ -1,11 +1,8 @@
 package io.skerry.metadata.command.batch;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.fs.CloneRange;
-import io.skerry.metadata.command.fs.CommitFile;
-import io.skerry.metadata.command.fs.CreateFile;
-import io.skerry.metadata.command.fs.PunchHole;
-import io.skerry.metadata.command.fs.Truncate;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Inode;
@@ -39,15 +36,20 @@ final class SaveTracker {
         files.add(file);
       }
     }
+    if (files.isEmpty()) {
+      return;
+    }
+    WritingSession writer =
+        command instanceof ClientCommand it ? it.properties().writer() : WritingSession.NONE;
     for (Inode file : files) {
       Optional<Inode> previous =
           overlay.isNew(file) ? Optional.empty() : overlay.before(file.key());
       if (previous.isEmpty() || previous.get().version() != file.version()) {
-        LastWrite write = new LastWrite(caller.uid(), file.times().ctimeNanos(), session(command));
+        LastWrite write = new LastWrite(caller.uid(), file.times().ctimeNanos(), writer.id());
         Inode written = file.withExtras(file.extras().withLastWrite(write));
         overlay.put(written);
         previous
-            .filter(old -> old.links() > 0 && file.links() > 0 && startsSave(command, old, written))
+            .filter(old -> old.links() > 0 && file.links() > 0 && startsSave(writer, old, written))
             .ifPresent(
                 old ->
                     new VersionRecorder(overlay, old.namespace(), write.nanos())
@@ -56,29 +58,17 @@ final class SaveTracker {
     }
   }
 
-  private static boolean startsSave(Command command, Inode previous, Inode written) {
+  private static boolean startsSave(WritingSession writer, Inode previous, Inode written) {
     LastWrite last = previous.extras().lastWrite();
     LastWrite next = written.extras().lastWrite();
     if (last.session() == 0
         || next.session() == 0
         || last.uid() != next.uid()
         || written.size() == 0
-        || (command instanceof CommitFile it && it.writeMode() == CommitFile.WriteMode.REPLACE)) {
+        || writer.startsSave()) {
       return true;
     }
     return !written.extendsVersion(previous.version())
         && (last.session() != next.session() || next.nanos() - last.nanos() >= IDLE_NANOS);
-  }
-
-  /// Returns the session that has the file open, or 0 if the command is a complete save.
-  private static long session(Command command) {
-    return switch (command) {
-      case CommitFile it -> it.session();
-      case CreateFile it when it.initialData() instanceof CreateFile.Content data -> data.session();
-      case Truncate it when it.target().openProof().isForWrite() -> it.session();
-      case PunchHole it when it.target().openProof().isForWrite() -> it.session();
-      case CloneRange it when it.target().openProof().isForWrite() -> it.session();
-      default -> 0;
-    };
   }
 }

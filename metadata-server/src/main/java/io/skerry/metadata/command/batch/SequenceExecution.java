@@ -1,6 +1,6 @@
 package io.skerry.metadata.command.batch;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.Table;
@@ -46,7 +46,7 @@ final class SequenceExecution {
   Outcome run(CommandSequence sequence) {
     List<Long> ids = new ArrayList<>();
     List<String> errors = new ArrayList<>();
-    for (Command command : sequence.steps()) {
+    for (ClientCommand command : sequence.steps()) {
       Outcome outcome = runStep(command);
       if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)) {
         if (code == ErrorCode.RETRY) {
@@ -68,7 +68,7 @@ final class SequenceExecution {
     return new Outcome.Done(ids, List.of(), errors);
   }
 
-  private Outcome runStep(Command command) {
+  private Outcome runStep(ClientCommand command) {
     Overlay overlay = new Overlay(changes);
     Outcome outcome = NamespaceUsage.apply(command, overlay, changes);
     work += overlay.lookups() + WORK_PER_WRITE * overlay.size();

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.cluster;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.rules.permission.Caller;
@@ -15,8 +19,14 @@ import java.time.Duration;
 /// Pauses a background job for a limited time, or resumes it.
 ///
 /// @param pause the duration from now; zero resumes the job
-public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) implements Command {
+public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis)
+    implements ClientCommand {
   private static final Duration MAX_PAUSE = Duration.ofDays(7);
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.cluster;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -11,7 +15,12 @@ import java.util.List;
 
 /// Revokes the unused join tokens of a registered metadata server. Its certificates can be
 /// invalidated only by removing the server.
-public record RevokePeerTokens(String name) implements Command {
+public record RevokePeerTokens(String name) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     List<Token> unused =

@@ -3,7 +3,11 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.SiteErasureCoding;
 import io.skerry.metadata.model.cluster.Node;
@@ -19,7 +23,12 @@ import java.util.List;
 
 /// Drains a storage node, or returns it to service and ends its maintenance window. Rejects a drain
 /// that could never finish. Outcome: the node ID.
-public record SetNodeAdminState(int node, Node.AdminState adminState) implements Command {
+public record SetNodeAdminState(int node, Node.AdminState adminState) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (adminState == Node.AdminState.REMOVED) {

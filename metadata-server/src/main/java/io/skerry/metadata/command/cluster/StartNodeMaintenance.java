@@ -3,7 +3,11 @@ package io.skerry.metadata.command.cluster;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -24,9 +28,15 @@ import java.util.TreeSet;
 /// Outcome: the node ID.
 ///
 /// @param duration the length of the window, starting now
-public record StartNodeMaintenance(int node, Duration duration, long nowMillis) implements Command {
+public record StartNodeMaintenance(int node, Duration duration, long nowMillis)
+    implements ClientCommand {
   private static final Duration MIN_DURATION = Duration.ofMinutes(1);
   private static final Duration MAX_DURATION = Duration.ofDays(7);
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.compaction;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.erasure.CommitErasureCoding;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.file.Extent;
@@ -41,7 +45,7 @@ public record ReplaceExtents(
     long fileKey,
     NewChunk chunk,
     Optional<CommitErasureCoding> shards)
-    implements Command {
+    implements ClientCommand {
   public ReplaceExtents {
     extents = List.copyOf(extents);
   }
@@ -57,6 +61,11 @@ public record ReplaceExtents(
       long fileKey,
       NewChunk chunk) {
     this(nowNanos, caller, session, namespace, inode, extents, fileKey, chunk, Optional.empty());
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.AUXILIARY_CHANGE, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

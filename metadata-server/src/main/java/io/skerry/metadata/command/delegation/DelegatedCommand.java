@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.delegation;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.fs.CreateEntry;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
@@ -26,8 +27,13 @@ import java.util.List;
 /// @param inode the reserved ID, if the command creates an inode
 /// @param command a [MakeDirectory] anywhere, a [CreateEntry] in a covered directory, or a
 ///   [SetExactAttributes] or [OpenForWrite] of a covered inode
-public record DelegatedCommand(WriteDelegationId delegation, long inode, Command command)
-    implements Command {
+public record DelegatedCommand(WriteDelegationId delegation, long inode, ClientCommand command)
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return command.properties();
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     WriteDelegation held = WriteDelegationRules.require(state, delegation);

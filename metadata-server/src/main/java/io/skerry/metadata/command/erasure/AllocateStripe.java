@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.erasure;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,7 +18,12 @@ import java.util.List;
 /// IDs.
 public record AllocateStripe(
     Caller caller, int namespace, ErasureScheme scheme, AllocationRequest request)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ALLOCATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     return new Outcome.Done(

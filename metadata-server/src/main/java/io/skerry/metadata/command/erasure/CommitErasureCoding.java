@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.erasure;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.BackupPins;
 import io.skerry.metadata.model.chunk.Chunk;
@@ -41,7 +45,7 @@ public record CommitErasureCoding(
     List<ChunkReceipt> receipts,
     List<CiphertextDigest> digests,
     long replicasUntilMillis)
-    implements Command {
+    implements ClientCommand {
   /// Each shard is stored on one node.
   private static final Namespace.Policy SINGLE_REPLICA = new Namespace.Policy(1, 1, 0, 0);
 
@@ -56,6 +60,11 @@ public record CommitErasureCoding(
         && !chunk.hasNoReplicas()
         && chunk.shardSet().isEmpty()
         && chunk.partOf().isEmpty();
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.AUXILIARY_CHANGE, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.erasure;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
@@ -9,7 +13,12 @@ import io.skerry.metadata.state.RejectedException;
 
 /// Cancels a transcode, leaving the remaining data in its old scheme. Outcome: the bytes left at
 /// the last count.
-public record StopTranscode(Caller caller, Transcode transcode) implements Command {
+public record StopTranscode(Caller caller, Transcode transcode) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

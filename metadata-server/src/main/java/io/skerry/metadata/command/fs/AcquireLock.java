@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -20,6 +24,12 @@ import io.skerry.proto.types.NamespaceRole;
 /// fencing token.
 public record AcquireLock(Caller caller, FileTarget target, LockRequest request)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    Effect effect = request.exclusive() ? Effect.FILE_CHANGE : Effect.READ;
+    return new CommandProperties(effect, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, request.owner().session());

@@ -2,6 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -31,6 +35,12 @@ public record CloneRange(
     long targetOffset,
     long session)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(
+        Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.ifOpen(target, session));
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     source.requireSameNamespace(target);

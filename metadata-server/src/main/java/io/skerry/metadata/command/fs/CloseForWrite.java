@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.permission.Caller;
@@ -18,6 +22,11 @@ public record CloseForWrite(Caller caller, long session, int namespace, List<Ino
     implements NamespaceCommand {
   public CloseForWrite {
     inodes = List.copyOf(inodes);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.CLEANUP, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

@@ -2,6 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Extent;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.session.Allocation;
@@ -72,6 +76,12 @@ public record CommitFile(
 
   public CommitFile {
     chunks = List.copyOf(chunks);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    var writer = new WritingSession(session, /* startsSave= */ writeMode == WriteMode.REPLACE);
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, writer);
   }
 
   @Override

@@ -1,6 +1,8 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.inode.Trash;
@@ -26,7 +28,14 @@ public record CreateEntry(
     NamespaceCommand create,
     Optional<FileTarget> replaced,
     Optional<ExactAttributes> attributes)
-    implements Command {
+    implements ClientCommand {
+  /// The entry is complete when it appears, so no session continues to write it.
+  @Override
+  public CommandProperties properties() {
+    CommandProperties inner = create.properties();
+    return new CommandProperties(inner.effect(), inner.space(), WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     if (replaced.isPresent()) {

@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.session.Allocation;
@@ -50,6 +54,15 @@ public record CreateFile(
     public Content(long session, long fileKey, List<NewChunk> chunks, OptionalLong mtimeNanos) {
       this(session, fileKey, chunks, mtimeNanos, /* keepOpen= */ false);
     }
+  }
+
+  @Override
+  public CommandProperties properties() {
+    WritingSession writer =
+        initialData instanceof Content data
+            ? WritingSession.of(data.session())
+            : WritingSession.NONE;
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, writer);
   }
 
   @Override

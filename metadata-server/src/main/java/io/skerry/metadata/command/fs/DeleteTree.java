@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
 import io.skerry.metadata.model.file.Dentry;
@@ -43,6 +47,11 @@ public record DeleteTree(
   /// Creates a command that uses the trash if it is enabled.
   public DeleteTree(long nowNanos, Caller caller, FileTarget target) {
     this(nowNanos, caller, target, /* skipTrash= */ false);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

@@ -2,6 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.Trash;
@@ -26,6 +30,11 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
 
   public EmptyTrash {
     numbers = List.copyOf(numbers);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

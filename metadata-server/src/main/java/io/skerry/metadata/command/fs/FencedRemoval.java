@@ -1,6 +1,7 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.rules.chunk.ChunkReferences;
@@ -15,7 +16,13 @@ import io.skerry.metadata.state.RejectedException;
 /// Gives an open file a new key before its last name is removed, so that its writers fail instead
 /// of committing data that nobody can reach. Outcome: that of `removal`.
 public record FencedRemoval(
-    Caller caller, FileTarget target, WrappedKey wrappedKey, Command removal) implements Command {
+    Caller caller, FileTarget target, WrappedKey wrappedKey, ClientCommand removal)
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return removal.properties();
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode file = new PathWalk(state, caller).resolve(target);

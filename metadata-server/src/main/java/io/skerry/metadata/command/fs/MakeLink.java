@@ -3,6 +3,10 @@ package io.skerry.metadata.command.fs;
 import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.Dentries;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -24,6 +28,11 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
   public static final int MAX_LINKS = 65_000;
 
   private static final int SETGID_EXECUTABLE = Permissions.SETGID | 010;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -3,6 +3,10 @@ package io.skerry.metadata.command.fs;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -20,6 +24,11 @@ import io.skerry.proto.types.FileType;
 public record MakeNode(
     long nowNanos, Caller caller, FileTarget target, FileType type, Mode mode, long device)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     boolean isDevice = type == FileType.CHARACTER_DEVICE || type == FileType.BLOCK_DEVICE;

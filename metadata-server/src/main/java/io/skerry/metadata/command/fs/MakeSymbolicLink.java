@@ -2,6 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.inode.Inodes;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -21,6 +25,11 @@ public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, 
   public static final int MAX_TARGET_BYTES = 4_096;
 
   private static final Mode MODE = Mode.of(0777);
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,10 +1,10 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 
 /// A user operation on files and directories. The interface is `sealed`, so a reference model that
 /// omits an operation does not compile.
-public sealed interface NamespaceCommand extends Command
+public sealed interface NamespaceCommand extends ClientCommand
     permits CloneFile,
         CloneRange,
         CloneTree,

@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.LastWrite;
 import io.skerry.metadata.model.keys.WrappedKey;
@@ -30,6 +34,11 @@ public record OpenForWrite(
     WrappedKey wrappedKey,
     AllocationRequest request)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));

@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
@@ -25,6 +29,11 @@ public record ReleaseAllocations(
   public ReleaseAllocations {
     chunks = List.copyOf(chunks);
     keys = List.copyOf(keys);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.CLEANUP, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.session.Lock;
 import io.skerry.metadata.rules.chunk.ChunkAllocation;
 import io.skerry.metadata.rules.lock.FileLocks;
@@ -14,6 +18,11 @@ import io.skerry.proto.types.InodeId;
 public record ReleaseLocks(
     Caller caller, int namespace, InodeId inode, Lock.Owner owner, Lock.Range range)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.CLEANUP, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, owner.session());

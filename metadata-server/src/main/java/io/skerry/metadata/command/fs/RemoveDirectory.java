@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.Trash;
@@ -16,6 +20,11 @@ import io.skerry.proto.types.ErrorCode;
 /// Removes an empty directory. Outcome: inode ID, trash sequence number or 0.
 public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);

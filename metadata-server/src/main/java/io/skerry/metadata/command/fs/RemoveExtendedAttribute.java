@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
@@ -14,6 +18,11 @@ import io.skerry.proto.types.ErrorCode;
 /// Removes an extended attribute. Outcome: the inode ID.
 public record RemoveExtendedAttribute(long nowNanos, Caller caller, FileTarget target, String name)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     ExtendedAttributes.requireName(name);

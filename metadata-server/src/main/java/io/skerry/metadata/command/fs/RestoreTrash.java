@@ -2,6 +2,10 @@ package io.skerry.metadata.command.fs;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.file.TrashedInode;
 import io.skerry.metadata.rules.inode.Dentries;
@@ -29,6 +33,11 @@ import java.util.Optional;
 public record RestoreTrash(
     long nowNanos, Caller caller, int namespace, long number, Optional<FileTarget> target)
     implements NamespaceCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     TrashPermissions permissions = new TrashPermissions(state, caller, namespace);

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExactAttributes;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -13,7 +17,12 @@ import io.skerry.metadata.state.RejectedException;
 /// Applies exact attributes to an existing file. Outcome: the inode ID.
 public record SetExactAttributes(
     long nowNanos, Caller caller, FileTarget target, ExactAttributes attributes)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);

@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.ExtendedAttribute;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
@@ -27,6 +31,11 @@ public record SetExtendedAttribute(
     ALWAYS,
     ABSENT,
     PRESENT
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

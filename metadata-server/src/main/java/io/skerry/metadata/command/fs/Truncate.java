@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.fs;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.extent.FileContent;
 import io.skerry.metadata.rules.path.FileTarget;
@@ -21,6 +25,12 @@ public record Truncate(long nowNanos, Caller caller, FileTarget target, long siz
   /// Creates a command for a caller without an open handle.
   public Truncate(long nowNanos, Caller caller, FileTarget target, long size) {
     this(nowNanos, caller, target, size, 0);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    SpaceUse space = size == 0 ? SpaceUse.FREES : SpaceUse.USES;
+    return new CommandProperties(Effect.FILE_CHANGE, space, WritingSession.ifOpen(target, session));
   }
 
   @Override

@@ -3,7 +3,11 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.AccessToken;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.rules.cluster.MacSecrets;
@@ -15,13 +19,19 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Stores a new access token and deletes the user's expired ones. Only administrators may create
 /// tokens for other users. Outcome: the token's MAC secret version.
-public record CreateAccessToken(Caller caller, String user, AccessToken token) implements Command {
+public record CreateAccessToken(Caller caller, String user, AccessToken token)
+    implements ClientCommand {
   /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
   /// for a week.
   static final int MAX_TOKENS = 4_000;
 
   private static final int HASH_LENGTH = 64;
   private static final int MAX_NOTE_LENGTH = 200;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

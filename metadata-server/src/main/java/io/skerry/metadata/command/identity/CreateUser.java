@@ -2,7 +2,11 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.DeletedAccount;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -19,7 +23,12 @@ import java.util.List;
 /// @param uid 0 to assign the next free uid
 /// @param groups names of supplementary groups
 public record CreateUser(Caller caller, String name, int uid, List<String> groups)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.alreadyExists;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.cluster.AccountName;
 import io.skerry.metadata.rules.permission.Caller;
@@ -14,7 +18,12 @@ import io.skerry.metadata.state.RejectedException;
 /// Creates a user group. Outcome: gid.
 ///
 /// @param gid 0 to assign the next free gid
-public record CreateUserGroup(Caller caller, String name, int gid) implements Command {
+public record CreateUserGroup(Caller caller, String name, int gid) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.AccessToken;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
@@ -14,7 +18,12 @@ import java.util.List;
 ///
 /// @param id the token's ID
 public record RevokeAccessToken(long nowMillis, Caller caller, int uid, String id)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.CLEANUP, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     AccessTokens.requireOwnerOrAdmin(caller, uid);

@@ -3,7 +3,11 @@ package io.skerry.metadata.command.identity;
 import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.AccessToken;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Token;
@@ -17,7 +21,12 @@ import io.skerry.metadata.state.RejectedException;
 /// Revokes all current certificates, join tokens and access tokens of a user. The account and its
 /// files remain, and the user can rejoin with a new token. The user's sync job records are removed.
 /// Outcome: the revocation time in milliseconds.
-public record RevokeUser(long nowMillis, Caller caller, String name) implements Command {
+public record RevokeUser(long nowMillis, Caller caller, String name) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);

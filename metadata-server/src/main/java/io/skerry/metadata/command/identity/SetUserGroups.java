@@ -2,7 +2,11 @@ package io.skerry.metadata.command.identity;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.rules.permission.Caller;
@@ -18,9 +22,15 @@ import java.util.List;
 /// the caller's user groups in the root group.
 ///
 /// @param groups user group names, which replace the previous ones
-public record SetUserGroups(Caller caller, String name, List<String> groups) implements Command {
+public record SetUserGroups(Caller caller, String name, List<String> groups)
+    implements ClientCommand {
   public SetUserGroups {
     groups = List.copyOf(groups);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.keys;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
@@ -19,7 +23,12 @@ import java.util.TreeSet;
 /// overlap. Does nothing if the rotation is already complete.
 ///
 /// @param certificate the [Secret.Kind#CA_CERTIFICATE] row with only the newest certificate
-public record RetireCa(Secret certificate, long nowMillis) implements Command {
+public record RetireCa(Secret certificate, long nowMillis) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) {
     if (state.get(certificate.key()).filter(row -> !row.equals(certificate)).isEmpty()) {

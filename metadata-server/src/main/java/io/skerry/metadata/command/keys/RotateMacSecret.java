@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.keys;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.MacRotation;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.model.keys.WrappedKey;
@@ -25,9 +29,14 @@ public record RotateMacSecret(
     WrappedKey secret,
     long overlapMillis,
     String successionProof)
-    implements Command {
+    implements ClientCommand {
   /// As many as fit in the progress token that a storage node keeps.
   private static final int MAX_PROOFS = 12;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.keys;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -18,9 +22,15 @@ import io.skerry.metadata.state.RejectedException;
 /// Outcome: the namespace ID.
 ///
 /// @param newKey the new key, wrapped by the master key
-public record RotateNamespaceKey(Caller caller, String name, WrappedKey newKey) implements Command {
+public record RotateNamespaceKey(Caller caller, String name, WrappedKey newKey)
+    implements ClientCommand {
   /// Keeps rotations from outpacing the rewrapping of file keys.
   static final int MAX_RETIRED = 8;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

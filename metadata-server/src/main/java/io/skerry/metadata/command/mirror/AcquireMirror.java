@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.mirror;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.rules.permission.Caller;
@@ -9,7 +13,12 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
 /// Gives the fence of a link to the calling client. A new mirror identity replaces the link's.
-public record AcquireMirror(MirrorAccess access) implements Command {
+public record AcquireMirror(MirrorAccess access) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.find(state);

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.mirror;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.state.Outcome;
@@ -12,7 +16,12 @@ import java.util.List;
 import java.util.Optional;
 
 /// Deletes one side of a link and its snapshots.
-public record DeleteMirror(MirrorAccess access) implements Command {
+public record DeleteMirror(MirrorAccess access) implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.FREES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Mirror link = access.find(state);

@@ -2,20 +2,7 @@ package io.skerry.metadata.command.mirror;
 
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.fs.AcquireLock;
-import io.skerry.metadata.command.fs.CloseForWrite;
-import io.skerry.metadata.command.fs.EmptyTrash;
-import io.skerry.metadata.command.fs.PurgeVersions;
-import io.skerry.metadata.command.fs.ReleaseAllocations;
-import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.command.fs.SetDirectoryQuota;
-import io.skerry.metadata.command.session.AllocateChunks;
-import io.skerry.metadata.command.snapshot.CreateSnapshot;
-import io.skerry.metadata.command.snapshot.DeleteSnapshot;
-import io.skerry.metadata.command.snapshot.LockSnapshot;
-import io.skerry.metadata.command.snapshot.RenameSnapshot;
-import io.skerry.metadata.command.staging.DiscardStagedFile;
+import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig.Role;
 import io.skerry.metadata.rules.permission.Caller;
@@ -25,8 +12,8 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Applies the roles and fences of a namespace's links to a client's command. Every command that is
-/// not listed here counts as a change to files.
+/// Applies the roles and fences of a namespace's links to a client's command. The command's
+/// [Effect] decides which rules apply.
 public final class MirrorGuard {
   private MirrorGuard() {}
 
@@ -34,17 +21,17 @@ public final class MirrorGuard {
   /// replica between two recovery points.
   ///
   /// @param token identifies the client as the holder of a fence
-  public static void admit(Overlay state, int namespace, Caller caller, long token, Command command)
+  public static void admit(Overlay state, int namespace, Caller caller, long token, Effect effect)
       throws RejectedException {
     List<Mirror> links = state.mirrors(namespace);
-    if ((links.isEmpty() && !caller.isMirror()) || isReadOrCleanup(command)) {
+    if ((links.isEmpty() && !caller.isMirror()) || !effect.needsWriteAccess()) {
       return;
     }
     Mirror.Fence fence = new Mirror.Fence(caller.principal(), token);
     if (caller.isMirror()) {
-      requireService(state, links, fence, command);
+      requireService(state, links, fence, effect);
     }
-    if (!changesFiles(command)) {
+    if (!effect.writesFiles()) {
       return;
     }
     for (Mirror link : links) {
@@ -55,18 +42,16 @@ public final class MirrorGuard {
     }
     for (Mirror link : links) {
       // Clients allocate in the background, also after a round.
-      if (!link.role().isWritable()
-          && !link.snapshots().dirty()
-          && !(command instanceof AllocateChunks)) {
+      if (!link.role().isWritable() && !link.snapshots().dirty() && effect != Effect.ALLOCATION) {
         state.put(link.withDirty(true));
       }
     }
   }
 
   private static void requireService(
-      StateReader state, List<Mirror> links, Mirror.Fence fence, Command command)
+      StateReader state, List<Mirror> links, Mirror.Fence fence, Effect effect)
       throws RejectedException {
-    if (isLocalAdministration(command)) {
+    if (effect == Effect.ADMINISTRATION) {
       throw notPermitted(
           "A mirror service cannot change snapshots, file versions, the trash or quotas");
     }
@@ -79,32 +64,8 @@ public final class MirrorGuard {
     if (!own.fence().equals(fence)) {
       throw MirrorAccess.fenced(own);
     }
-    if (own.role() == Role.PRIMARY && changesFiles(command)) {
+    if (own.role() == Role.PRIMARY && effect.writesFiles()) {
       MirrorAccess.requireDemotable(state, own);
     }
-  }
-
-  /// Returns whether a command needs no write access: shared locks, and cleanup by a client that
-  /// has lost that access.
-  public static boolean isReadOrCleanup(Command command) {
-    return switch (command) {
-      case ReleaseLocks _, CloseForWrite _, ReleaseAllocations _ -> true;
-      case AcquireLock acquire -> !acquire.request().exclusive();
-      default -> false;
-    };
-  }
-
-  private static boolean isLocalAdministration(Command command) {
-    return switch (command) {
-      case DeleteSnapshot _, RenameSnapshot _, LockSnapshot _ -> true;
-      case PurgeVersions _, EmptyTrash _, SetDirectoryQuota _ -> true;
-      default -> false;
-    };
-  }
-
-  private static boolean changesFiles(Command command) {
-    return !(isLocalAdministration(command)
-        || command instanceof CreateSnapshot
-        || command instanceof DiscardStagedFile);
   }
 }

@@ -2,7 +2,11 @@ package io.skerry.metadata.command.mirror;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -12,8 +16,13 @@ import java.util.stream.LongStream;
 
 /// Replaces the status report of a link.
 public record ReportMirror(long nowMillis, MirrorAccess access, Mirror.Report report)
-    implements Command {
+    implements ClientCommand {
   private static final int MAX_PATHS = 20;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

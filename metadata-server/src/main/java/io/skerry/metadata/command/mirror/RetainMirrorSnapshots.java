@@ -2,7 +2,11 @@ package io.skerry.metadata.command.mirror;
 
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.snapshot.MaintainSnapshots;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig;
@@ -18,9 +22,15 @@ import java.util.Optional;
 ///   command takes that snapshot and the scheduled ones that are due.
 public record RetainMirrorSnapshots(
     long nowNanos, MirrorAccess access, Optional<Mirror.RecoveryPoint> point, List<String> retained)
-    implements Command {
+    implements ClientCommand {
   public RetainMirrorSnapshots {
     retained = List.copyOf(retained);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    SpaceUse space = point.isEmpty() ? SpaceUse.FREES : SpaceUse.USES;
+    return new CommandProperties(Effect.ADMINISTRATION, space, WritingSession.NONE);
   }
 
   @Override

@@ -3,7 +3,11 @@ package io.skerry.metadata.command.mirror;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.model.mirror.MirrorConfig.Role;
@@ -16,9 +20,14 @@ import java.util.Optional;
 
 /// Replaces the configuration of a link if it still has the given revision.
 public record UpdateMirror(MirrorAccess access, long revision, MirrorConfig config)
-    implements Command {
+    implements ClientCommand {
   /// Leaves room for later failovers, whatever epoch a service stores.
   private static final long MAX_SERVICE_EPOCH = Integer.MAX_VALUE;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

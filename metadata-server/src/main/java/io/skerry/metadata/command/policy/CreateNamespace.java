@@ -4,7 +4,11 @@ import static io.skerry.metadata.state.RejectedException.alreadyExists;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
@@ -53,9 +57,15 @@ public record CreateNamespace(
     boolean dedicatedGroup,
     VoterLiveness liveness,
     NamespaceRole defaultRole)
-    implements Command {
+    implements ClientCommand {
   private static final int MODE_DEFAULT = 0755;
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
+
+  @Override
+  public CommandProperties properties() {
+    SpaceUse space = dedicatedGroup ? SpaceUse.ADDS_GROUP : SpaceUse.USES;
+    return new CommandProperties(Effect.ADMINISTRATION, space, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

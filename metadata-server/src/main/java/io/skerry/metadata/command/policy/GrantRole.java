@@ -3,7 +3,11 @@ package io.skerry.metadata.command.policy;
 import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.account.UserGroup;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -21,13 +25,19 @@ import io.skerry.proto.types.NamespaceRole;
 ///
 /// @param grantee `everybody`, `user:NAME` or `group:NAME`
 public record GrantRole(Caller caller, String name, String grantee, NamespaceRole role)
-    implements Command {
+    implements ClientCommand {
   public static final String EVERYBODY = "everybody";
   public static final String USER = "user:";
   public static final String GROUP = "group:";
 
   /// Grants are stored in the namespace row, which every server caches.
   private static final int MAX_GRANTS = 256;
+
+  @Override
+  public CommandProperties properties() {
+    SpaceUse space = role == NamespaceRole.NONE ? SpaceUse.FREES : SpaceUse.USES;
+    return new CommandProperties(Effect.ADMINISTRATION, space, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

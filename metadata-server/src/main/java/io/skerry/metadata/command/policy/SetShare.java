@@ -4,7 +4,11 @@ import static io.skerry.metadata.state.RejectedException.invalid;
 import static io.skerry.metadata.state.RejectedException.notFound;
 import static io.skerry.metadata.state.RejectedException.notPermitted;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.file.Acl;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -36,7 +40,7 @@ public record SetShare(
     Share.Grantee grantee,
     Optional<NamespaceRole> role,
     Directory directory)
-    implements Command {
+    implements ClientCommand {
   /// Shares are stored in the namespace row, which every server caches.
   static final int MAX_SHARES = 1_024;
 
@@ -50,6 +54,12 @@ public record SetShare(
   public record Directory(InodeId id, boolean owned, List<InodeId> purged) {}
 
   @Override
+  public CommandProperties properties() {
+    SpaceUse space = grantsAccess() ? SpaceUse.USES : SpaceUse.FREES;
+    return new CommandProperties(Effect.ADMINISTRATION, space, WritingSession.NONE);
+  }
+
+  @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = state.require(Namespace.key(namespace), ErrorCode.STALE);
     List<Share> shares = new ArrayList<>(row.roles().shares());
@@ -60,7 +70,7 @@ public record SetShare(
     if (shares.stream().filter(Share::hasEnded).count() >= MAX_SHARES) {
       shares.stream().filter(Share::hasEnded).findFirst().ifPresent(shares::remove);
     }
-    if (role.filter(it -> it != NamespaceRole.NONE).isPresent()) {
+    if (grantsAccess()) {
       shares.removeIf(it -> directory.purged().contains(it.directory()));
       Share added =
           new Share(
@@ -85,6 +95,10 @@ public record SetShare(
       shares.add(removed.removed(role.isPresent() ? 0 : nowMillis));
     }
     return Namespaces.update(state, row.withRoles(row.roles().withShares(shares)));
+  }
+
+  private boolean grantsAccess() {
+    return role.filter(it -> it != NamespaceRole.NONE).isPresent();
   }
 
   private Share.Authority authority(Overlay state, Namespace row, NamespaceRole wanted)

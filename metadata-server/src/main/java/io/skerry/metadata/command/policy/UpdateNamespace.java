@@ -2,7 +2,11 @@ package io.skerry.metadata.command.policy;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
@@ -26,9 +30,14 @@ import java.util.List;
 /// @param liveness the metadata servers that are running; used only to validate voters
 public record UpdateNamespace(
     Caller caller, List<String> names, NamespaceSettings changes, VoterLiveness liveness)
-    implements Command {
+    implements ClientCommand {
   public UpdateNamespace {
     names = names.stream().distinct().toList();
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.session;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.keys.WrappedKey;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
@@ -20,9 +24,14 @@ import java.util.List;
 /// @param wrappedKeys new file keys, wrapped by the namespace key
 public record AllocateChunks(
     Caller caller, int namespace, AllocationRequest request, List<WrappedKey> wrappedKeys)
-    implements Command {
+    implements ClientCommand {
   public AllocateChunks {
     wrappedKeys = List.copyOf(wrappedKeys);
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ALLOCATION, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.share;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.path.PathWalk;
@@ -19,7 +23,12 @@ import java.util.List;
 ///
 /// @param keepMask whether the present mask is a deliberate restriction
 public record ReapplyShares(long nowNanos, Caller caller, FileTarget target, boolean keepMask)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.share;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Dentry;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -30,11 +34,16 @@ import java.util.stream.Stream;
 /// @param entries entries of directories that the caller may list
 public record UpdateShareAcls(
     long nowNanos, Caller caller, int namespace, Share share, boolean first, List<Dentry> entries)
-    implements Command {
+    implements ClientCommand {
   /// Maximum number of entries per command.
   public static final int MAX_ENTRIES = 500;
 
   private static final int MAX_NAMED = 5;
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.snapshot;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
@@ -12,7 +16,12 @@ import io.skerry.proto.types.Name;
 
 /// Takes a manual snapshot. Outcome: generation, creation time in nanoseconds, last inode number.
 public record CreateSnapshot(long nowNanos, Caller caller, int namespace, Name name)
-    implements Command {
+    implements ClientCommand {
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.AUXILIARY_CHANGE, SpaceUse.USES, WritingSession.NONE);
+  }
+
   @Override
   public Outcome execute(Overlay state) throws RejectedException {
     Namespace row = SnapshotRules.requireOwner(state, caller, namespace);

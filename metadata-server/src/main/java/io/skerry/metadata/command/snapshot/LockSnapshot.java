@@ -1,6 +1,10 @@
 package io.skerry.metadata.command.snapshot;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
@@ -13,8 +17,14 @@ import java.time.Duration;
 
 /// Locks a snapshot or extends its lock. Outcome: its generation.
 public record LockSnapshot(
-    long nowMillis, Caller caller, int namespace, Name name, long untilMillis) implements Command {
+    long nowMillis, Caller caller, int namespace, Name name, long untilMillis)
+    implements ClientCommand {
   private static final Duration MAX_DURATION = Duration.ofDays(36_525);
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.ADMINISTRATION, SpaceUse.USES, WritingSession.NONE);
+  }
 
   @Override
   public Outcome execute(Overlay state) throws RejectedException {

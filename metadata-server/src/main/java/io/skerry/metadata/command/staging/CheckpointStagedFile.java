@@ -2,6 +2,10 @@ package io.skerry.metadata.command.staging;
 
 import static io.skerry.metadata.state.RejectedException.invalid;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.command.fs.CommitFile;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.state.Outcome;
@@ -17,6 +21,11 @@ public record CheckpointStagedFile(long nowNanos, StagedTarget staged, long size
   @Override
   public int namespace() {
     return staged.destination().namespace();
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

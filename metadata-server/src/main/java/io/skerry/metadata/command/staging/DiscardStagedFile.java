@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.staging;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.rules.inode.StagedFiles;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
@@ -9,6 +13,11 @@ public record DiscardStagedFile(long nowNanos, StagedTarget staged) implements S
   @Override
   public int namespace() {
     return staged.destination().namespace();
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.AUXILIARY_CHANGE, SpaceUse.FREES, WritingSession.NONE);
   }
 
   @Override

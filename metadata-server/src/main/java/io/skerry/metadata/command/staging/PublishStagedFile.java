@@ -1,5 +1,9 @@
 package io.skerry.metadata.command.staging;
 
+import io.skerry.metadata.command.CommandProperties;
+import io.skerry.metadata.command.Effect;
+import io.skerry.metadata.command.SpaceUse;
+import io.skerry.metadata.command.WritingSession;
 import io.skerry.metadata.model.file.Inode;
 import io.skerry.metadata.rules.chunk.FileKeys;
 import io.skerry.metadata.rules.inode.Dentries;
@@ -30,6 +34,11 @@ public record PublishStagedFile(
   @Override
   public int namespace() {
     return staged.destination().namespace();
+  }
+
+  @Override
+  public CommandProperties properties() {
+    return new CommandProperties(Effect.FILE_CHANGE, SpaceUse.USES, WritingSession.NONE);
   }
 
   @Override

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.admin;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.backup.BackupRetention;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.backup.BeginBackup;
 import io.skerry.metadata.command.backup.CompleteBackup;
 import io.skerry.metadata.command.backup.FinalizeRestore;
@@ -135,7 +135,7 @@ public final class BackupHandlers implements BindableService, AutoCloseable {
 
   /// Submits and audits an administrative command. Returns the first ID of its outcome, or 0 if
   /// there is none.
-  private long submitAudited(String action, RequestId id, Function<Caller, Command> command) {
+  private long submitAudited(String action, RequestId id, Function<Caller, ClientCommand> command) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     GroupCalls.Applied applied =

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.admin;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.cluster.FinalizeUpgrade;
 import io.skerry.metadata.command.identity.CreateUser;
 import io.skerry.metadata.command.identity.CreateUserGroup;
@@ -274,7 +274,7 @@ public final class ClusterHandlers implements BindableService {
       String name,
       List<String> values,
       RequestId id,
-      Function<Caller, Command> command) {
+      Function<Caller, ClientCommand> command) {
     return Audit.recordChange(
         call + ' ' + (values.isEmpty() ? name : name + ' ' + values),
         () -> {
@@ -339,7 +339,7 @@ public final class ClusterHandlers implements BindableService {
   private UpgradeReply raiseFormatLevel(FinalizeUpgradeRequest request) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
-    Command command =
+    ClientCommand command =
         new FinalizeUpgrade(caller, status.heartbeats().formatLevels(resolver.snapshot().nodes()));
     mutations.submit(root, caller, request.getId(), command);
     return upgradeStatus();

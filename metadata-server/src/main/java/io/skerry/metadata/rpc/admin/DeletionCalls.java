@@ -1,5 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.deletion.DeleteNamespace;
 import io.skerry.metadata.command.deletion.NamespaceInventory;
@@ -115,7 +116,8 @@ final class DeletionCalls {
         caller -> new DeleteUserGroup(caller, name, request.getRemoveMembers()));
   }
 
-  private MutationReply submit(String action, RequestId id, Function<Caller, Command> command) {
+  private MutationReply submit(
+      String action, RequestId id, Function<Caller, ClientCommand> command) {
     return Audit.recordChange(
         action,
         () -> {

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.admin;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.keys.EraseNamespaceKeys;
 import io.skerry.metadata.command.keys.RotateNamespaceKey;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -127,7 +127,8 @@ public final class KeyHandlers implements BindableService {
     }
   }
 
-  private Namespace submitAudited(String action, RequestId id, Function<Caller, Command> command) {
+  private Namespace submitAudited(
+      String action, RequestId id, Function<Caller, ClientCommand> command) {
     return Audit.recordChange(action, () -> namespaces.change(id, command));
   }
 

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.keys.RotateMacSecret;
 import io.skerry.metadata.command.keys.ShortenMacOverlap;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -44,7 +44,7 @@ record MacSecretCalls(
     long overlapMillis = Math.max(overlap.toMillis(), minOverlapMillis());
     RootGroupSnapshot rows = resolver.snapshot();
     Secret previous = rows.newestMacSecret();
-    Command command =
+    ClientCommand command =
         new RotateMacSecret(
             mutations.nowMillis(),
             caller,
@@ -57,7 +57,8 @@ record MacSecretCalls(
 
   MacSecretInfo retire(RetireMacSecretRequest request) {
     Caller caller = resolver.requireAdmin();
-    Command command = new ShortenMacOverlap(caller, request.getForce() ? 0 : minOverlapMillis());
+    ClientCommand command =
+        new ShortenMacOverlap(caller, request.getForce() ? 0 : minOverlapMillis());
     return submit(
         "RetireMacSecret" + (request.getForce() ? " force" : ""), caller, request.getId(), command);
   }
@@ -67,7 +68,7 @@ record MacSecretCalls(
     return resolver.root().openFiles().ttlMillis();
   }
 
-  private MacSecretInfo submit(String action, Caller caller, RequestId id, Command command) {
+  private MacSecretInfo submit(String action, Caller caller, RequestId id, ClientCommand command) {
     GroupReplica root = resolver.root();
     var _ = Audit.recordChange(action, () -> mutations.submit(root, caller, id, command));
     return info(root);

@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.admin;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
 import io.skerry.metadata.codec.MirrorRows;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.mirror.AcquireMirror;
 import io.skerry.metadata.command.mirror.CreateMirror;
 import io.skerry.metadata.command.mirror.CreateMirrorSnapshot;
@@ -151,7 +151,7 @@ public final class MirrorHandlers implements BindableService {
   private MirrorInfo update(UpdateMirrorRequest request) {
     Side side = resolve(request.getLink());
     MirrorConfig config = config(request.getConfig());
-    Command command = new UpdateMirror(side.access(), request.getRevision(), config);
+    ClientCommand command = new UpdateMirror(side.access(), request.getRevision(), config);
     return Audit.recordChange(
         "UpdateMirror " + side.describe() + describe(config), () -> apply(side, command));
   }
@@ -233,12 +233,12 @@ public final class MirrorHandlers implements BindableService {
     return caller.isMirror() ? caller : resolver.requireAdmin();
   }
 
-  private GroupCalls.Applied submit(Side side, Command command) {
+  private GroupCalls.Applied submit(Side side, ClientCommand command) {
     return mutations.submit(
         side.replica(), side.access().caller(), side.request().getId(), command);
   }
 
-  private MirrorInfo apply(Side side, Command command) {
+  private MirrorInfo apply(Side side, ClientCommand command) {
     submit(side, command);
     return calls.readApplied(side.replica(), view -> info(view, side.access()));
   }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.erasure.StartTranscode;
 import io.skerry.metadata.command.erasure.StopTranscode;
 import io.skerry.metadata.command.erasure.Transcode;
@@ -182,7 +182,7 @@ final class NamespaceAdministration {
             ? resolver.caller()
             : resolver.requireAdmin();
     NamespaceRole role = role(request.getGrant().getRole());
-    Command command =
+    ClientCommand command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(awaitImport(root, mutations.submit(root, caller, request.getId(), command).id()));
   }
@@ -198,7 +198,7 @@ final class NamespaceAdministration {
                 .namespace(request.getNamespace())
                 .filter(it -> it.id() == location.namespace().id())
                 .orElseThrow(RpcException::namespaceDeleted));
-    Command command =
+    ClientCommand command =
         request.getStop()
             ? new StopTranscode(caller, transcode)
             : new StartTranscode(caller, transcode);
@@ -211,7 +211,7 @@ final class NamespaceAdministration {
         .orElseThrow(() -> RpcException.invalid("unknown namespace role"));
   }
 
-  private NamespaceReply changeAndReply(RequestId id, Function<Caller, Command> command) {
+  private NamespaceReply changeAndReply(RequestId id, Function<Caller, ClientCommand> command) {
     return reply(change(id, command));
   }
 
@@ -225,7 +225,7 @@ final class NamespaceAdministration {
   /// change.
   ///
   /// @param command must return the namespace ID as its outcome
-  Namespace change(RequestId id, Function<Caller, Command> command) {
+  Namespace change(RequestId id, Function<Caller, ClientCommand> command) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     return awaitImport(root, mutations.submit(root, caller, id, command.apply(caller)).id());

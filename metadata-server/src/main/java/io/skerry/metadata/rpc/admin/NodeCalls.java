@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.cluster.RemoveNode;
 import io.skerry.metadata.command.cluster.RevokeNode;
 import io.skerry.metadata.command.cluster.RevokePeerTokens;
@@ -134,7 +134,7 @@ final class NodeCalls {
       return revocationReply(request, "");
     }
     if (resolver.snapshot().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
-      Command command = new RevokeUnregisteredNode(request.getName());
+      ClientCommand command = new RevokeUnregisteredNode(request.getName());
       boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
       return revocationReply(request, removed ? "removed" : "");
     }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.admin;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.cluster.RemovePeer;
 import io.skerry.metadata.command.cluster.SetPeerVote;
 import io.skerry.metadata.membership.HeartbeatTracker;
@@ -41,7 +41,7 @@ final class PeerAdministration {
         new SetPeerVote(caller, request.getName(), request.getVoter(), voterLiveness()));
   }
 
-  private NodeReply submit(NodeRequest request, Caller caller, Command command) {
+  private NodeReply submit(NodeRequest request, Caller caller, ClientCommand command) {
     mutations.submit(resolver.root(), caller, request.getId(), command);
     return NodeReply.newBuilder()
         .setNode(NodeInfo.newBuilder().setName(request.getName()).setRole(Role.METADATA.label()))

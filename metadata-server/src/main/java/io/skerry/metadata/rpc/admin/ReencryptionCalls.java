@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.admin;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.keys.StartReencryption;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
@@ -45,7 +45,7 @@ final class ReencryptionCalls {
         () -> {
           Caller caller = resolver.requireAdmin();
           RequestResolver.Location location = resolver.locate(request.getNamespace());
-          Command command =
+          ClientCommand command =
               new StartReencryption(
                   mutations.nowMillis(),
                   caller,

@@ -1,10 +1,10 @@
 package io.skerry.metadata.rpc.auth;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.batch.RequestKey;
 import io.skerry.metadata.command.batch.SelfInvalidatedName;
 import io.skerry.metadata.command.batch.Submission;
-import io.skerry.metadata.command.mirror.MirrorGuard;
 import io.skerry.metadata.group.EpochNanos;
 import io.skerry.metadata.group.PerGroup;
 import io.skerry.metadata.group.SessionLeases;
@@ -37,7 +37,7 @@ public final class Mutations {
   ///
   /// @throws RpcException if the command is rejected
   public GroupCalls.Applied submit(
-      GroupReplica replica, Caller caller, RequestId id, Command command) {
+      GroupReplica replica, Caller caller, RequestId id, ClientCommand command) {
     TokenScopeCheck.requirePermitted(replica, command);
     RequestKey request = RequestMapper.request(id);
     GroupCalls.Applied applied =
@@ -53,7 +53,7 @@ public final class Mutations {
   public <R> void submit(
       Mutation mutation, Responses.PendingCall<R> call, GroupCalls.ReplyBuilder<R> reply) {
     TokenScopeCheck.requirePermitted(mutation.replica(), mutation.command());
-    if (!MirrorGuard.isReadOrCleanup(mutation.command())) {
+    if (mutation.command().properties().effect().needsWriteAccess()) {
       mutation.location().requireRoleOrShare(mutation.caller(), NamespaceRole.WRITER);
     }
     RequestKey request =
@@ -98,7 +98,7 @@ public final class Mutations {
 
   /// A client's command on a namespace.
   public record Mutation(
-      RequestResolver.Location location, Caller caller, RequestId id, Command command) {
+      RequestResolver.Location location, Caller caller, RequestId id, ClientCommand command) {
     GroupReplica replica() {
       return location.replica();
     }

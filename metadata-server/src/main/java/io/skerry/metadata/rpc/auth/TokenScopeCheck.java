@@ -1,8 +1,6 @@
 package io.skerry.metadata.rpc.auth;
 
-import io.skerry.metadata.command.Command;
-import io.skerry.metadata.command.identity.RevokeAccessToken;
-import io.skerry.metadata.command.mirror.MirrorGuard;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.proto.types.ErrorCode;
@@ -60,16 +58,14 @@ final class TokenScopeCheck {
   }
 
   /// Rejects a command outside the token's scope. Called for every client command.
-  static void requirePermitted(GroupReplica replica, Command command) {
+  static void requirePermitted(GroupReplica replica, ClientCommand command) {
     TokenScope scope = currentScope();
     if (scope.equals(TokenScope.FULL)) {
       return;
     }
-    boolean permitted =
-        replica.group() == ROOT_GROUP
-            ? command instanceof RevokeAccessToken // a scoped token can revoke only itself
-            : !scope.readOnly() || MirrorGuard.isReadOrCleanup(command);
-    if (!permitted) {
+    // The root group holds no files, so a scoped token may only clean up there.
+    boolean mayWrite = replica.group() != ROOT_GROUP && !scope.readOnly();
+    if (!mayWrite && command.properties().effect().needsWriteAccess()) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
           "the operation is outside the access token's scope: " + scope);

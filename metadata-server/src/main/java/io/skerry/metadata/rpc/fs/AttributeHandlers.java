@@ -3,7 +3,7 @@ package io.skerry.metadata.rpc.fs;
 import com.google.protobuf.ByteString;
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.fs.RemoveExtendedAttribute;
 import io.skerry.metadata.command.fs.SetAcl;
 import io.skerry.metadata.command.fs.SetExtendedAttribute;
@@ -103,7 +103,7 @@ public final class AttributeHandlers implements BindableService {
   private void setExtendedAttribute(
       SetExtendedAttributeRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new SetExtendedAttribute(
             mutations.nowNanos(),
             resolved.caller(),
@@ -129,7 +129,7 @@ public final class AttributeHandlers implements BindableService {
   private void removeExtendedAttribute(
       RemoveExtendedAttributeRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new RemoveExtendedAttribute(
             mutations.nowNanos(), resolved.caller(), resolved.target(), request.getName());
     files.submitForStat(resolved, request.getId(), command, call);
@@ -172,7 +172,7 @@ public final class AttributeHandlers implements BindableService {
 
   private void setAcl(SetAclRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new SetAcl(
             mutations.nowNanos(),
             resolved.caller(),

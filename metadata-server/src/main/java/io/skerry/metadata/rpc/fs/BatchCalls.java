@@ -1,7 +1,8 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.batch.CommandSequence;
+import io.skerry.metadata.command.batch.RejectedStep;
 import io.skerry.metadata.command.fs.CreateEntry;
 import io.skerry.metadata.command.fs.CreateFile;
 import io.skerry.metadata.command.fs.MakeDirectory;
@@ -61,7 +62,7 @@ final class BatchCalls {
     FileRef root =
         FileRef.newBuilder().setNamespace(request.getEntries(0).getFile().getNamespace()).build();
     Scope scope = new Scope(request.getId(), root, files.resolve(root), mutations.nowNanos());
-    List<Command> steps = new ArrayList<>();
+    List<ClientCommand> steps = new ArrayList<>();
     for (BatchEntry entry : request.getEntriesList()) {
       try {
         steps.add(
@@ -71,9 +72,7 @@ final class BatchCalls {
         if (e.code().retryable() || e.code() == ErrorCode.UNAVAILABLE) {
           throw e;
         }
-        // The rejection is stored with the outcome, so that a retry gets the same result.
-        String message = String.valueOf(e.getMessage());
-        steps.add(_ -> Outcome.rejected(e.code(), message));
+        steps.add(new RejectedStep(e.code(), String.valueOf(e.getMessage())));
       }
     }
     int namespace = scope.resolved().target().namespace();
@@ -85,7 +84,7 @@ final class BatchCalls {
         (applied, view) -> reply(scope, applied, view));
   }
 
-  private Command step(Scope scope, BatchEntry entry) {
+  private ClientCommand step(Scope scope, BatchEntry entry) {
     Caller caller = scope.resolved().caller();
     FileTarget target = files.resolveSecond(entry.getFile(), scope.root(), scope.resolved());
     if (target.follow()) {
@@ -110,7 +109,7 @@ final class BatchCalls {
         entry.getReplace()
             ? target.expecting(Optional.empty(), target.expectedDirectory())
             : target;
-    Command create =
+    ClientCommand create =
         new CreateEntry(
             scope.nowNanos(),
             caller,

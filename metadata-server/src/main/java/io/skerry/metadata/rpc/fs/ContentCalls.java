@@ -1,7 +1,7 @@
 package io.skerry.metadata.rpc.fs;
 
 import com.google.protobuf.ByteString;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.fs.CloneFile;
 import io.skerry.metadata.command.fs.CloneRange;
 import io.skerry.metadata.command.fs.CloneTree;
@@ -138,7 +138,7 @@ public final class ContentCalls {
   private void submitForHandle(
       FileCalls.ResolvedFile resolved,
       RequestId id,
-      Command command,
+      ClientCommand command,
       Responses.PendingCall<WriteHandleReply> call) {
     files.submit(
         resolved,

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.fs.FencedRemoval;
 import io.skerry.metadata.coordination.OpenFileTable;
 import io.skerry.metadata.model.file.Inode;
@@ -73,7 +73,8 @@ final class FileCalls {
   }
 
   /// A conditional removal must not discard data unnoticed, including data not yet committed.
-  Command fenceIfConditional(ResolvedFile resolved, FileTarget target, Command removal) {
+  ClientCommand fenceIfConditional(
+      ResolvedFile resolved, FileTarget target, ClientCommand removal) {
     Namespace namespace = resolved.location().namespace();
     return target.precondition().isEmpty() || namespace.isErased()
         ? removal
@@ -82,7 +83,10 @@ final class FileCalls {
 
   /// Submits a command and responds with the inode's current attributes.
   void submitForStat(
-      ResolvedFile resolved, RequestId id, Command command, Responses.PendingCall<StatReply> call) {
+      ResolvedFile resolved,
+      RequestId id,
+      ClientCommand command,
+      Responses.PendingCall<StatReply> call) {
     submit(
         resolved, id, command, call, (applied, view) -> stat(resolved.location(), applied, view));
   }
@@ -91,7 +95,7 @@ final class FileCalls {
   void submitForIndex(
       ResolvedFile resolved,
       RequestId id,
-      Command command,
+      ClientCommand command,
       Responses.PendingCall<MutationReply> call) {
     submit(resolved, id, command, call, (applied, _) -> applied.toReply());
   }
@@ -99,7 +103,7 @@ final class FileCalls {
   <R> void submit(
       ResolvedFile resolved,
       RequestId id,
-      Command command,
+      ClientCommand command,
       Responses.PendingCall<R> call,
       GroupCalls.ReplyBuilder<R> reply) {
     mutations.submit(

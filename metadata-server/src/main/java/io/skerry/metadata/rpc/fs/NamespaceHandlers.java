@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.fs.MakeDirectory;
 import io.skerry.metadata.command.fs.MakeLink;
 import io.skerry.metadata.command.fs.MakeNode;
@@ -121,7 +121,7 @@ public final class NamespaceHandlers implements BindableService {
   private void setDirectoryQuota(
       SetDirectoryQuotaRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
-    Command command =
+    ClientCommand command =
         new SetDirectoryQuota(
             resolved.caller(),
             resolved.target(),
@@ -166,7 +166,7 @@ public final class NamespaceHandlers implements BindableService {
   private void createDirectory(
       CreateDirectoryRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
-    Command command =
+    ClientCommand command =
         new MakeDirectory(
             mutations.nowNanos(),
             resolved.caller(),
@@ -182,7 +182,7 @@ public final class NamespaceHandlers implements BindableService {
   private void createSymbolicLink(
       CreateSymbolicLinkRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getLink());
-    Command command =
+    ClientCommand command =
         new MakeSymbolicLink(
             mutations.nowNanos(),
             resolved.caller(),
@@ -193,7 +193,7 @@ public final class NamespaceHandlers implements BindableService {
 
   private void truncate(TruncateRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new Truncate(
             mutations.nowNanos(),
             resolved.caller(),
@@ -205,7 +205,7 @@ public final class NamespaceHandlers implements BindableService {
 
   private void setAttributes(SetAttributesRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new SetAttributes(
             mutations.nowNanos(), resolved.caller(), resolved.target(), attributeChange(request));
     files.submitForStat(resolved, request.getId(), command, call);
@@ -235,7 +235,7 @@ public final class NamespaceHandlers implements BindableService {
 
   private void unlink(UnlinkRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new Unlink(
             mutations.nowNanos(), resolved.caller(), resolved.target(), precondition(request));
     files.submitForIndex(
@@ -248,21 +248,21 @@ public final class NamespaceHandlers implements BindableService {
   private void removeDirectory(
       RemoveDirectoryRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getDirectory());
-    Command command =
+    ClientCommand command =
         new RemoveDirectory(mutations.nowNanos(), resolved.caller(), resolved.target());
     files.submitForIndex(resolved, request.getId(), command, call);
   }
 
   private void deleteTree(DeleteTreeRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getTree());
-    Command command = removals.prepareCommand(resolved, request.getSkipTrash());
+    ClientCommand command = removals.prepareCommand(resolved, request.getSkipTrash());
     files.submitForIndex(resolved, request.getId(), command, call);
   }
 
   private void rename(RenameRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     FileTarget target = files.resolveSecond(request.getTarget(), request.getSource(), resolved);
-    Command command =
+    ClientCommand command =
         new Rename(
             mutations.nowNanos(),
             resolved.caller(),
@@ -285,7 +285,7 @@ public final class NamespaceHandlers implements BindableService {
       CreateHardLinkRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getExisting());
     FileTarget link = files.resolveSecond(request.getLink(), request.getExisting(), resolved);
-    Command command =
+    ClientCommand command =
         new MakeLink(mutations.nowNanos(), resolved.caller(), resolved.target(), link);
     files.submitForStat(resolved, request.getId(), command, call);
   }
@@ -293,7 +293,7 @@ public final class NamespaceHandlers implements BindableService {
   private void createSpecialFile(
       CreateSpecialFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new MakeNode(
             mutations.nowNanos(),
             resolved.caller(),
@@ -306,7 +306,7 @@ public final class NamespaceHandlers implements BindableService {
 
   private void punchHole(PunchHoleRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new PunchHole(
             mutations.nowNanos(),
             resolved.caller(),

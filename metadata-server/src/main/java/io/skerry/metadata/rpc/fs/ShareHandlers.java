@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.policy.SetShare;
 import io.skerry.metadata.command.share.ReapplyShares;
 import io.skerry.metadata.command.share.UpdateShareAcls;
@@ -95,7 +95,7 @@ public final class ShareHandlers implements BindableService {
             role.orElse(NamespaceRole.NONE));
     SetShare.Directory directory =
         calls.scan(location.replica(), view -> query.execute(view.forHistory()));
-    Command command =
+    ClientCommand command =
         new SetShare(
             mutations.nowMillis(),
             caller,
@@ -176,7 +176,7 @@ public final class ShareHandlers implements BindableService {
     List<Name> cursor = request.getCursorList().stream().map(RequestMapper::name).toList();
     TreePage page =
         calls.scan(location.replica(), view -> page(view, caller, namespace, share, cursor));
-    Command command =
+    ClientCommand command =
         new UpdateShareAcls(
             mutations.nowNanos(), caller, namespace.id(), share, cursor.isEmpty(), page.entries());
     mutations.submit(
@@ -220,7 +220,7 @@ public final class ShareHandlers implements BindableService {
 
   private void reapply(ReapplySharesRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new ReapplyShares(
             mutations.nowNanos(), resolved.caller(), resolved.target(), request.getKeepMask());
     files.submitForStat(resolved, request.getId(), command, call);

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.snapshot.CreateSnapshot;
 import io.skerry.metadata.command.snapshot.DeleteSnapshot;
 import io.skerry.metadata.command.snapshot.LockSnapshot;
@@ -62,7 +62,7 @@ public final class SnapshotHandlers implements BindableService {
   private void create(SnapshotRequest request, Responses.PendingCall<SnapshotInfo> call) {
     FileCalls.ResolvedFile root = resolveAsOwner(request.getNamespace());
     Name name = RequestMapper.name(request.getName());
-    Command command =
+    ClientCommand command =
         new CreateSnapshot(mutations.nowNanos(), root.caller(), root.target().namespace(), name);
     // The response uses only the outcome, because the snapshot may be gone when a retry arrives.
     files.submit(
@@ -83,7 +83,7 @@ public final class SnapshotHandlers implements BindableService {
   private void delete(SnapshotRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile root = resolveAsOwner(request.getNamespace());
     Name name = RequestMapper.name(request.getName());
-    Command command = new DeleteSnapshot(root.caller(), root.target().namespace(), name);
+    ClientCommand command = new DeleteSnapshot(root.caller(), root.target().namespace(), name);
     files.submitForIndex(root, request.getId(), command, call);
   }
 
@@ -91,7 +91,8 @@ public final class SnapshotHandlers implements BindableService {
     FileCalls.ResolvedFile root = resolveAsOwner(request.getNamespace());
     Name name = RequestMapper.name(request.getName());
     Name target = RequestMapper.name(request.getTarget());
-    Command command = new RenameSnapshot(root.caller(), root.target().namespace(), name, target);
+    ClientCommand command =
+        new RenameSnapshot(root.caller(), root.target().namespace(), name, target);
     files.submitForIndex(root, request.getId(), command, call);
   }
 
@@ -99,7 +100,7 @@ public final class SnapshotHandlers implements BindableService {
     Caller admin = resolver.requireAdmin();
     FileCalls.ResolvedFile root = resolveAsOwner(request.getNamespace());
     Name name = RequestMapper.name(request.getName());
-    Command command =
+    ClientCommand command =
         new LockSnapshot(
             mutations.nowMillis(),
             admin,

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.staging.CheckpointStagedFile;
 import io.skerry.metadata.command.staging.DiscardStagedFile;
 import io.skerry.metadata.command.staging.ExtendStagedFile;
@@ -52,7 +52,7 @@ final class StagingCalls {
 
   void stage(StageFileRequest request, Responses.PendingCall<StageFileReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new StageFile(
             mutations.nowNanos(),
             resolved.caller(),
@@ -85,7 +85,7 @@ final class StagingCalls {
   void extend(ExtendStagedFileRequest request, Responses.PendingCall<ExtendStagedFileReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     StagedTarget staged = target(request.getStaged(), resolved);
-    Command command =
+    ClientCommand command =
         request.hasSource()
             ? new ExtendStagedFile(
                 mutations.nowNanos(),
@@ -131,7 +131,7 @@ final class StagingCalls {
 
   void replace(ReplaceWithStagedFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new ReplaceWithStagedFile(
             mutations.nowNanos(),
             resolved.caller(),
@@ -160,7 +160,7 @@ final class StagingCalls {
 
   void publish(PublishStagedFileRequest request, Responses.PendingCall<StatReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new PublishStagedFile(
             mutations.nowNanos(),
             resolved.caller(),
@@ -177,7 +177,7 @@ final class StagingCalls {
 
   void discard(DiscardStagedFileRequest request, Responses.PendingCall<MutationReply> call) {
     FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
-    Command command =
+    ClientCommand command =
         new DiscardStagedFile(mutations.nowNanos(), target(request.getStaged(), resolved));
     files.submitForIndex(resolved, request.getId(), command, call);
   }

@@ -2,7 +2,7 @@ package io.skerry.metadata.rpc.fs;
 
 import io.grpc.BindableService;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.fs.RestoreTrash;
 import io.skerry.metadata.query.ListTrash;
@@ -95,7 +95,7 @@ public final class TrashHandlers implements BindableService {
     }
     Optional<FileTarget> target =
         Optional.of(resolved.target()).filter(destination -> !destination.names().isEmpty());
-    Command command =
+    ClientCommand command =
         new RestoreTrash(
             mutations.nowNanos(),
             resolved.caller(),

@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.fs;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.delegation.DelegatedCommand;
 import io.skerry.metadata.command.delegation.EndWriteDelegation;
 import io.skerry.metadata.command.delegation.ReserveInodes;
@@ -53,8 +53,8 @@ final class WriteDelegationCalls {
   /// Places a command under the write delegation that its request names, if any.
   ///
   /// @param inode the reserved ID of the inode that the command creates; otherwise 0
-  static Command delegated(
-      RequestId request, FileCalls.ResolvedFile file, long inode, Command command) {
+  static ClientCommand delegated(
+      RequestId request, FileCalls.ResolvedFile file, long inode, ClientCommand command) {
     if (request.getWriteDelegation() != 0) {
       return new DelegatedCommand(id(request, file.location()), inode, command);
     }
@@ -93,7 +93,7 @@ final class WriteDelegationCalls {
             .setGroup(location.replica().group())
             .setNamespace(id.namespace())
             .setSession(id.session());
-    Command command = new ReserveInodes(caller, id, client, request.getCount());
+    ClientCommand command = new ReserveInodes(caller, id, client, request.getCount());
     mutations.submit(
         new Mutations.Mutation(location, caller, request.getId(), command),
         call,

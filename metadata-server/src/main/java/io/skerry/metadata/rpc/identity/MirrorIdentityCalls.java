@@ -1,6 +1,6 @@
 package io.skerry.metadata.rpc.identity;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.identity.EndMirrorPairing;
 import io.skerry.metadata.command.identity.RevokeMirrorIdentity;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -55,7 +55,7 @@ public final class MirrorIdentityCalls {
     Caller caller =
         RequestResolver.mirrorNamespace().isPresent() ? resolver.caller() : resolver.requireAdmin();
     MirrorAccount account = account(request.getPrincipal());
-    Command command =
+    ClientCommand command =
         new RevokeMirrorIdentity(mutations.nowMillis(), caller, account, request.getLinkDeleted());
     return Audit.recordChange(
         "RevokeMirrorIdentity " + account.name(),
@@ -65,7 +65,7 @@ public final class MirrorIdentityCalls {
   public MutationReply endPairing(EndMirrorPairingRequest request) {
     GroupReplica root = resolver.root();
     Caller caller = resolver.caller();
-    Command command = new EndMirrorPairing(account(caller.principal()));
+    ClientCommand command = new EndMirrorPairing(account(caller.principal()));
     return mutations.submit(root, caller, request.getId(), command).toReply();
   }
 

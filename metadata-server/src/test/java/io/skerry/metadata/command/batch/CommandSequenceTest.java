@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.fs.CreateEntry;
 import io.skerry.metadata.command.fs.MakeDirectory;
@@ -45,14 +45,14 @@ class CommandSequenceTest {
   private final MetadataFixture fixture = new MetadataFixture();
   private final long session = fixture.openSession(ALICE);
 
-  private Submission submission(List<Command> steps) {
+  private Submission submission(List<ClientCommand> steps) {
     return new Submission(
         ALICE,
         Optional.of(new RequestKey(session, 1, 1, 0)),
         new CommandSequence(NAMESPACE, steps));
   }
 
-  private List<Outcome> run(List<Command> steps) {
+  private List<Outcome> run(List<ClientCommand> steps) {
     return CommandSequence.stepOutcomes((Outcome.Done) fixture.submit(submission(steps)));
   }
 
@@ -60,7 +60,7 @@ class CommandSequenceTest {
     return new MakeDirectory(1, ALICE, at(path), Mode.of(0777));
   }
 
-  private static Command randomStep(Random random, long now) {
+  private static ClientCommand randomStep(Random random, long now) {
     List<String> paths = List.of("a", "b", "c", "a/a", "b/a", "q/a", "q/b", "q/c", "q/a/a");
     FileTarget target = at(paths.get(random.nextInt(paths.size())));
     FileTarget other = at(paths.get(random.nextInt(paths.size())));
@@ -92,7 +92,7 @@ class CommandSequenceTest {
     for (int seed = 0; seed < 30; seed++) {
       Random random = new Random(seed);
       Batch single = new Batch(fixture.store());
-      List<Command> steps = new ArrayList<>();
+      List<ClientCommand> steps = new ArrayList<>();
       List<Outcome> expected = new ArrayList<>();
       for (int i = 0; i < 80; i++) {
         steps.add(randomStep(random, i));
@@ -116,7 +116,7 @@ class CommandSequenceTest {
 
   @Test
   void retryReturnsTheFirstOutcomeOfEveryStep() {
-    List<Command> steps = List.of(mkdir("a/b"), mkdir("a"), mkdir("a"));
+    List<ClientCommand> steps = List.of(mkdir("a/b"), mkdir("a"), mkdir("a"));
     List<Outcome> first = run(steps);
     assertEquals(Outcome.done(fixture.stat("a").id().value()), first.get(1));
     assertEquals(first, run(steps));
@@ -137,7 +137,7 @@ class CommandSequenceTest {
 
   @Test
   void stopsAtTheWorkLimit() {
-    List<Command> steps = new ArrayList<>();
+    List<ClientCommand> steps = new ArrayList<>();
     for (int depth = 1; depth <= CommandSequence.MAX_STEPS; depth++) {
       steps.add(mkdir("d/".repeat(depth)));
     }
@@ -150,7 +150,9 @@ class CommandSequenceTest {
   @Test
   void stopsAfterAFileThatCannotBeInline() {
     Outcome rejected = Outcome.rejected(ErrorCode.NOT_INLINE, "full");
-    assertEquals(List.of(rejected), run(List.of(_ -> rejected, mkdir("a"))));
+    assertEquals(
+        List.of(rejected),
+        run(List.of(new RejectedStep(ErrorCode.NOT_INLINE, "full"), mkdir("a"))));
     assertFalse(fixture.exists("a"));
   }
 }

@@ -6,6 +6,7 @@ import static io.skerry.metadata.command.MetadataFixture.NAMESPACE;
 import static io.skerry.metadata.command.MetadataFixture.at;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.TrashFixture;
@@ -126,7 +127,7 @@ final class TrashReclamationTest {
     trash.remove(ALICE, "newer");
     limit(false, 1_000, 0);
     ChunkId chunk = fixture.allocateChunks(ALICE, session, 1).getFirst();
-    Command commit =
+    ClientCommand commit =
         fixture.commit(
             ALICE,
             session,

@@ -12,7 +12,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.backup.RestoredRows;
-import io.skerry.metadata.command.Command;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.command.batch.CommandSequence;
 import io.skerry.metadata.command.batch.RequestKey;
@@ -70,7 +70,7 @@ final class WriteDelegationTest {
     fixture.runOk(mkdir(0, "d"));
   }
 
-  private static Command acquire(Caller caller, long owner) {
+  private static ClientCommand acquire(Caller caller, long owner) {
     return new ReserveInodes(caller, new WriteDelegationId(NAMESPACE, owner, 0), CLIENT, COUNT);
   }
 
@@ -79,32 +79,32 @@ final class WriteDelegationTest {
         held, held.id() + offset, new MakeDirectory(1, ALICE, at(path), Mode.of(0777)));
   }
 
-  private Command create(int offset, String path) {
+  private ClientCommand create(int offset, String path) {
     return create(offset, fixture.create(ALICE, path, 0, NO_CHUNKS));
   }
 
-  private Command create(int offset, CreateFile file) {
+  private ClientCommand create(int offset, CreateFile file) {
     return new DelegatedCommand(
         held,
         held.id() + offset,
         new CreateEntry(1, ALICE, file, Optional.empty(), Optional.empty()));
   }
 
-  private Command edit(Caller caller, String path) {
+  private ClientCommand edit(Caller caller, String path) {
     return new DelegatedCommand(held, 0, new OpenForWrite(1, caller, at(path), KEY, NO_CHUNKS));
   }
 
-  private Outcome submit(Caller caller, long sender, Command command) {
+  private Outcome submit(Caller caller, long sender, ClientCommand command) {
     return fixture.submit(
         new Submission(
             caller, Optional.of(new RequestKey(sender, 1, 1).inNamespace(NAMESPACE, 0)), command));
   }
 
-  private Outcome fromOtherClient(Command command) {
+  private Outcome fromOtherClient(ClientCommand command) {
     return submit(ADMIN, fixture.openSession(ADMIN), command);
   }
 
-  private void assertConflicts(Command command) {
+  private void assertConflicts(ClientCommand command) {
     assertEquals(
         Set.of(held),
         assertThrows(WriteConflictException.class, () -> fromOtherClient(command)).delegations());
@@ -172,7 +172,7 @@ final class WriteDelegationTest {
 
   @Test
   void rejectionsSequencesAndNamespaceDeletionConflict() {
-    Command missing = new Unlink(1, ADMIN, at("d/missing"));
+    ClientCommand missing = new Unlink(1, ADMIN, at("d/missing"));
     assertConflicts(missing);
     assertConflicts(new CommandSequence(NAMESPACE, List.of(missing)));
     assertThrows(
@@ -187,7 +187,7 @@ final class WriteDelegationTest {
             session, fixture.allocateChunks(ALICE, session, 1).getFirst(), 0, 9, 1);
     long key = fixture.allocateFileKeys(ALICE, session, 1).getFirst();
     var content = new CreateFile.Content(session, key, List.of(chunk), OptionalLong.empty());
-    Command first = create(1, new CreateFile(1, ALICE, at("d/f"), Mode.of(0), content));
+    ClientCommand first = create(1, new CreateFile(1, ALICE, at("d/f"), Mode.of(0), content));
 
     Outcome outcome =
         submit(ALICE, session, new CommandSequence(NAMESPACE, List.of(first, create(2, "d/g"))));

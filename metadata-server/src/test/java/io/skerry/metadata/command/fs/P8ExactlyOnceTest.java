@@ -17,6 +17,7 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.metadata.command.cluster.ImportClusterMap;
 import io.skerry.metadata.command.session.AllocateChunks;
 import io.skerry.metadata.command.session.EndSession;
+import io.skerry.metadata.command.share.ReapplyShares;
 import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
@@ -26,10 +27,12 @@ import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.OutcomeRecord;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
+import io.skerry.metadata.rules.path.FileTarget;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -38,6 +41,11 @@ import org.junit.jupiter.api.Test;
 class P8ExactlyOnceTest {
   private final MetadataFixture fixture = new MetadataFixture();
   private final long session = fixture.openSession(ALICE);
+
+  private Outcome requestIn(int namespace, Command command) {
+    RequestKey key = new RequestKey(session, 1, 1).inNamespace(namespace, 0);
+    return fixture.submit(new Submission(ALICE, Optional.of(key), command));
+  }
 
   private Submission request(Caller caller, long number, long acknowledgedBelow, Command command) {
     RequestKey key = new RequestKey(session, number, acknowledgedBelow);
@@ -78,11 +86,26 @@ class P8ExactlyOnceTest {
     fixture.runOk(MetadataFixture.clusterMapImport(3));
     AllocationRequest allocation = new AllocationRequest(session, 1, 1, List.of(), 3);
     AllocateChunks original = new AllocateChunks(ALICE, NAMESPACE, allocation, List.of());
-    assertInstanceOf(Outcome.Done.class, fixture.submit(request(ALICE, 1, 1, original)));
+    assertInstanceOf(Outcome.Done.class, requestIn(NAMESPACE, original));
 
     AllocateChunks other = new AllocateChunks(ALICE, NAMESPACE + 1, allocation, List.of());
-    assertRejected(ErrorCode.INVALID_ARGUMENT, fixture.submit(request(ALICE, 1, 1, other)));
-    assertRejected(ErrorCode.INVALID_ARGUMENT, mkdir("d", 1, 1));
+    assertRejected(ErrorCode.INVALID_ARGUMENT, requestIn(NAMESPACE + 1, other));
+    assertRejected(
+        ErrorCode.INVALID_ARGUMENT,
+        requestIn(NAMESPACE, new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755))));
+  }
+
+  /// The reply would contain the attributes of the inode with the same ID in the other namespace.
+  @Test
+  void p5ReusedRequestNumberRevealsNoAttributesFromAnotherNamespace() {
+    fixture.createFile(ALICE, "f", 0644);
+    var original = new ReapplyShares(fixture.tick(), ALICE, at("f"), /* keepMask= */ false);
+    Outcome first = assertInstanceOf(Outcome.Done.class, requestIn(NAMESPACE, original));
+
+    FileTarget elsewhere = new FileTarget(NAMESPACE + 1, InodeId.ROOT, List.of());
+    var other = new ReapplyShares(fixture.tick(), ALICE, elsewhere, /* keepMask= */ false);
+    assertRejected(ErrorCode.INVALID_ARGUMENT, requestIn(NAMESPACE + 1, other));
+    assertEquals(first, requestIn(NAMESPACE, original));
   }
 
   @Test
@@ -228,10 +251,11 @@ class P8ExactlyOnceTest {
             ALICE,
             2,
             1,
-            state -> {
-              state.put(new Session(99, "user/nobody", 0, 0));
-              throw new IllegalStateException("injected failure");
-            });
+            MetadataFixture.fileChange(
+                state -> {
+                  state.put(new Session(99, "user/nobody", 0, 0));
+                  throw new IllegalStateException("injected failure");
+                }));
 
     assertThrows(IllegalStateException.class, () -> batch.execute(failing));
     assertEquals(rows, batch.rows());

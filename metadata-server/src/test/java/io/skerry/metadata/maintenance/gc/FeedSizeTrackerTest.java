@@ -90,7 +90,7 @@ class FeedSizeTrackerTest {
     MutualTls tls = TestPki.shared("skerry-test").identity(Role.METADATA, "m1");
     GroupSettings settings =
         new GroupSettings(1, "skerry-test", 7, directory, self, List.of(self), 300, failure -> {})
-            .withReserve(0, submission -> true);
+            .withReserve(0);
     try (RaftTransport transport = new RaftTransport(tls, self, 6);
         GroupReplica replica = GroupReplica.start(settings, transport)) {
       await().atMost(Duration.ofSeconds(30)).until(replica::isLeader);

@@ -126,7 +126,7 @@ final class P6NodeTaskMessagesTest {
     Path dir = directory.resolve("group-" + group);
     GroupSettings settings =
         new GroupSettings(group, CLUSTER, 7, dir, self, List.of(self), 300, failure -> {})
-            .withReserve(0, submission -> true);
+            .withReserve(0);
     GroupReplica replica = GroupReplica.start(settings, transport);
     await().atMost(TIMEOUT).until(replica::isLeader);
     return replica;

@@ -13,6 +13,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.metadata.backup.RestoredRows;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.codec.LogEntryCodec;
+import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.command.HistoryFixture;
 import io.skerry.metadata.command.MetadataFixture;
@@ -215,7 +216,7 @@ final class HistoryStorageTest {
   void sequenceIsCapturedAndItsSpaceIsCountedUntilReclaimed() {
     Inode file = write("f");
     Snapshot snapshot = history.snapshot("s");
-    Command replace =
+    ClientCommand replace =
         new CreateEntry(
             1,
             ALICE,
