@@ -41,6 +41,12 @@
       <property name="ignoreComments" value="true"/>
       <property name="message" value="Use a logger; only the CLI may write to System.out and System.err."/>
     </module>
+    <module name="RegexpSinglelineJava">
+      <property name="id" value="rename"/>
+      <property name="format" value="\bFiles(\.|::)move\b|\.renameTo\("/>
+      <property name="ignoreComments" value="true"/>
+      <property name="message" value="Use DurableFiles to replace or rename a local file."/>
+    </module>
   </module>
 
   <module name="SuppressionSingleFilter">
@@ -55,6 +61,12 @@
   <module name="SuppressionSingleFilter">
     <property name="files" value="[\\/]testkit[\\/](checks|benchmarks)[\\/]"/>
     <property name="checks" value="JavadocPackage|RegexpSinglelineJava"/>
+  </module>
+  <!-- Real renames: of the user's files in transfers, of a chunk segment, a rotated log and a damaged database, and one
+       that must not replace its target. Tests may rename anything. -->
+  <module name="SuppressionSingleFilter">
+    <property name="files" value="[\\/](proto[\\/]files|transfer[\\/]local|src[\\/]test|testkit)[\\/]|[\\/](SegmentWriter|JobLog|SyncState|QuorumLossRecovery)\.java"/>
+    <property name="id" value="rename"/>
   </module>
   <!-- One exhaustive switch each, with a line per table. -->
   <module name="SuppressionSingleFilter">

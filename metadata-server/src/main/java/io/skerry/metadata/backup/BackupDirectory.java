@@ -4,6 +4,7 @@ import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.store.Directories;
+import io.skerry.proto.files.DurableFiles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.channels.Channels;
@@ -12,7 +13,6 @@ import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -51,7 +51,7 @@ public record BackupDirectory(
   void prepare() throws IOException {
     if (!Files.isDirectory(path)) {
       Files.createDirectory(path, mode("rwx------"));
-      Directories.force(Directories.parent(path));
+      DurableFiles.sync(Directories.parent(path));
     }
     requireSpace(Files.getFileStore(path), 0);
   }
@@ -64,8 +64,8 @@ public record BackupDirectory(
     try {
       copy(scan, partial);
       verify(partial);
-      Path file = Files.move(partial, path.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-      Directories.force(path);
+      Path file = path.resolve(name);
+      DurableFiles.rename(partial, file);
       return file;
     } finally {
       Files.deleteIfExists(partial);

@@ -5,8 +5,8 @@ import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.option.RaftOptions;
 import com.alipay.sofa.jraft.storage.RaftMetaStorage;
 import com.alipay.sofa.jraft.storage.impl.LocalRaftMetaStorage;
-import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreRefusedException;
+import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +44,7 @@ final class SingleVoterGuard {
     }
     try {
       Files.write(markerFile(settings), new byte[0]);
-      Directories.force(directory);
+      DurableFiles.sync(directory);
     } catch (IOException e) {
       throw new StoreRefusedException(markerFile(settings) + " cannot be written: " + e, e);
     }
@@ -54,7 +54,7 @@ final class SingleVoterGuard {
   boolean unblock() {
     try {
       Files.deleteIfExists(markerFile(settings));
-      Directories.force(settings.directory());
+      DurableFiles.sync(settings.directory());
       return true;
     } catch (IOException e) {
       LOG.warn("group {}: {} cannot be removed", settings.group(), markerFile(settings), e);

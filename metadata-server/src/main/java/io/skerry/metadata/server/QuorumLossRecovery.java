@@ -23,6 +23,7 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
 import io.skerry.metadata.store.Directories;
 import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.files.DurableFiles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
@@ -67,7 +68,7 @@ final class QuorumLossRecovery implements AutoCloseable {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
       recovery.lock();
       Files.move(recovery.write(recovery.prepareScan(keys, clock.millis())), file);
-      Directories.force(dir);
+      DurableFiles.sync(dir);
       return recovery.report;
     } catch (IOException | KeyServiceException | StoreFailedException e) {
       throw new StartRefusedException(
@@ -227,7 +228,7 @@ final class QuorumLossRecovery implements AutoCloseable {
         out.write(part);
       }
     }
-    Directories.force(file);
+    DurableFiles.sync(file);
     return file;
   }
 

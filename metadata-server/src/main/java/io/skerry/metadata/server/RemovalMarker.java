@@ -2,7 +2,7 @@ package io.skerry.metadata.server;
 
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
-import io.skerry.metadata.store.Directories;
+import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +38,7 @@ final class RemovalMarker {
   StartRefusedException recordRollback(String evidence) {
     try {
       Files.writeString(rollbackFile, evidence + '\n');
-      Directories.force(rollbackFile);
+      DurableFiles.sync(rollbackFile);
       return new StartRefusedException(rollbackMessage(evidence));
     } catch (IOException e) {
       return new StartRefusedException(rollbackMessage(evidence), e);

@@ -1,44 +1,25 @@
 package io.skerry.metadata.store;
 
+import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// File system helpers for syncing, replacing, copying and deleting the store's files.
+/// File system helpers for syncing, copying and deleting the store's files.
 public final class Directories {
   private Directories() {}
-
-  /// Replaces a small file atomically and durably.
-  static void replace(Path file, byte[] content) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, content);
-    force(temporary);
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    force(parent(file));
-  }
-
-  /// Syncs a file or a directory's entries to disk.
-  public static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
-      channel.force(true);
-    }
-  }
 
   /// Syncs all files in a directory, then the directory itself.
   static void forceAll(Path directory) throws IOException {
     for (Path file : list(directory)) {
-      force(file);
+      DurableFiles.sync(file);
     }
-    force(directory);
+    DurableFiles.sync(directory);
   }
 
   /// Returns a directory's entries sorted by name, or an empty list if it does not exist.

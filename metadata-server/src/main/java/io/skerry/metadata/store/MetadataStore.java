@@ -3,6 +3,7 @@ package io.skerry.metadata.store;
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.codec.GroupIdentity;
 import io.skerry.metadata.model.Table;
+import io.skerry.proto.files.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -244,10 +245,10 @@ public final class MetadataStore implements AutoCloseable {
     Files.write(target.resolve(IDENTITY), identity.encode());
     Files.writeString(target.resolve(INDEX), Long.toString(index));
     Directories.forceAll(rows);
-    Directories.force(target.resolve(IDENTITY));
-    Directories.force(target.resolve(INDEX));
-    Directories.force(target);
-    Directories.force(Directories.parent(target));
+    DurableFiles.sync(target.resolve(IDENTITY));
+    DurableFiles.sync(target.resolve(INDEX));
+    DurableFiles.sync(target);
+    DurableFiles.sync(Directories.parent(target));
     List<String> files = new ArrayList<>(List.of(IDENTITY, INDEX));
     for (Path file : Directories.list(rows)) {
       files.add(ROWS + '/' + file.getFileName());

@@ -2,6 +2,8 @@ package io.skerry.metadata.store;
 
 import io.skerry.metadata.codec.CodecException;
 import io.skerry.metadata.codec.GroupIdentity;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -25,16 +27,16 @@ record StateDirectory(Path directory) {
     Path file = directory.resolve(MetadataStore.IDENTITY);
     if (!Files.exists(file)) {
       // The first start may have been interrupted while writing the identity file.
-      Path unfinished = directory.resolve(MetadataStore.IDENTITY + ".new");
-      if (Directories.list(directory).stream().anyMatch(found -> !found.equals(unfinished))) {
+      DurableFiles.deleteTemporaries(file);
+      if (!Directories.list(directory).isEmpty()) {
         throw new StoreRefusedException(
             "metadata state in "
                 + directory
                 + " has no identity file; move the directory's files aside and restart the server");
       }
       Files.createDirectories(directory);
-      Directories.replace(file, identity.encode());
-      Directories.force(Directories.parent(directory));
+      DurableFiles.replace(file, identity.encode(), FileProtection.READABLE);
+      DurableFiles.sync(Directories.parent(directory));
       return new StateDirectory(directory);
     }
     GroupIdentity found = readIdentity(file);
@@ -105,15 +107,17 @@ record StateDirectory(Path directory) {
     Path fresh = directory.resolve(DATABASE + (highestDatabaseNumber() + 1));
     Directories.copy(rows, fresh);
     Directories.forceAll(fresh);
-    Directories.force(directory);
+    DurableFiles.sync(directory);
     return Database.open(fresh, false);
   }
 
   /// Durably makes a database the current one.
   static void setCurrent(Path directory, Path database) throws IOException {
     String name = database.getFileName() + "\n";
-    Directories.replace(
-        directory.resolve(MetadataStore.POINTER), name.getBytes(StandardCharsets.US_ASCII));
+    DurableFiles.replace(
+        directory.resolve(MetadataStore.POINTER),
+        name.getBytes(StandardCharsets.US_ASCII),
+        FileProtection.READABLE);
   }
 
   private Database openFirst() throws IOException, RocksDBException {
@@ -124,7 +128,7 @@ record StateDirectory(Path directory) {
       }
     }
     Database database = Database.open(directory.resolve(FIRST), true);
-    Directories.force(directory);
+    DurableFiles.sync(directory);
     setCurrent(directory, database.directory());
     return database;
   }

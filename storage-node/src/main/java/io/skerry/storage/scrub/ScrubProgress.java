@@ -1,11 +1,12 @@
 package io.skerry.storage.scrub;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// The persisted scrub position of one disk.
@@ -68,8 +69,6 @@ record ScrubProgress(long startedMillis, long completedMillis, boolean inProgres
                 last.pg(),
                 last.chunk().high(),
                 last.chunk().low());
-    Path next = file.resolveSibling(file.getFileName() + ".next");
-    Files.writeString(next, HEADING + "\n" + line + "\n");
-    Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replaceWithoutSync(file, HEADING + "\n" + line + "\n", FileProtection.READABLE);
   }
 }

@@ -1,6 +1,7 @@
 package io.skerry.storage.store;
 
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRefusedException;
@@ -27,7 +28,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// Entries that may exist before the identity file is written. A dedicated file system also has
   /// `lost+found`.
   private static final Set<String> ALLOWED_ENTRIES =
-      Set.of("native", "chunks", "open", "identity.next", "lost+found");
+      Set.of("native", "chunks", "open", "lost+found");
 
   private final Path directory;
   private final FileStore fileStore;
@@ -118,7 +119,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   private static void requireUnused(Path directory) throws StartRefusedException, IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
-        if (!ALLOWED_ENTRIES.contains(entry.getFileName().toString())) {
+        if (!ALLOWED_ENTRIES.contains(entry.getFileName().toString())
+            && !DurableFiles.isTemporary(entry)) {
           throw new StartRefusedException(
               ("data directory %s contains %s and is not a storage node directory: nothing"
                       + " was changed; use an empty directory")

@@ -4,6 +4,7 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
@@ -11,7 +12,6 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ final class AotCaches {
       names.parallelStream().forEach(name -> cluster.server(name).stop(CACHE_WRITE_TIMEOUT));
       for (Map.Entry<String, String> node : NODES.entrySet()) {
         Path recorded = cluster.server(node.getValue()).recordedCache();
-        Files.move(recorded, cache(DIR, node.getKey()), StandardCopyOption.ATOMIC_MOVE);
+        DurableFiles.rename(recorded, cache(DIR, node.getKey()));
       }
     } finally {
       LocalLayout.delete(directory);

@@ -1,10 +1,10 @@
 package io.skerry.testkit.cluster;
 
 import io.skerry.client.Skerry;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// Runs a cluster in a separate process, for tests that use an older JDK than the servers need.
@@ -30,9 +30,8 @@ public final class ClusterProcess {
           admin.cluster().createNamespace(TestNamespaces.plain(namespace).withOwner("alice"));
         }
       }
-      Path temporary = dir.resolve(CONFIG + ".new");
-      Files.writeString(temporary, config(cluster, namespaces));
-      Files.move(temporary, dir.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(
+          dir.resolve(CONFIG), config(cluster, namespaces), FileProtection.READABLE);
       while (System.in.read() >= 0) {
         // Discard input until end of file.
       }

@@ -1,13 +1,14 @@
 package io.skerry.testkit.cluster;
 
-import java.io.BufferedOutputStream;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
+import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -98,10 +99,8 @@ record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
     if (Files.exists(file)) {
       return;
     }
-    Path temporary = DIR.resolve("draft-" + ProcessHandle.current().pid());
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
-      content.writeTo(out);
-    }
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    var bytes = new ByteArrayOutputStream();
+    content.writeTo(bytes);
+    DurableFiles.replace(file, bytes.toByteArray(), FileProtection.READABLE);
   }
 }

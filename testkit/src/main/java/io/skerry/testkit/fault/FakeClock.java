@@ -1,10 +1,11 @@
 package io.skerry.testkit.fault;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,9 +40,10 @@ public final class FakeClock {
   /// Sets the offset from real time, which may be negative. Takes effect within one second.
   public void set(Duration offset) {
     try {
-      Path next = file.resolveSibling("clock-offset.next");
-      Files.writeString(next, (offset.isNegative() ? "" : "+") + offset.toSeconds() + "s\n");
-      Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replaceWithoutSync(
+          file,
+          (offset.isNegative() ? "" : "+") + offset.toSeconds() + "s\n",
+          FileProtection.READABLE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -18,8 +18,9 @@ import io.skerry.metadata.raft.NodeTuning;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.server.Main;
 import io.skerry.metadata.server.MetadataServer;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.Role;
-import io.skerry.provision.NodeFiles;
 import io.skerry.provision.join.Deployment;
 import io.skerry.provision.join.ServerEnrollment;
 import io.skerry.provision.join.ServerEnrollment.Initializer;
@@ -74,7 +75,7 @@ class P5EnrollmentTest {
     deployment = new Deployment(List.of(first, second), List.of(storage), dir, "b");
     KeyStore.create(dir.resolve("master.key"), new SecureRandom());
     for (String role : List.of("metadata", "storage", "worker", "admin")) {
-      NodeFiles.writePrivate(dir.resolve(role), UUID.randomUUID().toString());
+      DurableFiles.replace(dir.resolve(role), UUID.randomUUID().toString(), FileProtection.PRIVATE);
     }
     Server founder = empty(Role.METADATA, "m0", first);
     Initializer crash =

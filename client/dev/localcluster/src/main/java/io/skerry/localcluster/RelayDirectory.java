@@ -1,16 +1,18 @@
 package io.skerry.localcluster;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.PidFile;
 import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The files in `.skerry/relay` through which commands request partitions and the relay
 /// acknowledges them.
@@ -90,9 +92,8 @@ record RelayDirectory(Path cluster) {
   }
 
   private static void write(Path file, Set<String> names) throws IOException {
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(temporary, new TreeSet<>(names));
-    Files.move(
-        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    String text =
+        new TreeSet<>(names).stream().map(name -> name + "\n").collect(Collectors.joining());
+    DurableFiles.replaceWithoutSync(file, text, FileProtection.READABLE);
   }
 }

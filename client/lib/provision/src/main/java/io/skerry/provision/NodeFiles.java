@@ -5,19 +5,18 @@ import io.skerry.daemon.config.ConfigTemplate;
 import io.skerry.daemon.config.MetadataConfig;
 import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.config.WorkerConfig;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.transport.net.HostPort;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 
 /// Writes the credentials and configuration of a server or user that has joined a cluster.
 public final class NodeFiles {
-  private static final String PRIVATE = "rw-------";
   private static final String PRIVATE_DIR = "rwx------";
 
   private NodeFiles() {}
@@ -37,23 +36,16 @@ public final class NodeFiles {
   /// Writes the certificate, private key and CA certificate under their standard names.
   public static void writeIdentity(Path dir, JoinedIdentity identity) throws IOException {
     createPrivateDir(dir);
-    Files.writeString(dir.resolve("certificate.pem"), identity.certificateChain());
-    Files.writeString(dir.resolve("authority.pem"), identity.ca());
-    writePrivate(dir.resolve("key.pem"), identity.privateKey());
+    DurableFiles.replace(
+        dir.resolve("certificate.pem"), identity.certificateChain(), FileProtection.READABLE);
+    DurableFiles.replace(dir.resolve("authority.pem"), identity.ca(), FileProtection.READABLE);
+    DurableFiles.replace(dir.resolve("key.pem"), identity.privateKey(), FileProtection.PRIVATE);
   }
 
   /// Creates a directory with mode 0700.
   public static void createPrivateDir(Path dir) throws IOException {
     Files.createDirectories(dir);
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString(PRIVATE_DIR));
-  }
-
-  /// Writes and syncs a file with mode 0600, for keys that cannot be regenerated.
-  public static void writePrivate(Path file, String text) throws IOException {
-    Files.deleteIfExists(file);
-    Files.createFile(
-        file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(PRIVATE)));
-    Files.writeString(file, text, StandardOpenOption.SYNC);
   }
 
   /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.
@@ -91,8 +83,8 @@ public final class NodeFiles {
       values.put("metadataServers", identity.metadataServers());
     }
     String text = ConfigTemplate.render(schema(role), values);
-    Files.writeString(conf.resolve(role.label() + ".yaml"), text);
-    Files.move(conf, dir.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replace(conf.resolve(role.label() + ".yaml"), text, FileProtection.READABLE);
+    DurableFiles.rename(conf, dir.resolve("conf"));
   }
 
   /// Returns the record to which a role's configuration file is bound.

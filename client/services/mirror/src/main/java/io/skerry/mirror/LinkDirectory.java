@@ -3,6 +3,7 @@ package io.skerry.mirror;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHintFile;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import java.io.IOException;
@@ -126,7 +127,7 @@ public record LinkDirectory(Path path, String id, String name, Side local, Side 
   /// Returns whether an entry is an identity or a temporary file.
   static boolean isLeftByPairing(Path entry) {
     String name = String.valueOf(entry.getFileName());
-    return MirrorAccount.parse(name).isPresent() || name.matches("\\.\\d+\\.tmp");
+    return MirrorAccount.parse(name).isPresent() || DurableFiles.isTemporary(entry);
   }
 
   private static String text(String key, Side side) {

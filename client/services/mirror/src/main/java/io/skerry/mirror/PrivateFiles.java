@@ -1,13 +1,12 @@
 package io.skerry.mirror;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
@@ -24,21 +23,14 @@ final class PrivateFiles {
       Files.createDirectories(
           directory,
           PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-      sync(parent(directory));
+      DurableFiles.sync(parent(directory));
     }
   }
 
   /// Creates or replaces a file atomically, with mode 0600.
   static void write(Path file, String text) throws IOException {
     createDirectories(parent(file));
-    Path temporary = Files.createTempFile(parent(file), ".", ".tmp");
-    try {
-      Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
-    sync(parent(file));
+    DurableFiles.replace(file, text, FileProtection.PRIVATE);
   }
 
   /// Returns the sorted entries of a directory; none if it does not exist.
@@ -62,11 +54,5 @@ final class PrivateFiles {
 
   private static Path parent(Path path) {
     return Objects.requireNonNull(path.toAbsolutePath().getParent());
-  }
-
-  private static void sync(Path directory) throws IOException {
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    }
   }
 }

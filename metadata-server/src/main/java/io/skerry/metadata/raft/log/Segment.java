@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft.log;
 
-import io.skerry.metadata.store.Directories;
+import io.skerry.proto.files.DurableFiles;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -58,7 +58,7 @@ final class Segment implements Closeable {
     Files.write(file, header.array(), StandardOpenOption.CREATE_NEW);
     Segment segment = new Segment(number, file, HEADER_BYTES, size);
     segment.out.force(true);
-    Directories.force(file.resolveSibling("."));
+    DurableFiles.sync(file.resolveSibling("."));
     return segment;
   }
 

@@ -1,12 +1,13 @@
 package io.skerry.daemon.heartbeat;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.rpc.ServerList;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.net.KnownServers;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -77,10 +78,7 @@ public final class PersistedServerList {
     lines.add(Long.toString(snapshot.version()));
     lines.addAll(snapshot.addresses());
     try {
-      Path temporary = file.resolveSibling(FILE + ".next");
-      Files.write(temporary, lines);
-      Files.move(
-          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.replace(file, String.join("\n", lines) + "\n", FileProtection.READABLE);
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("cannot save the metadata server list");
     }

@@ -2,20 +2,18 @@ package io.skerry.daemon.tls;
 
 import io.skerry.daemon.config.TlsFiles;
 import io.skerry.daemon.runtime.StartRefusedException;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
@@ -65,13 +63,15 @@ public final class ServerCredentials {
       Optional<TrustBundle> trust)
       throws IOException {
     if (trust.isPresent()) {
-      stage(files.ca(), trust.get().pem(), "rw-r--r--");
-      publish(files.ca());
+      DurableFiles.replace(files.ca(), trust.get().pem(), FileProtection.READABLE);
     }
     if (key.isPresent()) {
-      stage(files.key(), Pem.encode("PRIVATE KEY", key.get().getEncoded()), "rw-------");
+      DurableFiles.replace(
+          staged(files.key()),
+          Pem.encode("PRIVATE KEY", key.get().getEncoded()),
+          FileProtection.PRIVATE);
     }
-    stage(files.certificate(), Pem.encode(chain), "rw-r--r--");
+    DurableFiles.replace(staged(files.certificate()), Pem.encode(chain), FileProtection.READABLE);
     publish(files.certificate());
     if (key.isPresent()) {
       publish(files.key());
@@ -96,26 +96,8 @@ public final class ServerCredentials {
     return file.resolveSibling(file.getFileName() + ".next");
   }
 
-  private static void stage(Path file, String text, String mode) throws IOException {
-    if (!Files.exists(staged(file))) {
-      Files.createFile(
-          staged(file),
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode)));
-    }
-    Files.writeString(
-        staged(file), text, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.DSYNC);
-    syncDirectoryOf(file);
-  }
-
   private static void publish(Path file) throws IOException {
-    Files.move(staged(file), file, StandardCopyOption.ATOMIC_MOVE);
-    syncDirectoryOf(file);
-  }
-
-  private static void syncDirectoryOf(Path file) throws IOException {
-    try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
-      directory.force(true);
-    }
+    DurableFiles.rename(staged(file), file);
   }
 
   private static List<X509Certificate> certificates(Path file) throws StartRefusedException {

@@ -3,12 +3,13 @@ package io.skerry.cli.console;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.console.Console;
 import io.skerry.console.http.Sessions;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 
 /// A file, readable only by its owner, with an unused login link. Not thread-safe.
@@ -46,12 +47,7 @@ final class LinkFile implements AutoCloseable {
     }
     link = console.newLoginUrl();
     replaceAt = Instant.now().plus(Sessions.LOGIN_LIFETIME.dividedBy(2));
-    Path temporary = Files.createTempFile(file.resolveSibling("."), ".link", ""); // mode 0600
-    try {
-      Files.move(Files.writeString(temporary, link + "\n"), file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
+    DurableFiles.replaceWithoutSync(file, link + "\n", FileProtection.PRIVATE);
   }
 
   @Override

@@ -11,12 +11,12 @@ import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalPlan;
 import io.skerry.localcluster.ServerProcess;
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.provision.ServerRole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
@@ -190,10 +190,7 @@ public final class WarmCommand extends Subcommand {
     }
     // Servers may run as a different user.
     Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
-    Files.move(
-        cache,
-        context().serverJvm().cache(role),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.sync(cache);
+    DurableFiles.rename(cache, context().serverJvm().cache(role));
   }
 }

@@ -1,20 +1,16 @@
 package io.skerry.client.auth;
 
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.FileReplacement;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.Pem;
 import io.skerry.transport.security.TrustBundle;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.FileSystemException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.attribute.PosixFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
@@ -75,40 +71,15 @@ public record IdentityFiles(Path certificate, Path key, Path ca) {
 
   private static boolean replace(Path file, List<X509Certificate> expected, String next)
       throws IOException, GeneralSecurityException {
-    Path temporary = Files.createTempFile(file.resolveSibling("."), ".certificate", ".tmp");
-    try {
-      Files.writeString(
-          temporary,
-          next,
-          StandardOpenOption.WRITE,
-          StandardOpenOption.SYNC,
-          LinkOption.NOFOLLOW_LINKS);
-      PosixFileAttributeView view =
-          Files.getFileAttributeView(
-              temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-      if (view != null) {
-        // The file must stay readable for its owner if root renews it.
-        PosixFileAttributes old = Files.readAttributes(file, PosixFileAttributes.class);
-        view.setPermissions(old.permissions());
-        try {
-          view.setOwner(old.owner());
-          view.setGroup(old.group());
-        } catch (FileSystemException e) {
-          throw new IOException(file + ": cannot preserve its owner and group", e);
-        }
-      }
+    // The file must stay readable for its owner if root renews it.
+    try (FileReplacement replacement = FileReplacement.begin(file, FileProtection.UNCHANGED)) {
+      replacement.write(next.getBytes(StandardCharsets.UTF_8));
+      replacement.channel().force(true); // now, to keep the time between check and commit short
       if (!Pem.certificates(Files.readString(file)).equals(expected)) {
         return false;
       }
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-      if (view != null) {
-        try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
-          directory.force(true);
-        }
-      }
+      replacement.commit();
       return true;
-    } finally {
-      Files.deleteIfExists(temporary);
     }
   }
 

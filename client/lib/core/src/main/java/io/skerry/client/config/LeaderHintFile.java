@@ -1,10 +1,11 @@
 package io.skerry.client.config;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,10 +88,7 @@ public final class LeaderHintFile implements LeaderHints {
       if (dir != null && !dir.endsWith(LocalClusterFile.DIR)) {
         Files.createDirectories(dir);
       }
-      Path tempFile = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
-      Files.writeString(tempFile, text);
-      Files.move(
-          tempFile, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      DurableFiles.replaceWithoutSync(path, text.toString(), FileProtection.READABLE);
     } catch (IOException e) {
       // Best effort: the next process discovers the leader again.
     }

@@ -1,12 +1,11 @@
 package io.skerry.client.config;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,12 +48,7 @@ public record TrustStore(Path directory) {
     Files.createDirectories(
         directory,
         PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    Path temporary = Files.createTempFile(directory, "new-", "");
-    Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(temporary, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel channel = FileChannel.open(directory)) {
-      channel.force(true);
-    }
+    DurableFiles.replace(directory.resolve(name), text, FileProtection.PRIVATE);
   }
 
   public void delete(String name) throws IOException {

@@ -3,11 +3,12 @@ package io.skerry.provision.join;
 import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.NodeFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 
 /// Adds identities to the user's configuration file.
@@ -37,13 +38,7 @@ final class IdentityRegistration {
     }
     String text =
         file.renderWith(entry.cluster(), entry.servers(), entry.identity(), entry.files());
-    Path temporary = file.path().resolveSibling(file.path().getFileName() + ".new");
-    Files.writeString(temporary, text);
-    Files.move(
-        temporary,
-        file.path(),
-        StandardCopyOption.ATOMIC_MOVE,
-        StandardCopyOption.REPLACE_EXISTING);
+    DurableFiles.replace(file.path(), text, FileProtection.READABLE);
     return new RegisteredIdentity(
         entry.cluster(),
         entry.identity(),

@@ -1,6 +1,8 @@
 package io.skerry.provision.join;
 
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.launch.MetadataTool;
@@ -96,7 +98,7 @@ public record NewCluster(MetadataTool tool, Path dir, List<Server> servers) {
     Path key = masterKey();
     if (!Files.exists(key)) {
       createDirectories();
-      NodeFiles.writePrivate(key, Files.readString(source));
+      DurableFiles.replace(key, Files.readString(source), FileProtection.PRIVATE);
     } else if (Files.mismatch(key, source) >= 0) {
       throw ProvisionException.of(key + ": already contains a different key; choose another --dir");
     }

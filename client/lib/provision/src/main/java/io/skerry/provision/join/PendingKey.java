@@ -4,13 +4,14 @@ import io.skerry.client.auth.JoinKey;
 import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.provision.NodeFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
@@ -52,9 +53,7 @@ final class PendingKey {
     JoinKey key = JoinKey.create();
     Path dir = file.resolveSibling("");
     NodeFiles.createPrivateDir(dir);
-    Path temporary = file.resolveSibling(file.getFileName() + ".new");
-    NodeFiles.writePrivate(temporary, key.pem());
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replace(file, key.pem(), FileProtection.PRIVATE);
     return key;
   }
 

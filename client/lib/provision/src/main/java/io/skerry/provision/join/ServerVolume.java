@@ -3,15 +3,15 @@ package io.skerry.provision.join;
 import io.skerry.daemon.config.ConfigBinder;
 import io.skerry.daemon.config.ConfigKey;
 import io.skerry.daemon.config.ConfigTemplate;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
@@ -61,10 +61,9 @@ record ServerVolume(Path dir, Role role) {
   /// Durably moves the prepared `conf` into place.
   void publish(Path staged) throws IOException {
     for (Path path : tree(staged)) {
-      sync(path);
+      DurableFiles.sync(path);
     }
-    Files.move(staged.resolve("conf"), dir.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
-    sync(dir);
+    DurableFiles.rename(staged.resolve("conf"), dir.resolve("conf"));
   }
 
   /// Deletes what enrollment left behind and makes the credentials private again, because
@@ -106,9 +105,7 @@ record ServerVolume(Path dir, Role role) {
     String text = ConfigTemplate.render(schema(), values);
     var _ = ConfigBinder.parse(schema(), "--set", text, dir);
     if (!text.equals(Files.readString(configFile()))) {
-      Path next = configFile().resolveSibling("next.yaml");
-      NodeFiles.writePrivate(next, text);
-      Files.move(next, configFile(), StandardCopyOption.ATOMIC_MOVE);
+      DurableFiles.replace(configFile(), text, FileProtection.PRIVATE);
     }
   }
 
@@ -122,12 +119,6 @@ record ServerVolume(Path dir, Role role) {
 
   private Class<? extends Record> schema() {
     return NodeFiles.schema(ServerRole.of(role.label()));
-  }
-
-  private static void sync(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(true);
-    }
   }
 
   private static void deleteTree(Path root) throws IOException {

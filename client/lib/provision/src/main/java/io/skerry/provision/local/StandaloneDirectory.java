@@ -3,6 +3,7 @@ package io.skerry.provision.local;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.config.LocalClusterFile;
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
@@ -278,13 +279,13 @@ public final class StandaloneDirectory implements AutoCloseable {
         if (Files.isDirectory(entry)) {
           syncConfiguration(entry);
         } else {
-          LocalLayout.sync(entry);
+          DurableFiles.sync(entry);
         }
       } catch (NoSuchFileException e) {
         // A running server has removed a temporary file.
       }
     }
-    LocalLayout.sync(directory);
+    DurableFiles.sync(directory);
   }
 
   private static List<Path> list(Path directory) throws IOException {

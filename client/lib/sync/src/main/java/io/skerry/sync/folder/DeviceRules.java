@@ -1,17 +1,16 @@
 package io.skerry.sync.folder;
 
 import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.IgnoreRules;
 import io.skerry.sync.internal.folder.FolderEndpoint;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /// The ignore rules of one folder on this device. They are stored in the state directory, are never
 /// synchronized, and take precedence over all ignore files. They can be changed before the first
@@ -70,11 +69,7 @@ public final class DeviceRules {
       }
     }
     Path state = folder.resolve(TreePath.STATE_DIRECTORY);
-    Path temporary = Files.createTempFile(state, FolderEndpoint.RULES_FILE, ".new");
-    Files.write(temporary, lines, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
-    Files.move(temporary, state.resolve(FolderEndpoint.RULES_FILE), StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(state)) {
-      directory.force(true);
-    }
+    String text = lines.stream().map(line -> line + "\n").collect(Collectors.joining());
+    DurableFiles.replace(state.resolve(FolderEndpoint.RULES_FILE), text, FileProtection.PRIVATE);
   }
 }

@@ -1,16 +1,15 @@
 package io.skerry.sync.folder;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.sync.internal.endpoint.TreePath;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringReader;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -50,19 +49,11 @@ record FolderBinding(String clusterId, FolderSettings settings) {
   void write(FolderTrust trust) throws IOException {
     Properties values = settings.toProperties();
     values.setProperty("clusterId", clusterId);
-    Path file = file(settings.folder());
-    Path temporary = file.resolveSibling("settings.new");
-    Files.deleteIfExists(temporary);
     ByteArrayOutputStream text = new ByteArrayOutputStream();
     values.store(text, null);
-    Files.writeString(
-        temporary,
+    DurableFiles.replace(
+        file(settings.folder()),
         signed(trust, text.toString(StandardCharsets.ISO_8859_1)),
-        StandardOpenOption.CREATE_NEW,
-        StandardOpenOption.SYNC);
-    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    try (FileChannel directory = FileChannel.open(file.resolveSibling("."))) {
-      directory.force(true);
-    }
+        FileProtection.READABLE);
   }
 }

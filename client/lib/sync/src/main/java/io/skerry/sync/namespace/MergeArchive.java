@@ -2,11 +2,11 @@ package io.skerry.sync.namespace;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.proto.files.DurableFiles;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
 import io.skerry.sync.internal.endpoint.Digest;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -31,9 +31,7 @@ record MergeArchive(Path directory, SyncListener listener) implements ClusterEnd
     Path file = Files.write(day.resolve(hash), content);
     Path name = Files.writeString(day.resolve(hash + ".path"), path + "\n");
     for (Path written : List.of(file, name, day, directory, directory.resolve(".."))) {
-      try (FileChannel channel = FileChannel.open(written)) {
-        channel.force(true);
-      }
+      DurableFiles.sync(written);
     }
     listener.notice(path + ": a version from before the merge is kept in " + file);
   }

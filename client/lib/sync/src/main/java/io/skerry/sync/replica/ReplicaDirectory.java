@@ -2,6 +2,8 @@ package io.skerry.sync.replica;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.sync.internal.endpoint.Digest;
 import io.skerry.sync.internal.state.SyncState;
 import java.io.ByteArrayOutputStream;
@@ -11,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
@@ -112,9 +113,11 @@ final class ReplicaDirectory implements Closeable {
     storeKey = StoreCipher.randomBytes(StoreCipher.KEY_BYTES);
     writeKey(INITIAL_KEY, wrapper);
     RecordStore.create(path.resolve(STORE), new StoreCipher(storeKey, STORE));
-    installKey(INITIAL_KEY);
+    DurableFiles.rename(path.resolve(INITIAL_KEY), path.resolve(KEY));
     for (Path at = path.getParent(); at != null && Files.isWritable(at); at = at.getParent()) {
-      force(at);
+      if (Files.isReadable(at)) {
+        DurableFiles.sync(at);
+      }
     }
   }
 
@@ -140,8 +143,8 @@ final class ReplicaDirectory implements Closeable {
     if (!lock.isOpen()) {
       throw RecordStore.closedError();
     }
-    writeKey(KEY + ".new", wrapper(key));
-    installKey(KEY + ".new");
+    DurableFiles.deleteTemporaries(path.resolve(KEY)); // an earlier key may unwrap them
+    writeKey(KEY, wrapper(key));
   }
 
   private void writeKey(String name, StoreCipher wrapper) throws IOException {
@@ -149,18 +152,7 @@ final class ReplicaDirectory implements Closeable {
     out.write(FORMAT);
     out.write(wrapper.encrypt(FORMAT, storeKey));
     out.write(Digest.of(out.toByteArray()).toBytes());
-    Files.deleteIfExists(path.resolve(name));
-    Files.write(
-        path.resolve(name),
-        out.toByteArray(),
-        StandardOpenOption.CREATE_NEW,
-        StandardOpenOption.SYNC);
-    force(path);
-  }
-
-  private void installKey(String name) throws IOException {
-    Files.move(path.resolve(name), path.resolve(KEY), StandardCopyOption.ATOMIC_MOVE);
-    force(path);
+    DurableFiles.replace(path.resolve(name), out.toByteArray(), FileProtection.PRIVATE);
   }
 
   RecordStore openStore() throws IOException {
@@ -184,14 +176,6 @@ final class ReplicaDirectory implements Closeable {
 
   private boolean isPosix() {
     return path.getFileSystem().supportedFileAttributeViews().contains("posix");
-  }
-
-  private void force(Path directory) throws IOException {
-    if (isPosix() && Files.isReadable(directory)) {
-      try (FileChannel channel = FileChannel.open(directory)) {
-        channel.force(true);
-      }
-    }
   }
 
   @Override

@@ -2,16 +2,18 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.config.FailureReason;
 import io.skerry.cli.shell.CommandContext;
+import io.skerry.proto.files.DurableFiles;
+import io.skerry.proto.files.FileProtection;
 import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -133,16 +135,13 @@ record JobStore(Path root) {
   }
 
   void write(Job job) throws IOException {
-    Path temporary = root.resolve("job.new");
-    save(job.toProperties(), temporary);
-    force(temporary);
-    Files.move(temporary, definitions().resolve(job.name()), StandardCopyOption.ATOMIC_MOVE);
-    force(definitions());
+    DurableFiles.replace(
+        definitions().resolve(job.name()), text(job.toProperties()), FileProtection.PRIVATE);
   }
 
   void delete(Job job) throws IOException {
     Files.delete(definitions().resolve(job.name()));
-    force(definitions());
+    DurableFiles.sync(definitions());
   }
 
   /// Waits until no job of this name runs, then deletes its status and log.
@@ -183,9 +182,8 @@ record JobStore(Path root) {
     values.setProperty("errors", Long.toString(status.errors()));
     values.setProperty("conflicts", Long.toString(status.conflicts()));
     values.setProperty("message", status.message());
-    Path temporary = file(job.name(), ".status-new");
-    save(values, temporary);
-    Files.move(temporary, file(job.name(), ".status"), StandardCopyOption.ATOMIC_MOVE);
+    DurableFiles.replaceWithoutSync(
+        file(job.name(), ".status"), text(values), FileProtection.PRIVATE);
   }
 
   private static Properties load(Path file) throws IOException {
@@ -196,15 +194,10 @@ record JobStore(Path root) {
     }
   }
 
-  private static void save(Properties values, Path file) throws IOException {
-    try (var out = Files.newOutputStream(file)) {
-      values.store(out, null);
-    }
-  }
-
-  private static void force(Path path) throws IOException {
-    try (FileChannel channel = FileChannel.open(path)) {
-      channel.force(true);
-    }
+  /// Returns ASCII, with other characters escaped.
+  private static String text(Properties values) throws IOException {
+    var out = new ByteArrayOutputStream();
+    values.store(out, null);
+    return out.toString(StandardCharsets.US_ASCII);
   }
 }

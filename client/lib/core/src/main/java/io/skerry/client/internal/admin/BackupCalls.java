@@ -7,6 +7,8 @@ import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
+import io.skerry.proto.files.FileProtection;
+import io.skerry.proto.files.FileReplacement;
 import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
@@ -26,11 +28,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,12 +69,9 @@ final class BackupCalls implements Backups {
                 id -> BeginBackupRequest.newBuilder().setId(id).build())
             .getBackup()
             .getId();
-    // A random suffix separates concurrent backups to the same path.
-    String part = '.' + Long.toHexString(random.nextLong()) + ".part";
-    Path tempFile = file.resolveSibling(file.getFileName() + part);
     boolean complete = false;
-    try {
-      downloadWithRetry(backup, tempFile, ATTEMPTS);
+    try (FileReplacement next = FileReplacement.begin(file, FileProtection.PRIVATE)) {
+      downloadWithRetry(backup, next.channel(), ATTEMPTS);
       var request =
           CompleteBackupRequest.newBuilder()
               .setBackup(backup)
@@ -84,12 +79,11 @@ final class BackupCalls implements Backups {
       BackupReply reply =
           calls.administer(BackupServiceGrpc.getCompleteMethod(), id -> request.setId(id).build());
       // Replace the previous backup only after the new one's data is retained.
-      moveTo(file, tempFile);
+      next.commit();
       complete = true;
       return status(reply.getBackup());
     } finally {
       if (!complete) {
-        Files.deleteIfExists(tempFile);
         releaseQuietly(backup);
       }
     }
@@ -114,22 +108,9 @@ final class BackupCalls implements Backups {
         Optional.of(info.getLocation()).filter(it -> !it.isEmpty()));
   }
 
-  private static void moveTo(Path file, Path tempFile) throws IOException {
-    Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel dir = FileChannel.open(file.toAbsolutePath().getParent())) {
-      dir.force(true);
-    }
-  }
-
-  private void downloadWithRetry(long backup, Path tempFile, int attempts) throws IOException {
-    Files.deleteIfExists(tempFile);
-    Set<StandardOpenOption> options =
-        Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-    try (FileChannel out =
-        FileChannel.open(
-            tempFile,
-            options,
-            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
+  private void downloadWithRetry(long backup, FileChannel out, int attempts) throws IOException {
+    try {
+      out.truncate(0);
       download(backup, out);
       out.force(true);
       return;
@@ -138,7 +119,7 @@ final class BackupCalls implements Backups {
         throw e;
       }
     }
-    downloadWithRetry(backup, tempFile, attempts - 1);
+    downloadWithRetry(backup, out, attempts - 1);
   }
 
   private void download(long backup, FileChannel out) throws IOException {
