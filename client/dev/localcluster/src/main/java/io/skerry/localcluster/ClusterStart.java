@@ -3,6 +3,7 @@ package io.skerry.localcluster;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.provision.ProvisionException;
@@ -23,6 +24,7 @@ import java.util.List;
 /// Creates and starts a local cluster by the same steps as a real installation: run `init`, start
 /// the metadata servers, join the storage nodes and workers, and create users.
 public final class ClusterStart {
+  private static final int CONCURRENT_STARTS = 8;
   private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(90);
   private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(90);
@@ -273,14 +275,15 @@ public final class ClusterStart {
   private String startStorageAndWorkers(Provisioner members) throws IOException {
     List<ServerProcess> others = new ArrayList<>(cluster.processes(ServerRole.STORAGE));
     others.addAll(cluster.processes(ServerRole.WORKER));
-    InParallel.forEach(
-        withoutRemoved(others),
-        server -> {
-          if (!Files.exists(layout.config(server.node()))) {
-            members.join(server.node());
-          }
-          server.start(launcher);
-        });
+    new Parallel(CONCURRENT_STARTS)
+        .attemptAll(
+            withoutRemoved(others),
+            server -> {
+              if (!Files.exists(layout.config(server.node()))) {
+                members.join(server.node());
+              }
+              server.start(launcher);
+            });
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
     // Create the namespace before waiting: its replica count determines the placement groups.
     if (layout.readOrFail().demo()) {

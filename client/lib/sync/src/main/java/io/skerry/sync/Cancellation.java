@@ -28,11 +28,12 @@ public final class Cancellation {
     }
   }
 
-  /// Runs `call` on this thread, which [#cancel] may interrupt in the meantime.
+  /// Runs `call` on this thread, which [#cancel] may interrupt in the meantime. Calls may nest.
   public <R> R cancellable(Call<R> call) throws IOException {
+    boolean outermost;
     synchronized (this) {
       checkCancelled();
-      running.add(Thread.currentThread());
+      outermost = running.add(Thread.currentThread());
     }
     try {
       return call.run();
@@ -40,10 +41,12 @@ public final class Cancellation {
       checkCancelled();
       throw e;
     } finally {
-      synchronized (this) {
-        running.remove(Thread.currentThread());
-        if (cancelled) {
-          Thread.interrupted();
+      if (outermost) {
+        synchronized (this) {
+          running.remove(Thread.currentThread());
+          if (cancelled) {
+            Thread.interrupted();
+          }
         }
       }
     }

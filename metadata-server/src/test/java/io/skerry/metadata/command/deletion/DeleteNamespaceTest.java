@@ -111,7 +111,9 @@ class DeleteNamespaceTest {
     RequestKey request = new RequestKey(session, 1, 1).inNamespace(NAMESPACE, 0);
     assertEquals(
         Outcome.rejected(ErrorCode.STALE, "The namespace was deleted"),
-        fixture.submit(new Submission(ALICE, Optional.of(request), MetadataFixture.fileChange(_ -> Outcome.done()))));
+        fixture.submit(
+            new Submission(
+                ALICE, Optional.of(request), MetadataFixture.fileChange(_ -> Outcome.done()))));
   }
 
   @Test

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
-import java.nio.file.SecureDirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
@@ -105,11 +105,15 @@ public final class FileReplacement implements Closeable {
     if (!old.isRegularFile()) {
       return;
     }
-    try (DirectoryStream<Path> directory = Files.newDirectoryStream(DurableFiles.directoryOf(file))) {
+    try (DirectoryStream<Path> directory =
+        Files.newDirectoryStream(DurableFiles.directoryOf(file))) {
       // In JDK 25, the view of a plain path follows a link to set the mode, despite NOFOLLOW_LINKS.
-      PosixFileAttributeView view = directory instanceof SecureDirectoryStream<Path> secure
-          ? secure.getFileAttributeView(temporary.getFileName(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-          : Files.getFileAttributeView(temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+      PosixFileAttributeView view =
+          directory instanceof SecureDirectoryStream<Path> secure
+              ? secure.getFileAttributeView(
+                  temporary.getFileName(), PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+              : Files.getFileAttributeView(
+                  temporary, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
       view.setOwner(old.owner());
       if (protection == FileProtection.UNCHANGED) {
         view.setGroup(old.group()); // first, so that the mode never admits another group

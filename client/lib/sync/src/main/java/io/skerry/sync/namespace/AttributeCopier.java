@@ -44,7 +44,7 @@ record AttributeCopier(RoundContext round) {
   /// Sends concurrent requests, because entries that are addressed by inode cannot share one.
   void updateAll(List<Node> nodes) throws IOException {
     round
-        .workers()
+        .parallel()
         .forEach(
             nodes, RoundContext.THREADS, node -> round.attempt(node.path(), 0, () -> update(node)));
   }

@@ -39,7 +39,7 @@ record DifferenceScan(RoundContext round) {
     if (round.common().isPresent()) {
       CommonSnapshot common = round.common().get();
       round
-          .workers()
+          .parallel()
           .forEach(
               List.<Database.Work>of(
                   () -> readDiff(common.source(), round.source(), Optional.of(snapshot)),
@@ -97,7 +97,7 @@ record DifferenceScan(RoundContext round) {
         change.from().ifPresent(from -> collect(names, before, from));
       }
       round
-          .workers()
+          .parallel()
           .forEach(
               List.copyOf(names.entrySet()),
               RoundContext.THREADS,
@@ -144,7 +144,7 @@ record DifferenceScan(RoundContext round) {
 
   private void visit(List<Node> page) throws IOException {
     List<Node> directories =
-        round.workers().map(page, RoundContext.THREADS, this::observe).stream()
+        round.parallel().map(page, RoundContext.THREADS, this::observe).stream()
             .filter(Node::directory)
             .toList();
     List<Node> whole = new ArrayList<>();
@@ -157,11 +157,11 @@ record DifferenceScan(RoundContext round) {
         names.forEach(name -> lookups.add(new Lookup(directory, name)));
       }
       if (lookups.size() >= MAX_LOOKUPS) {
-        round.workers().forEach(lookups, RoundContext.THREADS, this::lookUp);
+        round.parallel().forEach(lookups, RoundContext.THREADS, this::lookUp);
         lookups.clear();
       }
     }
-    round.workers().forEach(lookups, RoundContext.THREADS, this::lookUp);
+    round.parallel().forEach(lookups, RoundContext.THREADS, this::lookUp);
     list(whole, this::compare);
   }
 
@@ -207,7 +207,7 @@ record DifferenceScan(RoundContext round) {
   }
 
   private void list(List<Node> directories, Comparison comparison) throws IOException {
-    round.workers().forEach(directories, CONCURRENT_LISTINGS, it -> list(it, comparison));
+    round.parallel().forEach(directories, CONCURRENT_LISTINGS, it -> list(it, comparison));
   }
 
   private void list(Node directory, Comparison comparison) throws IOException {

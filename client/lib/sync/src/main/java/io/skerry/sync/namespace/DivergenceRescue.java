@@ -6,6 +6,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.SnapshotDiff;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.parallel.ForkGroup;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.OfflineException;
 import io.skerry.sync.internal.cluster.ClusterEndpoint;
@@ -49,7 +50,7 @@ public final class DivergenceRescue {
   private final TreeView primary;
   private final ClusterEndpoint target;
   private final String label;
-  private final TaskGroup tasks = new TaskGroup();
+  private final ForkGroup tasks = TreeWalks.newGroup();
   private final Map<String, String> copies = new ConcurrentHashMap<>();
   private final Map<String, String> failures = new ConcurrentHashMap<>();
   private final List<SnapshotDiff.Change> unapplied =
@@ -94,7 +95,7 @@ public final class DivergenceRescue {
       var rescue =
           new DivergenceRescue(
               TreeView.of(old, Optional.of(last)), TreeView.live(primary), target, label);
-      rescue.tasks.run(() -> rescue.saveChanges(common, last));
+      TreeWalks.run(rescue.tasks, () -> rescue.saveChanges(common, last));
       return rescue.result();
     }
   }

@@ -66,13 +66,13 @@ final class EntryCopier {
     }
     int readers =
         Math.min(RoundContext.THREADS, MAX_READS / Math.min(batches.size(), CONCURRENT_BATCHES));
-    round.workers().forEach(batches, CONCURRENT_BATCHES, batch -> createBatch(batch, readers));
+    round.parallel().forEach(batches, CONCURRENT_BATCHES, batch -> createBatch(batch, readers));
   }
 
   private void createBatch(List<Missing> names, int readers) throws IOException {
     List<Ready> batch = Collections.synchronizedList(new ArrayList<>());
     round
-        .workers()
+        .parallel()
         .forEach(
             names,
             readers,

@@ -4,7 +4,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.sync.OfflineException;
 import io.skerry.sync.SyncListener.Action;
 import io.skerry.sync.internal.cluster.ClusterErrors;
-import io.skerry.sync.internal.engine.Workers;
+import io.skerry.sync.internal.engine.CancellableParallel;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.namespace.Worklist.Missing;
 import java.io.IOException;
@@ -21,7 +21,7 @@ record RoundContext(
     Optional<CommonSnapshot> common,
     InodeMap copies,
     Worklist work,
-    Workers workers,
+    CancellableParallel parallel,
     RoundTracker tracker) {
   /// The number of concurrent requests, which hides the latency of a distant cluster.
   static final int THREADS = 64;
@@ -39,7 +39,7 @@ record RoundContext(
 
   /// Records a problem, or throws if the failure ends the round.
   void fail(String path, long bytes, SkerryException cause) throws IOException {
-    workers.checkCancelled();
+    parallel.checkCancelled();
     String message = String.valueOf(ClusterErrors.ofEntry(cause).getMessage());
     switch (cause.errorCode()) {
       case QUOTA_EXCEEDED, NO_SPACE ->

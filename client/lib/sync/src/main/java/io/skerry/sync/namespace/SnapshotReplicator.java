@@ -5,7 +5,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.internal.cluster.ClusterErrors;
-import io.skerry.sync.internal.engine.Workers;
+import io.skerry.sync.internal.engine.CancellableParallel;
 import io.skerry.sync.internal.state.Database;
 import java.io.Closeable;
 import java.io.IOException;
@@ -36,7 +36,7 @@ public final class SnapshotReplicator implements Closeable {
   private final Path cacheFile;
   private final long bytesPerSecond;
   private final SyncListener listener;
-  private final Workers workers = new Workers(true);
+  private final CancellableParallel parallel = new CancellableParallel(true);
   private Database cache;
 
   private SnapshotReplicator(
@@ -103,12 +103,12 @@ public final class SnapshotReplicator implements Closeable {
   public synchronized SyncReport replicate(String snapshot, Optional<String> common)
       throws IOException {
     try {
-      return workers.cancellable(() -> run(snapshot, common));
+      return parallel.cancellable(() -> run(snapshot, common));
     } catch (Database.CorruptException e) {
       listener.notice("the mirror's cache is damaged; rebuilding it");
       cache.close();
       cache = replaceCache(cacheFile);
-      return workers.cancellable(() -> run(snapshot, common));
+      return parallel.cancellable(() -> run(snapshot, common));
     }
   }
 
@@ -136,7 +136,7 @@ public final class SnapshotReplicator implements Closeable {
     List<Database.Work> requests = new ArrayList<>(from.requests(commonName));
     requests.addAll(to.requests(commonName));
     requests.add(() -> from.locate(snapshot));
-    workers.forEach(requests, requests.size(), Database.Work::run);
+    parallel.forEach(requests, requests.size(), Database.Work::run);
 
     InodeTree wanted =
         from.tree(snapshot)
@@ -153,7 +153,7 @@ public final class SnapshotReplicator implements Closeable {
                   Optional.empty(),
                   copies,
                   work,
-                  workers,
+                  parallel,
                   tracker))
           .pairByPath();
     }
@@ -161,7 +161,7 @@ public final class SnapshotReplicator implements Closeable {
     InodeTree live = InodeTree.live(target);
     boolean inDoubt = copies.forgetDivergent(live);
     return new RoundContext(
-        wanted, live, inDoubt ? Optional.empty() : common, copies, work, workers, tracker);
+        wanted, live, inDoubt ? Optional.empty() : common, copies, work, parallel, tracker);
   }
 
   /// Makes the next round compare the whole trees and copy the files at these paths again.
@@ -178,7 +178,7 @@ public final class SnapshotReplicator implements Closeable {
 
   /// Aborts the running round and all later ones.
   public void cancel() {
-    workers.cancel();
+    parallel.cancel();
   }
 
   @Override

@@ -78,7 +78,7 @@ final class StagedCopy {
     byte[] buffer = new byte[(int) Math.min(length, BUFFER_BYTES)];
     try (InputStream in = reader.stream(staged.position(), length)) {
       for (long left = length; left > 0; left -= buffer.length) {
-        round.workers().checkCancelled();
+        round.parallel().checkCancelled();
         int count = (int) Math.min(left, buffer.length);
         limiter.acquire(count);
         if (in.readNBytes(buffer, 0, count) < count) {

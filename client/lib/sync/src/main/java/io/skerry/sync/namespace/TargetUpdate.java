@@ -2,10 +2,10 @@ package io.skerry.sync.namespace;
 
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.SyncListener.Action;
-import io.skerry.sync.internal.engine.Workers;
 import io.skerry.sync.internal.state.Database;
 import io.skerry.sync.namespace.Worklist.Missing;
 import io.skerry.sync.namespace.Worklist.Stray;
@@ -53,7 +53,7 @@ final class TargetUpdate {
     if (moves) {
       work.forMissing(
           Worklist.Stage.MOVES,
-          page -> round.workers().forEach(page, RoundContext.THREADS, this::move));
+          page -> round.parallel().forEach(page, RoundContext.THREADS, this::move));
       round.attempt(holding, 0, this::removeHolding);
     }
     work.forMissing(Worklist.Stage.NEW_FILES, entries::create);
@@ -129,15 +129,15 @@ final class TargetUpdate {
     }
   }
 
-  private void forStrays(Worklist.Fate fate, Workers.Action<Stray> action) throws IOException {
+  private void forStrays(Worklist.Fate fate, Parallel.Action<Stray> action) throws IOException {
     work.forStrays(
         page ->
             round
-                .workers()
+                .parallel()
                 .forEach(
                     page.stream().filter(it -> it.fate() == fate).toList(),
                     RoundContext.THREADS,
-                    stray -> round.attempt(stray.path(), 0, () -> action.run(stray))));
+                    stray -> round.attempt(stray.path(), 0, () -> action.accept(stray))));
   }
 
   private String path(Stray stray) throws SkerryException {

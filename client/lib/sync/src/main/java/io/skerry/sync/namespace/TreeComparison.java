@@ -5,6 +5,7 @@ import io.skerry.client.ChangeFeed;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.parallel.ForkGroup;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.Problem;
 import io.skerry.sync.SyncListener;
@@ -38,7 +39,7 @@ public final class TreeComparison {
   private final boolean exact;
   private final BandwidthLimiter limiter;
   private final SyncListener listener;
-  private final TaskGroup tasks = new TaskGroup();
+  private final ForkGroup tasks = TreeWalks.newGroup();
 
   // Guarded by this while tasks run.
   private final NavigableMap<String, Problem> differences = new TreeMap<>();
@@ -85,18 +86,18 @@ public final class TreeComparison {
   }
 
   /// @param catchUp runs if live trees differ; the paths that it changes are not reported
-  Verification run(TaskGroup.Task catchUp) throws IOException {
-    TaskGroup.Task walk =
+  Verification run(ForkGroup.Task catchUp) throws IOException {
+    ForkGroup.Task walk =
         () ->
             visit(
                 "",
                 new ListingMerge.Pair(Optional.of(first.stat("")), Optional.of(second.stat(""))));
     if (exact) {
-      tasks.run(walk);
+      TreeWalks.run(tasks, walk);
     } else {
       try (ChangeFeed one = first.files().watch(first.root());
           ChangeFeed two = second.files().watch(second.root())) {
-        tasks.run(walk);
+        TreeWalks.run(tasks, walk);
         if (!differences.isEmpty()) {
           catchUp.run();
           dropChanged(first, one);

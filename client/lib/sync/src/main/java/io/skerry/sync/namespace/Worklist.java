@@ -1,10 +1,10 @@
 package io.skerry.sync.namespace;
 
 import io.skerry.client.FileStatus;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.FileType;
 import io.skerry.sync.Backlog;
 import io.skerry.sync.internal.endpoint.TreePath;
-import io.skerry.sync.internal.engine.Workers;
 import io.skerry.sync.internal.state.Database;
 import java.io.IOException;
 import java.util.List;
@@ -192,26 +192,26 @@ record Worklist(Database database) {
   }
 
   /// Visits all nodes, including those that `action` adds.
-  void forNodes(Workers.Action<List<Node>> action) throws IOException {
+  void forNodes(Parallel.Action<List<Node>> action) throws IOException {
     forNodes("1", action);
   }
 
-  private void forNodes(String condition, Workers.Action<List<Node>> action) throws IOException {
+  private void forNodes(String condition, Parallel.Action<List<Node>> action) throws IOException {
     forPages(
         "source, target, path, directory FROM node m WHERE " + condition,
         row -> new Node(row.getLong(2), row.getLong(3), row.getString(4), row.getBoolean(5)),
         action);
   }
 
-  void forOutdated(Workers.Action<List<Node>> action) throws IOException {
+  void forOutdated(Parallel.Action<List<Node>> action) throws IOException {
     forNodes("outdated AND target > 0", action);
   }
 
-  void forDirectories(Workers.Action<List<Node>> action) throws IOException {
+  void forDirectories(Parallel.Action<List<Node>> action) throws IOException {
     forNodes("directory AND target > 0", action);
   }
 
-  void forStrays(Workers.Action<List<Stray>> action) throws IOException {
+  void forStrays(Parallel.Action<List<Stray>> action) throws IOException {
     forPages(
         "parent, name, path, inode, type, fate FROM stray m WHERE 1",
         row ->
@@ -226,7 +226,7 @@ record Worklist(Database database) {
   }
 
   /// Visits the names of a stage once, even if `action` removes some of them.
-  void forMissing(Stage stage, Workers.Action<List<Missing>> action) throws IOException {
+  void forMissing(Stage stage, Parallel.Action<List<Missing>> action) throws IOException {
     database.execute("DELETE FROM stage");
     database.execute(
         "INSERT INTO stage SELECT m.rowid, p.target, n.target FROM missing m"
@@ -251,7 +251,7 @@ record Worklist(Database database) {
   }
 
   private <T> void forPages(
-      String query, Database.RowReader<T> reader, Workers.Action<List<T>> action)
+      String query, Database.RowReader<T> reader, Parallel.Action<List<T>> action)
       throws IOException {
     for (long last = 0; ; ) {
       List<Map.Entry<Long, T>> page =
@@ -264,7 +264,7 @@ record Worklist(Database database) {
         return;
       }
       last = page.get(page.size() - 1).getKey();
-      action.run(page.stream().map(Map.Entry::getValue).toList());
+      action.accept(page.stream().map(Map.Entry::getValue).toList());
     }
   }
 }

@@ -4,15 +4,14 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.parallel.ForkGroup;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.Objects;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /// Applies a change to the entries of a tree in parallel, one level at a time.
 ///
@@ -29,11 +28,8 @@ public final class TreeChange {
   private final Consumer<IOException> onEntryFailure;
   private final FileSystem files;
   private final Change change;
-  private final ParallelTraversal traversal = new ParallelTraversal(HELPER_THREADS);
-  private final ParallelTraversal listings = new ParallelTraversal(LISTING_THREADS);
-
-  /// The first error that stops the traversal.
-  private final AtomicReference<@Nullable Throwable> fatal = new AtomicReference<>();
+  private final ForkGroup traversal = new ForkGroup(HELPER_THREADS);
+  private final ForkGroup listings = new ForkGroup(LISTING_THREADS);
 
   /// The change to one entry. May run on any thread.
   public interface Change {
@@ -69,56 +65,45 @@ public final class TreeChange {
           changeLevel(directories, level);
         }
       }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      fatal.compareAndSet(null, new InterruptedIOException("interrupted"));
+
     } finally {
       level.close();
-    }
-    Throwable failure = fatal.get();
-    if (failure instanceof IOException checked) {
-      throw checked;
-    } else if (failure instanceof RuntimeException unchecked) {
-      throw unchecked;
-    } else if (failure instanceof Error error) {
-      throw error;
     }
   }
 
   /// Changes the entries of the directories and adds their subdirectories to `next`.
-  private void changeLevel(Iterator<List<String>> directories, RowSpool next)
-      throws InterruptedException {
-    while (fatal.get() == null && directories.hasNext()) {
-      String directory = directories.next().get(0);
-      listings.run(() -> attempt(() -> changeEntries(directory, next)));
-    }
-    listings.drain();
-    traversal.drain();
+  private void changeLevel(Iterator<List<String>> directories, RowSpool next) throws IOException {
+    traversal.run(
+        () ->
+            listings.run(
+                () -> {
+                  while (directories.hasNext()) {
+                    String directory = directories.next().get(0);
+                    listings.fork(() -> attempt(() -> changeEntries(directory, next)));
+                  }
+                }));
   }
 
   private void changeEntries(String directory, RowSpool next) throws IOException {
-    Iterator<FileStatus> entries = files.list(directory).iterator();
-    while (fatal.get() == null && entries.hasNext()) {
-      FileStatus entry = entries.next();
-      traversal.run(() -> attempt(() -> apply(entry, next)));
+    for (FileStatus entry : files.list(directory)) {
+      traversal.fork(() -> attempt(() -> apply(entry, next)));
     }
   }
 
-  private interface Step {
-    void run() throws IOException;
-  }
-
-  private void attempt(Step step) {
+  private void attempt(ForkGroup.Task step) throws IOException {
+    IOException failure;
     try {
       step.run();
-    } catch (IOException | RuntimeException | Error e) {
-      Throwable cause = e instanceof UncheckedIOException ? e.getCause() : e;
-      if (cause instanceof IOException failure && EntryErrors.affectsOnlyOneEntry(failure)) {
-        onEntryFailure.accept(failure);
-      } else {
-        fatal.compareAndSet(null, cause);
-      }
+      return;
+    } catch (IOException e) {
+      failure = e;
+    } catch (UncheckedIOException e) {
+      failure = Objects.requireNonNull(e.getCause());
     }
+    if (!EntryErrors.affectsOnlyOneEntry(failure)) {
+      throw failure;
+    }
+    onEntryFailure.accept(failure);
   }
 
   private void apply(FileStatus status, RowSpool next) throws IOException {

@@ -6,6 +6,7 @@ import io.skerry.client.internal.ClusterConnection;
 import io.skerry.client.internal.content.DataContext;
 import io.skerry.client.internal.namespace.MetadataCalls;
 import io.skerry.client.internal.session.Sessions;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.rpc.ClaimTaskReply;
 import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.CompactTask;
@@ -14,12 +15,11 @@ import io.skerry.proto.rpc.ReencryptTask;
 import io.skerry.proto.rpc.ReportRewriteFailureRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 
 /// Claims and runs background tasks from the metadata service. Requires a worker certificate. A
 /// session is open only while there is work, so an idle worker holds no allocations.
@@ -93,33 +93,31 @@ public final class WorkerTasks {
 
   /// Rewrites the ranges concurrently, so that their commits share log entries.
   private Step reencrypt(int group, ReencryptTask task) throws SkerryException {
-    List<Future<Long>> results = new ArrayList<>();
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-      task.getRangesList()
-          .forEach(range -> results.add(threads.submit(() -> rewriteOrReport(group, range))));
-    }
-    if (results.stream()
-        .anyMatch(it -> it.state() != Future.State.SUCCESS || it.resultNow() == 0)) {
-      calls.sessions().end(Sessions.scope(group)); // releases the uncommitted chunks
-    }
-    long bytes = 0;
-    for (Future<Long> result : results) {
-      if (result.state() == Future.State.FAILED) {
-        Throwable cause = result.exceptionNow();
-        throw cause instanceof SkerryException e
-            ? e
-            : new SkerryException(ErrorCode.INTERNAL, "", "re-encryption failed: " + cause, cause);
+    List<CompactTask> ranges = task.getRangesList();
+    Queue<Long> rewritten = new ConcurrentLinkedQueue<>();
+    try {
+      new Parallel(ranges.size())
+          .attemptAll(ranges, it -> rewritten.add(rewriteOrReport(group, it)));
+    } catch (SkerryException e) {
+      throw e;
+    } catch (IOException | RuntimeException e) {
+      throw new SkerryException(ErrorCode.INTERNAL, "", "re-encryption failed: " + e, e);
+    } finally {
+      if (rewritten.size() < ranges.size() || rewritten.contains(0L)) {
+        calls.sessions().end(Sessions.scope(group)); // releases the uncommitted chunks
       }
-      bytes += result.resultNow();
     }
+    long bytes = rewritten.stream().mapToLong(Long::longValue).sum();
     return new Step(bytes > 0 ? Result.COMPACTED : Result.CONFLICT, bytes, Duration.ZERO);
   }
 
   /// Returns the number of bytes rewritten, which is 0 after a concurrent change.
-  private long rewriteOrReport(int group, CompactTask range)
-      throws SkerryException, InterruptedException {
+  private long rewriteOrReport(int group, CompactTask range) throws SkerryException {
     try {
       return compact(group, range).bytes();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SkerryException(ErrorCode.UNAVAILABLE, "", "the task was interrupted", e);
     } catch (SkerryException e) {
       if (isConflict(e)) {
         return 0;

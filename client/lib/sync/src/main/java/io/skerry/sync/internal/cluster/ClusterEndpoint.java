@@ -6,6 +6,7 @@ import io.skerry.client.FileSystem;
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.internal.endpoint.Attributes;
 import io.skerry.sync.internal.endpoint.Endpoint;
@@ -26,14 +27,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /// A directory tree in a cluster. An entry's ID is its inode, and its stamp is its data version.
@@ -43,7 +39,6 @@ import org.jspecify.annotations.Nullable;
 /// [#identity] last found, and fail if it is no longer in place.
 public final class ClusterEndpoint implements Endpoint {
   private static final int CONCURRENT_OPERATIONS = 32;
-  private static final long IDLE_THREAD_SECONDS = 10;
 
   /// A longer listing may span several requests.
   private static final int SINGLE_PAGE_ENTRIES = 2_000;
@@ -54,14 +49,8 @@ public final class ClusterEndpoint implements Endpoint {
   private final MergeInputs mergeInputs;
   private final Observations seen = new Observations();
   private final List<Thread> watchers = new CopyOnWriteArrayList<>();
-  private final ThreadPoolExecutor executor =
-      new ThreadPoolExecutor(
-          CONCURRENT_OPERATIONS,
-          CONCURRENT_OPERATIONS,
-          IDLE_THREAD_SECONDS,
-          TimeUnit.SECONDS,
-          new LinkedBlockingQueue<>(),
-          task -> daemon(task, "skerry-sync-cluster"));
+  private final Parallel calls = new Parallel(CONCURRENT_OPERATIONS);
+  private volatile boolean closed;
   private volatile @Nullable ClusterTree bound;
   private volatile boolean missingAsEmpty;
   private volatile boolean missing;
@@ -92,7 +81,6 @@ public final class ClusterEndpoint implements Endpoint {
     this.mergeInputs = mergeInputs;
     this.files = client.files();
     this.root = path.replaceAll("(?<!^)/\\.?(?=/|\\z)|^/\\.?(?=/)", "");
-    executor.allowCoreThreadTimeOut(true);
   }
 
   /// Returns an endpoint whose attributes include all mode bits and a `PosixMetadata`. Content and
@@ -105,12 +93,6 @@ public final class ClusterEndpoint implements Endpoint {
   /// @param client must have the rights of a superuser in the namespace
   public static ClusterEndpoint exact(Skerry client, String path, MergeInputs mergeInputs) {
     return new ClusterEndpoint(client, path, /* exact= */ true, mergeInputs);
-  }
-
-  private static Thread daemon(Runnable task, String name) {
-    Thread thread = new Thread(task, name);
-    thread.setDaemon(true);
-    return thread;
   }
 
   /// Makes a missing root read as an empty tree, for a dry run, and returns this endpoint.
@@ -258,9 +240,10 @@ public final class ClusterEndpoint implements Endpoint {
 
   @Override
   public void watch(Runnable onChange) {
-    Thread thread = daemon(new FeedWatcher(files, root, onChange), "skerry-sync-feed");
+    Thread thread = new Thread(new FeedWatcher(files, root, onChange), "skerry-sync-feed");
+    thread.setDaemon(true);
     watchers.add(thread);
-    if (!executor.isShutdown()) {
+    if (!closed) {
       thread.start();
     }
   }
@@ -319,28 +302,11 @@ public final class ClusterEndpoint implements Endpoint {
   private Map<String, Entry> observeAll(
       ClusterTree tree, String directory, List<FileStatus> statuses) throws IOException {
     Map<String, Entry> entries = new ConcurrentHashMap<>();
-    Queue<IOException> failures = new ConcurrentLinkedQueue<>();
-    try {
-      new ParallelCalls(executor)
-          .forEach(
-              statuses,
-              status -> {
-                try {
-                  if (failures.isEmpty()) {
-                    entries.put(
-                        status.name(),
-                        tree.observe(TreePath.child(directory, status.name()), status));
-                  }
-                } catch (IOException e) {
-                  failures.add(e);
-                }
-              });
-    } catch (InterruptedException e) {
-      throw interrupted();
-    }
-    if (!failures.isEmpty()) {
-      throw failures.remove();
-    }
+    calls.forEach(
+        statuses,
+        status ->
+            entries.put(
+                status.name(), tree.observe(TreePath.child(directory, status.name()), status)));
     entries.values().removeIf(Entry::isAbsent);
     return entries;
   }
@@ -401,11 +367,9 @@ public final class ClusterEndpoint implements Endpoint {
   @Override
   public List<Outcome> apply(List<Operation> operations) {
     try {
-      return new OperationBatch(tree(), operations).execute(new ParallelCalls(executor));
+      return new OperationBatch(tree(), operations).execute(calls);
     } catch (IOException e) {
       return Collections.nCopies(operations.size(), new Outcome.Failed(e));
-    } catch (InterruptedException e) {
-      return Collections.nCopies(operations.size(), new Outcome.Failed(interrupted()));
     }
   }
 
@@ -420,7 +384,7 @@ public final class ClusterEndpoint implements Endpoint {
 
   @Override
   public void close() {
-    executor.shutdown();
+    closed = true;
     watchers.forEach(Thread::interrupt);
   }
 }

@@ -4,6 +4,7 @@ import io.skerry.client.CreateOutcome;
 import io.skerry.client.FileStatus;
 import io.skerry.client.NewEntry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.OfflineException;
 import io.skerry.sync.internal.endpoint.Attributes;
@@ -44,7 +45,7 @@ final class OperationBatch {
     this.outcomes = new Outcome[operations.size()];
   }
 
-  List<Outcome> execute(ParallelCalls calls) throws InterruptedException {
+  List<Outcome> execute(Parallel calls) throws IOException {
     calls.forEach(
         IntStream.range(0, outcomes.length).filter(this::mayOverwrite).boxed().toList(),
         this::prepareOverwrite);
@@ -60,7 +61,7 @@ final class OperationBatch {
         byInode.computeIfAbsent(entry.id(), id -> new ArrayList<>()).add(i);
       }
     }
-    calls.forEach(byInode.values(), group -> group.forEach(this::complete));
+    calls.forEach(List.copyOf(byInode.values()), group -> group.forEach(this::complete));
     return List.of(outcomes);
   }
 

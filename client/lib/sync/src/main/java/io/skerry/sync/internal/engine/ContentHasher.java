@@ -76,7 +76,7 @@ final class ContentHasher {
     byte[] buffer = new byte[(int) Math.min(length, BUFFER_BYTES)];
     try (InputStream in = source.read(offset, length)) {
       for (long left = length; left > 0; left -= buffer.length) {
-        pair.workers().checkCancelled();
+        pair.parallel().checkCancelled();
         int wanted = (int) Math.min(left, buffer.length);
         if (in.readNBytes(buffer, 0, wanted) < wanted) {
           throw new StaleEntryException(path);
@@ -131,7 +131,8 @@ final class ContentHasher {
       List<Item> result = new ArrayList<>();
       items.forEach(item -> (needsDigest(item, side) ? wanted : result).add(item));
       tracker.expect(wanted.size(), wanted.stream().mapToLong(item -> item.on(side).size()).sum());
-      result.addAll(pair.workers().map(wanted, pair.threads(side), item -> withDigest(item, side)));
+      result.addAll(
+          pair.parallel().map(wanted, pair.threads(side), item -> withDigest(item, side)));
       items = result;
     }
     return new ItemTree(items);

@@ -2,6 +2,7 @@ package io.skerry.sync.internal.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.skerry.proto.parallel.Parallel;
 import io.skerry.sync.internal.endpoint.Endpoint;
 import io.skerry.sync.internal.endpoint.Entry;
 import io.skerry.sync.internal.endpoint.StaleEntryException;
@@ -56,12 +57,12 @@ public final class IgnoreRules {
       @Nullable Level parent,
       @Nullable IOException failure) {}
 
-  private final Workers.Task<String, List<String>> source;
+  private final Parallel.Function<String, List<String>> source;
   private final Map<String, Level> levels = new ConcurrentHashMap<>();
   private final AtomicLong totalBytes = new AtomicLong();
 
   /// @param source returns the texts of a directory's ignore file and of its conflict copies
-  IgnoreRules(Workers.Task<String, List<String>> source) {
+  IgnoreRules(Parallel.Function<String, List<String>> source) {
     this.source = source;
   }
 
@@ -151,7 +152,7 @@ public final class IgnoreRules {
 
   private Level load(String directory, Level parent) {
     try {
-      List<String> texts = source.run(directory).stream().filter(it -> !it.isEmpty()).toList();
+      List<String> texts = source.apply(directory).stream().filter(it -> !it.isEmpty()).toList();
       long bytes = texts.stream().mapToLong(it -> Math.max(MIN_FILE_BYTES, it.length())).sum();
       if (bytes == 0) {
         return parent;

@@ -162,7 +162,7 @@ final class Journal {
     Map<String, Entry> unsettled = new HashMap<>();
     if (!intents.isEmpty()) {
       List<Entry> found =
-          pair.workers()
+          pair.parallel()
               .map(intents, PairContext.NETWORK_THREADS, intent -> inspect(intent, reader));
       pair.flush();
       pair.advancePositions();

@@ -20,20 +20,24 @@ record PairContext(
     Endpoint remote,
     SyncState state,
     SyncOptions options,
-    Workers workers,
+    CancellableParallel parallel,
     OpenFiles openFiles,
     List<RollbackGuard> guards) {
   /// Concurrent requests that hide the latency of a network.
   static final int NETWORK_THREADS = 16;
 
   PairContext(
-      Endpoint local, Endpoint remote, SyncState state, SyncOptions options, Workers workers) {
+      Endpoint local,
+      Endpoint remote,
+      SyncState state,
+      SyncOptions options,
+      CancellableParallel parallel) {
     this(
         local,
         remote,
         state,
         options,
-        workers,
+        parallel,
         new OpenFiles(local, System::nanoTime),
         List.of(
             new RollbackGuard(Side.LOCAL, local, state),
@@ -66,7 +70,7 @@ record PairContext(
   }
 
   PairContext withState(SyncState other) {
-    return new PairContext(local, remote, other, options, workers);
+    return new PairContext(local, remote, other, options, parallel);
   }
 
   void flush() throws IOException {
@@ -87,7 +91,7 @@ record PairContext(
 
   /// Returns the message for a failure that affects only `path`, and throws any other failure.
   String describe(String path, IOException failure) throws IOException {
-    workers.checkCancelled();
+    parallel.checkCancelled();
     if (failure instanceof OfflineException
         || failure instanceof RollbackGuard.RolledBackException
         || failure instanceof Database.CorruptException) {

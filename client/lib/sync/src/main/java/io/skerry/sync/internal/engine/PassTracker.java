@@ -261,7 +261,7 @@ final class PassTracker {
 
   /// Counts content that travels towards `target`, and waits as long as the limit requires.
   void transfer(Side target, long length) throws InterruptedIOException {
-    pair.workers().checkCancelled();
+    pair.parallel().checkCancelled();
     count(target, length);
     limiter.acquire(length);
   }

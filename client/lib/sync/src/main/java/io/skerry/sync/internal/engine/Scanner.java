@@ -76,7 +76,7 @@ final class Scanner {
       Observer remoteObserver)
       throws IOException {
     List<Map<String, Item>> found =
-        pair.workers()
+        pair.parallel()
             .map(
                 List.of(Side.LOCAL, Side.REMOTE),
                 2,
@@ -114,7 +114,7 @@ final class Scanner {
     List<Visit> level = List.of(new Visit("", Entries.ABSENT, true, scope.contains("")));
     while (!level.isEmpty()) {
       level =
-          pair.workers().map(level, pair.threads(side), this::visit).stream()
+          pair.parallel().map(level, pair.threads(side), this::visit).stream()
               .flatMap(List::stream)
               .toList();
     }
@@ -125,7 +125,7 @@ final class Scanner {
     Set<String> hinted = hintedChildren.getOrDefault(directory.path(), Set.of());
     if (!directory.whole() && hinted.size() <= MAX_LOOKUPS) {
       return pair
-          .workers()
+          .parallel()
           .map(
               List.copyOf(hinted),
               pair.threads(side),

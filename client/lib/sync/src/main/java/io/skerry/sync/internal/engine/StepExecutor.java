@@ -76,7 +76,7 @@ final class StepExecutor {
     for (List<Step> level : byDepth(select(steps, Step.Kind.MAKE_DIRECTORY)).values()) {
       run(level);
     }
-    pair.workers()
+    pair.parallel()
         .map(contested, CONCURRENT_BATCHES, conflicts::handle)
         .forEach(copy -> copy.ifPresent(copies::add));
     for (Side side : Side.values()) {
@@ -224,7 +224,7 @@ final class StepExecutor {
 
   private void updateBase(List<Step> steps) throws IOException {
     List<AgreedContent> contents =
-        pair.workers()
+        pair.parallel()
             .map(
                 steps,
                 pair.threads(Side.LOCAL),
@@ -261,7 +261,7 @@ final class StepExecutor {
     deletions.forEach(step -> paths.add(step.path()));
     List<Step> roots =
         deletions.stream().filter(step -> !paths.contains(TreePath.parent(step.path()))).toList();
-    pair.workers()
+    pair.parallel()
         .forEach(
             roots,
             PairContext.NETWORK_THREADS,
@@ -295,13 +295,13 @@ final class StepExecutor {
     }
     large.sort(Comparator.comparingLong(step -> step.source().size()));
     large.forEach(step -> batches.add(List.of(step)));
-    pair.workers().forEach(batches, CONCURRENT_BATCHES, this::runBatch);
+    pair.parallel().forEach(batches, CONCURRENT_BATCHES, this::runBatch);
   }
 
   private void runBatch(List<Step> steps) throws IOException {
     Side target = steps.get(0).target();
     List<FileCopier.Ready> ready =
-        pair.workers().map(steps, pair.threads(target.other()), this::prepare).stream()
+        pair.parallel().map(steps, pair.threads(target.other()), this::prepare).stream()
             .flatMap(Optional::stream)
             .toList();
     if (!ready.isEmpty()) {

@@ -54,7 +54,9 @@ public final class SyncPair implements SyncLoop.Target {
       SyncState state,
       SyncOptions options,
       SyncListener listener) {
-    this.pair = new PairContext(local, remote, state, options, new Workers(options.concurrent()));
+    this.pair =
+        new PairContext(
+            local, remote, state, options, new CancellableParallel(options.concurrent()));
     this.state = state;
     this.listener = listener;
   }
@@ -97,7 +99,7 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Reports what a pass would do, without changing the endpoints or the state.
   public synchronized SyncReport dryRun() throws IOException {
-    return pair.workers()
+    return pair.parallel()
         .cancellable(
             () -> {
               try (SyncState empty = SyncState.inMemory()) {
@@ -119,7 +121,7 @@ public final class SyncPair implements SyncLoop.Target {
 
   /// Reads and hashes all selected files on both sides. Changes nothing.
   public synchronized Verification verify() throws IOException {
-    return pair.workers()
+    return pair.parallel()
         .cancellable(
             () -> {
               try (SyncState empty = SyncState.inMemory()) {
@@ -194,11 +196,11 @@ public final class SyncPair implements SyncLoop.Target {
   /// Aborts the running pass and all later ones.
   @Override
   public void cancel() {
-    pair.workers().cancel();
+    pair.parallel().cancel();
   }
 
   private synchronized SyncReport run(Scan scan, Pass.Mode mode) throws IOException {
-    return pair.workers()
+    return pair.parallel()
         .cancellable(
             () -> {
               try {
