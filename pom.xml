@@ -206,6 +206,11 @@
       </dependency>
       <dependency>
         <groupId>io.skerry</groupId>
+        <artifactId>skerry-sync-daemon</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.skerry</groupId>
         <artifactId>skerry-mirror</artifactId>
         <version>${project.version}</version>
       </dependency>

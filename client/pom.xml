@@ -25,6 +25,7 @@
     <module>frontends/fuse</module>
     <module>dev/localcluster</module>
     <module>services/mirror</module>
+    <module>services/sync-daemon</module>
     <module>services/console</module>
     <module>frontends/cli</module>
     <module>services/worker</module>

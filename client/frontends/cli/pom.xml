@@ -41,6 +41,10 @@
     </dependency>
     <dependency>
       <groupId>io.skerry</groupId>
+      <artifactId>skerry-sync-daemon</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
       <artifactId>skerry-mirror</artifactId>
     </dependency>
     <dependency>

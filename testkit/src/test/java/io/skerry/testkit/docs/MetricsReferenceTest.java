@@ -8,7 +8,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.cli.mount.MountMetrics;
-import io.skerry.cli.sync.jobs.JobMetrics;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorSpec;
@@ -17,6 +16,7 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.Opcode;
 import io.skerry.fuse.protocol.Statistics;
 import io.skerry.sync.SyncStatus;
+import io.skerry.syncdaemon.jobs.JobMetrics;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;

@@ -65,4 +65,19 @@ public final class Units {
     String count = Long.toString(bytes >> (10 * unit));
     return unit == 0 ? count : count + SIZE_PREFIXES.charAt(unit - 1) + "iB";
   }
+
+  /// Formats a size for a sentence, rounded to the nearest value: 512 B, 1.5 KiB, 20 MiB.
+  public static String formatRoundedSize(long bytes) {
+    if (bytes < 1024) {
+      return bytes + " B";
+    }
+    double value = bytes;
+    int unit = -1;
+    while (value >= 1024 && unit < SIZE_PREFIXES.length() - 1) {
+      value /= 1024;
+      unit++;
+    }
+    return String.format(
+        Locale.ROOT, value < 9.95 ? "%.1f %ciB" : "%.0f %ciB", value, SIZE_PREFIXES.charAt(unit));
+  }
 }

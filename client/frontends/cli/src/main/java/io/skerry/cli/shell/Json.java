@@ -1,5 +1,6 @@
 package io.skerry.cli.shell;
 
+import io.skerry.client.spi.ControlCharacters;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,7 +83,7 @@ public final class Json {
   }
 
   private void character(char c) {
-    if (Terminal.isControl(c)) {
+    if (ControlCharacters.isControl(c)) {
       text.append(String.format("\\u%04x", (int) c));
     } else {
       text.append(c);

@@ -6,30 +6,18 @@ import java.util.Locale;
 
 /// Parses and formats human-readable sizes and durations.
 public final class Quantity {
-  private static final String UNITS = "KMGTPE";
   private static final double UNIT = 1024;
 
   private Quantity() {}
 
   /// Formats a size rounded to the nearest value: 0, 512, 1.5K, 20M.
   public static String formatBytes(long bytes) {
-    if (bytes < UNIT) {
-      return Long.toString(bytes);
-    }
-    double value = bytes;
-    int unit = -1;
-    while (value >= UNIT && unit < UNITS.length() - 1) {
-      value /= UNIT;
-      unit++;
-    }
-    return value < 9.95
-        ? String.format(Locale.ROOT, "%.1f%c", value, UNITS.charAt(unit))
-        : String.format(Locale.ROOT, "%.0f%c", value, UNITS.charAt(unit));
+    return formatSize(bytes).replace(" ", "").replace("i", "").replace("B", "");
   }
 
   /// Formats a size for a sentence: 512 B, 1.5 KiB, 20 MiB.
   public static String formatSize(long bytes) {
-    return bytes < 1024 ? bytes + " B" : formatBytes(bytes).replaceFirst("[A-Z]", " $0iB");
+    return Units.formatRoundedSize(bytes);
   }
 
   /// Formats a size rounded up, as `ls -h`, `du -h` and `df -h` do: 1025 is 1.1K.

@@ -1,5 +1,6 @@
 package io.skerry.cli.shell;
 
+import io.skerry.client.spi.ControlCharacters;
 import java.io.BufferedOutputStream;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
@@ -80,29 +81,7 @@ public final class Terminal {
   /// Replaces control characters if standard output is a TTY, so that an untrusted name can neither
   /// send escape sequences nor forge a line. Piped output is unchanged.
   public String sanitize(String text) {
-    return ttys.contains(Stream.OUT) ? replaceControlCharacters(text) : text;
-  }
-
-  /// Replaces each character for which [#isControl] holds with `?`.
-  public static String replaceControlCharacters(String text) {
-    char[] chars = text.toCharArray();
-    for (int i = 0; i < chars.length; i++) {
-      if (isControl(chars[i])) {
-        chars[i] = '?';
-      }
-    }
-    return new String(chars);
-  }
-
-  /// Returns whether a character is a C0 or C1 control, a Unicode line or paragraph separator, or
-  /// has the property Bidi_Control.
-  static boolean isControl(char c) {
-    return Character.isISOControl(c)
-        || c == 0x061C
-        || c == 0x200E
-        || c == 0x200F
-        || (c >= 0x2028 && c <= 0x202E)
-        || (c >= 0x2066 && c <= 0x2069);
+    return ttys.contains(Stream.OUT) ? ControlCharacters.replace(text) : text;
   }
 
   /// Prints a line to standard output and flushes it.
@@ -120,14 +99,14 @@ public final class Terminal {
   public void error(String text) {
     flush();
     err.print(
-        "skerry: " + replaceControlCharacters(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
+        "skerry: " + ControlCharacters.replace(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
     err.flush();
   }
 
   /// Prints an informational line to standard error.
   public void note(String text) {
     flush();
-    err.print(replaceControlCharacters(text) + '\n');
+    err.print(ControlCharacters.replace(text) + '\n');
     err.flush();
   }
 

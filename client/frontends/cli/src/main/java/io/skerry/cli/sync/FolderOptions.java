@@ -9,8 +9,6 @@ import io.skerry.sync.Direction;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -79,8 +77,7 @@ public final class FolderOptions {
   /// @throws CommandException if an option is invalid
   public FolderSettings settings(CommandContext context, Path folder, RemotePath remote)
       throws IOException {
-    Optional<String> lastDevice =
-        FolderSync.lastSettings(folder, context.processEnvironment()).map(FolderSettings::device);
+    String defaultDevice = FolderSync.defaultDevice(folder, context.processEnvironment());
     try {
       return new FolderSettings(
           folder,
@@ -89,7 +86,7 @@ public final class FolderOptions {
           conflicts,
           only.stream().map(path -> path.replaceAll("^(\\./)+|(?<=.)/+$", "")).toList(),
           Quantity.parseBytes(bandwidth),
-          device.or(() -> lastDevice).orElseGet(FolderOptions::hostName));
+          device.orElse(defaultDevice));
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
@@ -111,19 +108,5 @@ public final class FolderOptions {
   /// Returns the spelling of a constant in options and output.
   public static String label(Enum<?> value) {
     return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
-  }
-
-  /// Prefers the kernel's name, because a DNS lookup can block while offline.
-  static String hostName() {
-    Path kernel = Path.of("/proc/sys/kernel/hostname");
-    try {
-      String name =
-          Files.exists(kernel)
-              ? String.join("", Files.readAllLines(kernel))
-              : InetAddress.getLocalHost().getHostName();
-      return name.replaceFirst("\\..*", "");
-    } catch (IOException e) {
-      return "localhost";
-    }
   }
 }

@@ -5,15 +5,12 @@ import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CancelOnSignal;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.client.Skerry;
-import io.skerry.sync.SyncListener;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
+import io.skerry.syncdaemon.folder.FolderControl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.Set;
 
 /// A command for a synchronized folder, which a running sync may have locked.
 abstract class FolderSubcommand extends Subcommand {
@@ -22,19 +19,12 @@ abstract class FolderSubcommand extends Subcommand {
 
   /// Prints a result and returns the exit code.
   interface Task {
-    int run(FolderSync folder) throws IOException;
+    int run(FolderControl folder) throws IOException;
   }
 
   /// Returns the last settings of the folder that contains `path`, which need not exist.
   final Optional<FolderSettings> enclosing(Path path) throws IOException {
-    for (Path at = path; at != null; at = at.getParent()) {
-      Optional<FolderSettings> settings =
-          FolderSync.lastSettings(at, context().processEnvironment());
-      if (settings.isPresent()) {
-        return settings;
-      }
-    }
-    return Optional.empty();
+    return FolderSync.enclosing(path, context().processEnvironment());
   }
 
   static CommandException notSynchronized(Path path) {
@@ -47,44 +37,24 @@ abstract class FolderSubcommand extends Subcommand {
     return enclosing(path).orElseThrow(() -> notSynchronized(path));
   }
 
-  /// Runs a request, in the process that holds the folder if there is one.
-  final int execute(FolderSettings settings, FolderRequest request) throws IOException {
-    OptionalInt exitCode = ControlChannel.send(settings.folder(), request, terminal());
-    if (exitCode.isPresent()) {
-      return exitCode.getAsInt();
-    }
-    if (request.needsCluster()) {
-      return online(
-          settings,
-          RemotePath.parse(settings.path()),
-          FolderSync.Flag.EXISTING,
-          folder -> request.execute(folder, terminal()));
-    }
-    try (FolderSync folder =
-        FolderSync.openOffline(settings, notices(settings), context().processEnvironment())) {
-      return request.execute(folder, terminal());
-    }
+  /// Runs a task with the cluster that the options select.
+  final int control(FolderSettings settings, Task task) throws IOException {
+    return control(settings, RemotePath.parse(settings.path()), task);
   }
 
-  final int online(FolderSettings settings, RemotePath remote, FolderSync.Flag flag, Task task)
-      throws IOException {
+  /// Runs a task that a signal cancels.
+  final int control(FolderSettings settings, RemotePath remote, Task task) throws IOException {
     Connections connections = new Connections(context());
-    try (CancelOnSignal signal = new CancelOnSignal();
-        Skerry client = connections.connect(connections.configForSync(remote, false));
-        FolderSync folder =
-            FolderSync.open(
-                client,
-                settings,
-                Set.of(flag),
-                notices(settings),
-                context().processEnvironment())) {
+    FolderControl folder =
+        new FolderControl(
+            settings,
+            context().processEnvironment(),
+            () -> connections.connect(connections.configForSync(remote, false)),
+            new SyncPrinter(
+                terminal(), settings.folder(), new SyncPrinter.Format(false, true, false, false)));
+    try (CancelOnSignal signal = new CancelOnSignal()) {
       signal.onSignal(folder::cancel);
       return task.run(folder);
     }
-  }
-
-  private SyncListener notices(FolderSettings settings) {
-    return new SyncPrinter(
-        terminal(), settings.folder(), new SyncPrinter.Format(false, true, false, false));
   }
 }

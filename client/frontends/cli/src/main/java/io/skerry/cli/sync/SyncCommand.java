@@ -16,10 +16,10 @@ import io.skerry.sync.OfflineException;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
+import io.skerry.syncdaemon.folder.ContinuousSync;
+import io.skerry.syncdaemon.folder.ForegroundSync;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -62,8 +62,6 @@ import picocli.CommandLine.Spec;
       "  skerry sync --direction down --only 2026 photos /demo/photos"
     })
 public final class SyncCommand extends Subcommand {
-  private static final Duration REOPEN_DELAY = Duration.ofSeconds(10);
-
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Mixin private final FolderOptions options = new FolderOptions();
@@ -182,10 +180,8 @@ public final class SyncCommand extends Subcommand {
   }
 
   private void warnOfMissingSubtrees(FolderSettings settings) {
-    for (String subtree : settings.subtrees()) {
-      if (Files.notExists(settings.folder().resolve(subtree), LinkOption.NOFOLLOW_LINKS)) {
-        terminal().error("warning: --only " + subtree + " matches nothing in the folder");
-      }
+    for (String subtree : settings.missingSubtrees()) {
+      terminal().error("warning: --only " + subtree + " matches nothing in the folder");
     }
   }
 
@@ -197,34 +193,16 @@ public final class SyncCommand extends Subcommand {
     }
   }
 
-  /// A failure before the first pass is usually a mistake in the command and ends it. After a later
-  /// one the folder is opened again, because its disk may have been remounted.
   private int keepRunning(
-      Skerry client, FolderSettings settings, SyncPrinter printer, CancelOnSignal signal) {
+      Skerry client, FolderSettings settings, SyncPrinter printer, CancelOnSignal signal)
+      throws IOException {
     if (terminal().isInteractive() && !quiet) {
       terminal().note("keeping " + local + " in sync (press Ctrl-C to stop)");
     }
-    Set<FolderSync.Flag> flags = flags();
-    do {
-      String failure;
-      var folder = new ContinuousSync.Folder(settings, flags, context().processEnvironment());
-      try (var sync = new ContinuousSync(client, folder, options.every(), printer)) {
-        signal.onSignal(sync::stop);
-        printer.onFailure(sync::stop);
-        sync.run();
-        failure = sync.status().message();
-      } catch (IOException e) {
-        failure = FailureReason.describe(e);
-      }
-      if (signal.await(Duration.ZERO)) {
-        break;
-      }
-      if (!printer.hasPassed()) {
-        throw CommandException.of(failure);
-      }
-      printer.failed(failure);
-      flags = Set.of(FolderSync.Flag.EXISTING);
-    } while (!signal.await(REOPEN_DELAY));
+    var folder = new ContinuousSync.Folder(settings, flags(), context().processEnvironment());
+    var sync = new ForegroundSync(client, folder, options.every(), printer);
+    signal.onSignal(sync::stop);
+    sync.run(printer::failed);
     return ExitCode.DONE;
   }
 }

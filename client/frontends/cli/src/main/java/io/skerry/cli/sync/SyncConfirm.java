@@ -1,5 +1,6 @@
 package io.skerry.cli.sync;
 
+import io.skerry.sync.folder.FolderSettings;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -31,7 +32,11 @@ public final class SyncConfirm extends FolderSubcommand {
 
   @Override
   public Integer call() throws IOException {
-    var action = restore ? FolderRequest.Action.RESTORE : FolderRequest.Action.CONFIRM;
-    return execute(find(directory), new FolderRequest(action, "", json));
+    FolderSettings settings = find(directory);
+    var printer =
+        new SyncPrinter(
+            terminal(), settings.folder(), new SyncPrinter.Format(json, false, false, false));
+    return control(
+        settings, folder -> printer.finish(restore ? folder.restoreDeletions() : folder.confirm()));
   }
 }

@@ -1,6 +1,10 @@
 package io.skerry.cli.sync;
 
+import io.skerry.cli.shell.ExitCode;
+import io.skerry.cli.shell.Table;
+import io.skerry.sync.Conflict;
 import java.io.IOException;
+import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,6 +23,24 @@ public final class SyncConflicts extends FolderSubcommand {
 
   @Override
   public Integer call() throws IOException {
-    return execute(find(directory), new FolderRequest(FolderRequest.Action.CONFLICTS, "", json));
+    return control(find(directory), folder -> print(folder.conflicts()));
+  }
+
+  private int print(List<Conflict> conflicts) {
+    if (json) {
+      terminal().json(conflicts.stream().map(SyncJson::json).toList());
+    } else if (conflicts.isEmpty()) {
+      terminal().note("no conflicts");
+    } else {
+      Table table = new Table("PATH", "LOCAL VERSION", "REMOTE VERSION");
+      for (Conflict conflict : conflicts) {
+        String other = conflict.copy().orElse("(in the cluster)");
+        boolean local = conflict.copy().isPresent() && conflict.copyIsLocal();
+        table.row(
+            conflict.path(), local ? other : conflict.path(), local ? conflict.path() : other);
+      }
+      table.print(terminal());
+    }
+    return ExitCode.DONE;
   }
 }

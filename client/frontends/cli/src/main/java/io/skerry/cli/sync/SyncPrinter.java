@@ -8,6 +8,8 @@ import io.skerry.sync.Conflict;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.SyncStatus;
+import io.skerry.syncdaemon.folder.ContinuousSync;
+import io.skerry.syncdaemon.folder.SyncText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,21 +30,11 @@ final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
   private SyncStatus.State lastState = SyncStatus.State.STARTING;
   private String lastMessage = "";
   private boolean hasPassed;
-  private Runnable onFailure = () -> {};
 
   SyncPrinter(Terminal terminal, Path folder, Format format) {
     this.terminal = terminal;
     this.folder = folder;
     this.format = format;
-  }
-
-  /// Sets what happens when a continuous sync reaches the state FAILED.
-  synchronized void onFailure(Runnable action) {
-    onFailure = action;
-  }
-
-  synchronized boolean hasPassed() {
-    return hasPassed;
   }
 
   /// Reports a failure that will be retried, unless it is the same as before.
@@ -104,10 +96,10 @@ final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
 
   private void printSummary(SyncReport report) {
     if (format.json()) {
-      Map<String, Object> summary = SyncText.json(report);
+      Map<String, Object> summary = SyncJson.json(report);
       summary.put("dryRun", format.dryRun());
       if (format.itemize()) {
-        summary.put("changes", changes.stream().map(SyncText::json).toList());
+        summary.put("changes", changes.stream().map(SyncJson::json).toList());
       }
       terminal.step(Json.text(summary));
     } else if (!format.quiet()) {
@@ -117,9 +109,7 @@ final class SyncPrinter implements ContinuousSync.Listener, AutoCloseable {
 
   @Override
   public synchronized void status(SyncStatus status) {
-    if (status.state() == SyncStatus.State.FAILED) {
-      onFailure.run();
-    } else {
+    if (status.state() != SyncStatus.State.FAILED) { // otherwise failed() or an exception follows
       enter(status.state(), status.message());
     }
   }

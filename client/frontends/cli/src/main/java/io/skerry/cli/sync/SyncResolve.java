@@ -1,8 +1,10 @@
 package io.skerry.cli.sync;
 
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.ExitCode;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.folder.FolderSettings;
+import io.skerry.syncdaemon.folder.FolderControl;
 import java.io.IOException;
 import java.nio.file.Path;
 import picocli.CommandLine.Command;
@@ -32,18 +34,24 @@ public final class SyncResolve extends FolderSubcommand {
 
   @Override
   public Integer call() throws IOException {
-    FolderRequest.Action action =
-        switch (FolderOptions.choice("--keep", keep, Conflict.Choice.values())) {
-          case LOCAL -> FolderRequest.Action.KEEP_LOCAL;
-          case REMOTE -> FolderRequest.Action.KEEP_REMOTE;
-          case BOTH -> FolderRequest.Action.KEEP_BOTH;
-        };
+    Conflict.Choice choice = FolderOptions.choice("--keep", keep, Conflict.Choice.values());
     Path path = context().normalizedPath(operand);
     FolderSettings settings = enclosing(path).orElseThrow(() -> notSynchronized(path));
     String relative = settings.folder().relativize(path).toString();
     if (relative.isEmpty()) {
       throw CommandException.usage(operand + ": name a file that skerry sync conflicts lists");
     }
-    return execute(settings, new FolderRequest(action, relative, false));
+    return control(settings, folder -> resolve(folder, relative, choice));
+  }
+
+  private int resolve(FolderControl folder, String path, Conflict.Choice choice)
+      throws IOException {
+    try {
+      folder.resolve(path, choice);
+    } catch (IllegalArgumentException e) {
+      throw CommandException.of(e.getMessage() + " (see: skerry sync conflicts)");
+    }
+    terminal().line("resolved " + path + "; the next pass propagates the result");
+    return ExitCode.DONE;
   }
 }

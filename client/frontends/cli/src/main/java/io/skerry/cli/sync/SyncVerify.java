@@ -10,6 +10,7 @@ import io.skerry.sync.Problem;
 import io.skerry.sync.Verification;
 import io.skerry.sync.folder.FolderSettings;
 import io.skerry.sync.folder.FolderSync;
+import io.skerry.syncdaemon.folder.SyncText;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,10 +67,8 @@ public final class SyncVerify extends FolderSubcommand {
     return verify(settings, remote);
   }
 
-  /// Takes no lock, so that a running sync continues in the meantime.
   private int verify(FolderSettings settings, RemotePath remote) throws IOException {
-    return online(
-        settings, remote, FolderSync.Flag.READ_ONLY, folder -> print(folder.verify(), terminal()));
+    return control(settings, remote, folder -> print(folder.verify(), terminal()));
   }
 
   private int print(Verification result, Terminal terminal) {
@@ -82,7 +81,7 @@ public final class SyncVerify extends FolderSubcommand {
               "bytes",
               result.bytes(),
               "differences",
-              differences.stream().map(SyncText::json).toList()));
+              differences.stream().map(SyncJson::json).toList()));
     } else {
       differences.forEach(difference -> terminal.line(SyncText.describe(difference)));
       terminal.line(

@@ -4,6 +4,8 @@ import io.skerry.sync.ConflictRules;
 import io.skerry.sync.Direction;
 import io.skerry.sync.internal.endpoint.TreePath;
 import io.skerry.sync.internal.engine.SyncOptions;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,6 +54,13 @@ public record FolderSettings(
   /// Returns the settings for an unrestricted two-way sync that keeps both versions in a conflict.
   public static FolderSettings of(Path folder, String path, String device) {
     return new FolderSettings(folder, path, Direction.BOTH, List.of(), List.of(), 0, device);
+  }
+
+  /// Returns the selected subtrees that do not exist in the folder.
+  public List<String> missingSubtrees() {
+    return subtrees.stream()
+        .filter(subtree -> Files.notExists(folder.resolve(subtree), LinkOption.NOFOLLOW_LINKS))
+        .toList();
   }
 
   SyncOptions options() {

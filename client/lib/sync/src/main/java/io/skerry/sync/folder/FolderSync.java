@@ -24,6 +24,7 @@ import io.skerry.sync.internal.state.SyncState;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -51,6 +52,9 @@ import org.jspecify.annotations.Nullable;
 /// The first use creates a missing side and binds the folder to its cluster and path. Methods that
 /// need the cluster throw [OfflineException] while it is unreachable, and can be called again.
 public final class FolderSync implements SyncLoop.Target, Closeable {
+  /// The directory in the root of a folder that holds its state. Only the owner can enter it.
+  public static final String STATE_DIRECTORY = TreePath.STATE_DIRECTORY;
+
   private static final String DATABASE = "state.db";
   private static final String USES = "uses";
   private static final int SEARCH_BY_OTHERS = 011;
@@ -147,6 +151,39 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     return Files.isDirectory(folder)
         ? FolderBinding.read(new FolderTrust(folder, user)).map(FolderBinding::settings)
         : Optional.empty();
+  }
+
+  /// Returns the last settings of the folder that is or contains `path`, or empty if there is none.
+  ///
+  /// @param path an absolute path, which need not exist
+  public static Optional<FolderSettings> enclosing(Path path, ProcessEnvironment user)
+      throws IOException {
+    for (Path at = path; at != null; at = at.getParent()) {
+      Optional<FolderSettings> settings = lastSettings(at, user);
+      if (settings.isPresent()) {
+        return settings;
+      }
+    }
+    return Optional.empty();
+  }
+
+  /// Returns the device name of a folder's last run, or else the host name.
+  public static String defaultDevice(Path folder, ProcessEnvironment user) throws IOException {
+    return lastSettings(folder, user).map(FolderSettings::device).orElseGet(FolderSync::hostName);
+  }
+
+  /// Prefers the kernel's name, because a DNS lookup can block while offline.
+  private static String hostName() {
+    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    try {
+      String name =
+          Files.exists(kernel)
+              ? String.join("", Files.readAllLines(kernel))
+              : InetAddress.getLocalHost().getHostName();
+      return name.replaceFirst("\\..*", "");
+    } catch (IOException e) {
+      return "localhost";
+    }
   }
 
   private <T extends Closeable> T own(T resource) {
@@ -378,17 +415,19 @@ public final class FolderSync implements SyncLoop.Target, Closeable {
     return online(pair::dryRun);
   }
 
-  /// See [SyncPair#syncOnce].
+  /// Runs a single pass whose report the caller shows to the user. It waits up to 30 seconds for
+  /// files that are still being written. Failures of single paths are in the report.
   public SyncReport syncOnce(MassDeletion decision) throws IOException {
     return online(() -> writablePair().syncOnce(decision));
   }
 
-  /// See [SyncPair#confirm].
+  /// Runs a pass that carries out the changes that the last pass reported as DELETION or EXPOSED,
+  /// and no others that need confirmation.
   public SyncReport confirm() throws IOException {
     return online(writablePair()::confirm);
   }
 
-  /// See [SyncPair#restoreDeletions].
+  /// Runs a pass that undoes the deletions that the last pass reported, by copying the files back.
   public SyncReport restoreDeletions() throws IOException {
     return online(writablePair()::restoreDeletions);
   }

@@ -1,15 +1,20 @@
 package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.config.FailureReason;
+import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.config.ConfigurationException;
-import io.skerry.client.config.ProtectedPaths;
-import io.skerry.sync.SyncStatus;
+import io.skerry.sync.folder.FolderSettings;
+import io.skerry.syncdaemon.jobs.ClusterSelection;
+import io.skerry.syncdaemon.jobs.DaemonControl;
+import io.skerry.syncdaemon.jobs.Job;
+import io.skerry.syncdaemon.jobs.LocalJobs;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,7 +39,7 @@ public abstract class JobSubcommand extends Subcommand {
         SyncLog.class,
         SyncStart.class,
         SyncStop.class,
-        SyncDaemon.class);
+        SyncDaemonCommand.class);
   }
 
   @Override
@@ -49,13 +54,17 @@ public abstract class JobSubcommand extends Subcommand {
     return json;
   }
 
-  final JobStore store() {
-    return JobStore.of(context());
+  final LocalJobs jobs() {
+    return new LocalJobs(context().processEnvironment(), new TerminalOutput(terminal()));
+  }
+
+  static DaemonControl daemon(CommandContext context) {
+    return new DaemonControl(context.processEnvironment(), context.distribution());
   }
 
   /// Returns the readable jobs. Any others are reported and make the command fail.
   final List<Job> listJobs() throws IOException {
-    return store()
+    return jobs()
         .list(
             error -> {
               terminal().error(error);
@@ -65,38 +74,22 @@ public abstract class JobSubcommand extends Subcommand {
 
   /// Returns the job with this name or, failing that, this folder.
   final Job find(String operand) throws IOException {
-    Optional<Job> job = store().contains(operand) ? store().read(operand) : Optional.empty();
+    Optional<Job> job = jobs().named(operand);
     if (job.isPresent()) {
       return job.get();
     }
-    Path folder = ProtectedPaths.realPath(context().normalizedPath(operand));
-    return store().list(terminal()::error).stream()
-        .filter(other -> ProtectedPaths.realPath(other.settings().folder()).equals(folder))
-        .findFirst()
+    return jobs()
+        .ofFolder(context().normalizedPath(operand))
         .orElseThrow(
             () ->
                 CommandException.of(
                     operand + ": no such job (see: " + context().command() + " sync list)"));
   }
 
-  /// Pauses or resumes a job. A paused job has stopped when this returns.
-  final Job setPaused(String operand, boolean paused) throws IOException {
-    try (var _ = store().lockDefinitions()) {
-      Job job = find(operand).withPaused(paused);
-      store().write(job);
-      if (paused) {
-        try (var _ = store().lockRun(job.name())) {
-          store().writeStatus(job, store().status(job).withState(SyncStatus.State.STARTING, ""));
-        }
-      }
-      return job;
-    }
-  }
-
   /// Tells the cluster about a changed job, since the daemon may not be running.
   final void report(Job job) {
     try {
-      new JobReporter(context(), job).report(() -> store().status(job));
+      jobs().report(job);
     } catch (IOException | ConfigurationException e) {
       terminal()
           .error(
@@ -107,7 +100,7 @@ public abstract class JobSubcommand extends Subcommand {
 
   /// Returns whether the daemon is running. If not, prints how to start it.
   final boolean checkDaemon() throws IOException {
-    boolean running = store().isDaemonRunning();
+    boolean running = daemon(context()).isRunning();
     if (!running) {
       terminal()
           .note(
@@ -116,6 +109,38 @@ public abstract class JobSubcommand extends Subcommand {
                   + " sync start");
     }
     return running;
+  }
+
+  static Map<String, Object> definition(Job job) {
+    FolderSettings settings = job.settings();
+    ClusterSelection selection = job.selection();
+    return Json.object(
+        "name",
+        job.name(),
+        "id",
+        job.id(),
+        "folder",
+        settings.folder(),
+        "path",
+        settings.path(),
+        "cluster",
+        selection.cluster().orElseGet(selection.source()::toString),
+        "identity",
+        selection.identity(),
+        "device",
+        settings.device(),
+        "direction",
+        FolderOptions.label(settings.direction()),
+        "everySeconds",
+        job.every().map(Duration::toSeconds),
+        "only",
+        settings.subtrees(),
+        "conflictRules",
+        settings.conflictRules(),
+        "bytesPerSecond",
+        settings.bytesPerSecond(),
+        "paused",
+        job.paused());
   }
 
   final void print(Map<String, Object> fields, String text) {

@@ -1,20 +1,17 @@
 package io.skerry.cli.sync.jobs;
 
+import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.GlobalOptions;
 import io.skerry.cli.sync.FolderOptions;
-import io.skerry.client.Skerry;
-import io.skerry.client.config.ProtectedPaths;
-import io.skerry.sync.SyncListener;
+import io.skerry.client.config.TokenAccess;
 import io.skerry.sync.folder.FolderSettings;
-import io.skerry.sync.folder.FolderSync;
+import io.skerry.syncdaemon.jobs.ClusterSelection;
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.UUID;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -62,82 +59,35 @@ final class SyncAdd extends JobSubcommand {
     RemotePath path = RemotePath.parse(remote);
     FolderSettings settings = options.settings(context(), context().normalizedPath(local), path);
     Optional<Duration> every = options.every();
-    ClusterSelection selection = ClusterSelection.of(context(), path);
-    Job job;
-    try (var _ = store().lockDefinitions()) {
-      requireSeparate(settings);
-      job =
-          new Job(
-              name.orElseGet(() -> defaultName(settings.folder())),
-              UUID.randomUUID().toString(),
-              settings,
-              selection,
-              every,
-              false);
-      if (store().contains(job.name())) {
-        throw CommandException.of("a job named " + job.name() + " already exists");
-      }
-      bind(job);
-      store().deleteHistory(job.name());
-      store().write(job);
-    }
+    Job job = jobs().add(name, settings, selection(path), every);
     print(
-        job.json(),
+        definition(job),
         "added job %s: %s with %s".formatted(job.name(), settings.folder(), settings.path()));
     report(job);
-    if (!store().isDaemonRunning() && wantsDaemon()) {
-      new DaemonControl(context(), store()).start();
+    if (!daemon(context()).isRunning() && wantsDaemon()) {
+      SyncStart.start(context());
     } else {
       checkDaemon();
     }
+  }
+
+  private ClusterSelection selection(RemotePath path) {
+    GlobalOptions globals = context().globals();
+    if (globals.as().isEmpty() && context().variable(TokenAccess.VARIABLE).isPresent()) {
+      throw CommandException.of(
+          "a job does not store SKERRY_TOKEN; use --as with an identity from skerry join");
+    }
+    return ClusterSelection.of(
+        context().processEnvironment(),
+        new Connections(context()).select(path.cluster()),
+        globals.as().or(() -> context().variable("SKERRY_AS")),
+        globals.site(),
+        globals.timeoutSeconds());
   }
 
   private boolean wantsDaemon() throws IOException {
     return start.isPresent()
         ? start.get()
         : !json() && terminal().offer("Start the sync daemon now, to keep the folder in sync?");
-  }
-
-  private void bind(Job job) throws IOException {
-    SyncListener notices =
-        new SyncListener() {
-          @Override
-          public void notice(String message) {
-            terminal().note(message);
-          }
-        };
-    try (Skerry client = Skerry.connect(job.selection().config(context()));
-        FolderSync folder =
-            FolderSync.open(
-                client, job.settings(), Set.of(), notices, context().processEnvironment())) {
-      folder.connect();
-    }
-  }
-
-  private void requireSeparate(FolderSettings settings) throws IOException {
-    Path folder = ProtectedPaths.realPath(settings.folder());
-    for (Job job : store().list(terminal()::error)) {
-      Path other = ProtectedPaths.realPath(job.settings().folder());
-      if (other.equals(folder)) {
-        throw CommandException.of(local + " is already synchronized by job " + job.name());
-      }
-      if (other.startsWith(folder) || folder.startsWith(other)) {
-        throw CommandException.of(
-            local + " overlaps " + other + ", the folder of job " + job.name());
-      }
-    }
-  }
-
-  private String defaultName(Path folder) {
-    String stem =
-        Objects.toString(folder.getFileName(), "")
-            .replaceAll("[^\\p{L}\\p{M}\\p{N}._]+", "-")
-            .replaceFirst("^[.-]*(.{0,40}).*", "$1");
-    String base = Job.isValidName(stem) ? stem : "job";
-    String candidate = base;
-    for (int i = 2; store().contains(candidate); i++) {
-      candidate = base + "-" + i;
-    }
-    return candidate;
   }
 }

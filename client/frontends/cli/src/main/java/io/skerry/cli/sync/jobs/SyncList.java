@@ -3,6 +3,7 @@ package io.skerry.cli.sync.jobs;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Table;
 import io.skerry.cli.sync.FolderOptions;
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -17,7 +18,7 @@ final class SyncList extends JobSubcommand {
   void run() throws IOException {
     List<Job> jobs = listJobs();
     if (json()) {
-      terminal().json(jobs.stream().map(Job::json).toList());
+      terminal().json(jobs.stream().map(JobSubcommand::definition).toList());
       return;
     }
     Table table = new Table("NAME", "FOLDER", "PATH", "IDENTITY", "DIRECTION", "SCHEDULE");

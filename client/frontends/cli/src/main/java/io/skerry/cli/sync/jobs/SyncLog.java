@@ -2,6 +2,8 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
+import io.skerry.syncdaemon.jobs.Job;
+import io.skerry.syncdaemon.jobs.JobLog;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -46,11 +48,11 @@ final class SyncLog extends JobSubcommand {
       throw CommandException.usage("specify a job (see: " + context().command() + " sync list)");
     }
     String name = jobs.getFirst().name();
-    JobLog.Cursor cursor = new JobLog.Cursor(store().log(name));
+    JobLog.Cursor cursor = jobs().log(jobs.getFirst());
     List<String> lines = cursor.next();
     lines.stream().skip(Math.max(0, lines.size() - count)).forEach(this::printEntry);
     try {
-      while (follow && !terminal().hasOutputError() && store().contains(name)) {
+      while (follow && !terminal().hasOutputError() && jobs().contains(name)) {
         Thread.sleep(POLL_INTERVAL);
         cursor.next().forEach(this::printEntry);
       }

@@ -1,5 +1,6 @@
 package io.skerry.cli.sync.jobs;
 
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -16,8 +17,8 @@ final class SyncPause extends JobSubcommand {
 
   @Override
   void run() throws IOException {
-    Job job = setPaused(operand, true);
-    print(job.json(), "paused job " + job.name());
+    Job job = jobs().setPaused(find(operand), true);
+    print(definition(job), "paused job " + job.name());
     report(job);
   }
 }

@@ -8,6 +8,7 @@ import io.skerry.client.admin.ReportedSyncJob;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.config.ConfigurationException;
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -48,15 +49,11 @@ final class SyncRemove extends JobSubcommand {
   }
 
   private void removeJob(String nameOrFolder) throws IOException {
-    Job job;
-    try (var _ = store().lockDefinitions()) {
-      job = find(nameOrFolder);
-      store().delete(job);
-      store().deleteHistory(job.name());
-    }
-    print(job.json(), "removed job " + job.name() + "; no files were deleted");
+    Job job = find(nameOrFolder);
+    jobs().remove(job);
+    print(definition(job), "removed job " + job.name() + "; no files were deleted");
     try {
-      new JobReporter(context(), job).remove();
+      jobs().removeReport(job);
     } catch (IOException | ConfigurationException e) {
       terminal()
           .error(

@@ -1,5 +1,6 @@
 package io.skerry.cli.sync.jobs;
 
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -12,8 +13,8 @@ final class SyncResume extends JobSubcommand {
 
   @Override
   void run() throws IOException {
-    Job job = setPaused(operand, false);
-    print(job.json(), "resumed job " + job.name());
+    Job job = jobs().setPaused(find(operand), false);
+    print(definition(job), "resumed job " + job.name());
     if (!checkDaemon()) {
       report(job);
     }

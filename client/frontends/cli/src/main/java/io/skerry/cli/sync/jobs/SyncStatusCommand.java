@@ -10,6 +10,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ReportedSyncJob;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.sync.SyncStatus;
+import io.skerry.syncdaemon.jobs.Job;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,11 +66,11 @@ final class SyncStatusCommand extends JobSubcommand {
     boolean running = !jobs.isEmpty() && checkDaemon();
     Table table = table("FOLDER");
     for (Job job : jobs) {
-      SyncStatus recorded = store().status(job);
-      SyncJobStatus status = JobReporter.convert(job, recorded);
+      SyncStatus recorded = jobs().status(job);
+      SyncJobStatus status = job.toReport(recorded);
       String state = running || job.paused() ? FolderOptions.label(status.state()) : "stopped";
       Map<String, Object> object = fields(status);
-      object.putAll(job.json());
+      object.putAll(definition(job));
       object.putAll(
           Json.object(
               "state",

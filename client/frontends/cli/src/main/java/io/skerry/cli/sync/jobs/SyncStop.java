@@ -2,6 +2,7 @@ package io.skerry.cli.sync.jobs;
 
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Subcommand;
+import io.skerry.syncdaemon.jobs.DaemonControl;
 import java.io.IOException;
 import picocli.CommandLine.Command;
 
@@ -14,7 +15,12 @@ import picocli.CommandLine.Command;
 final class SyncStop extends Subcommand {
   @Override
   public Integer call() throws IOException {
-    new DaemonControl(context(), JobStore.of(context())).stop();
+    DaemonControl.Stopped result = JobSubcommand.daemon(context()).stop();
+    if (result.disabledUnit()) {
+      terminal().note("disabled the systemd user unit " + DaemonControl.UNIT);
+    }
+    terminal()
+        .note(result.wasRunning() ? "stopped the sync daemon" : "the sync daemon is not running");
     return ExitCode.DONE;
   }
 }

@@ -1,4 +1,4 @@
-/// Managed sync jobs: their definitions, the daemon that runs them, and the commands for both.
+/// The commands for managed sync jobs and their daemon.
 @NullMarked
 package io.skerry.cli.sync.jobs;
 

@@ -1,4 +1,4 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
 import java.io.Closeable;
 import java.io.IOException;

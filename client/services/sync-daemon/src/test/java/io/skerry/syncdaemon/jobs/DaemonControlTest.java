@@ -1,18 +1,13 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.CommandException;
-import io.skerry.cli.shell.GlobalOptions;
-import io.skerry.cli.shell.Terminal;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.provision.PidFile;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -25,8 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 /// Chooses between systemd and a detached process, with scripts in place of systemctl and skerry.
 class DaemonControlTest {
   @TempDir Path home = Path.of("");
-
-  private final ByteArrayOutputStream messages = new ByteArrayOutputStream();
 
   private DaemonControl control(Path homeOfSystemd) throws IOException {
     script("skerry", "echo detached >$HOME/calls; exit 1");
@@ -42,15 +35,10 @@ class DaemonControlTest {
         """
             .formatted(homeOfSystemd));
     new PidFile(home.resolve("running.pid")).write(ProcessHandle.current().pid());
-    CommandContext context =
-        new CommandContext(
-            new GlobalOptions(),
-            new Terminal(messages, messages, false),
-            Map.of("HOME", home.toString(), "PATH", home + "/bin:/usr/bin:/bin"),
-            home,
-            home,
-            Optional.of(home));
-    return new DaemonControl(context, JobStore.of(context));
+    var user =
+        new ProcessEnvironment(
+            Map.of("HOME", home.toString(), "PATH", home + "/bin:/usr/bin:/bin"), home, home);
+    return new DaemonControl(user, Optional.of(home));
   }
 
   private void script(String name, String text) throws IOException {
@@ -62,9 +50,8 @@ class DaemonControlTest {
   @Test
   void enablesAndDisablesTheUserUnit() throws IOException {
     DaemonControl control = control(home);
-    control.start();
-    assertTrue(messages.toString(StandardCharsets.UTF_8).contains("starts again when you log in"));
-    control.stop();
+    assertEquals(DaemonControl.Started.SYSTEMD, control.start());
+    assertTrue(control.stop().disabledUnit());
     assertEquals(
         List.of(
             "--user enable --now skerry-sync.service", "--user disable --now skerry-sync.service"),
@@ -74,9 +61,9 @@ class DaemonControlTest {
   @Test
   void avoidsAUnitThatWouldRunOtherJobsAndReportsAFailedStart() throws IOException {
     DaemonControl control = control(Path.of("/home/other"));
-    String failure = assertThrows(CommandException.class, control::start).line();
+    String failure = String.valueOf(assertThrows(IOException.class, control::start).getMessage());
     assertTrue(failure.contains("daemon.log"), failure);
     assertEquals(List.of("detached"), Files.readAllLines(home.resolve("calls")));
-    assertFalse(messages.toString(StandardCharsets.UTF_8).contains("started"));
+    assertFalse(control.isRunning());
   }
 }

@@ -1,4 +1,4 @@
-package io.skerry.cli.sync;
+package io.skerry.syncdaemon.folder;
 
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;

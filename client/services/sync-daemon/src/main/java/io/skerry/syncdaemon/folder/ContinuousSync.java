@@ -1,6 +1,6 @@
-package io.skerry.cli.sync;
+package io.skerry.syncdaemon.folder;
 
-import io.skerry.cli.shell.Terminal;
+import io.skerry.cli.sync.FolderRequest;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.Backlog;
@@ -38,11 +38,11 @@ public final class ContinuousSync implements Closeable {
   private final SyncLoop loop;
   private final ConnectionMonitor monitor;
   private volatile boolean passRunning;
+  private volatile boolean hasPassed;
 
   /// Opens and locks the folder, also while offline.
   ///
-  /// @param client configured by `Connections.configForSync`. The caller closes it and runs an
-  ///   `IdentityRenewer` for it.
+  /// @param client has no caches. The caller closes it and renews its certificate.
   /// @param every the interval between passes; empty to watch both sides
   public ContinuousSync(Skerry client, Folder target, Optional<Duration> every, Listener listener)
       throws IOException {
@@ -58,7 +58,8 @@ public final class ContinuousSync implements Closeable {
             this::connectionChanged);
   }
 
-  /// Runs passes on the calling thread until [#stop] or an interrupt. Call it once.
+  /// Runs passes on the calling thread until [#stop], an interrupt or the state FAILED, after which
+  /// the folder must be opened again because its disk may have been remounted. Call it once.
   public void run() {
     Thread probes = Thread.ofPlatform().daemon().name("sync-monitor").start(monitor);
     try (var _ = ControlChannel.listen(folder.settings().folder(), this::serve, listener::notice)) {
@@ -72,11 +73,11 @@ public final class ContinuousSync implements Closeable {
     }
   }
 
-  private int serve(FolderRequest request, Terminal terminal) throws IOException {
+  private <T> T serve(FolderRequest<T> request) throws IOException {
     try {
-      return request.execute(folder, terminal);
+      return request.execute(folder);
     } finally {
-      if (request.action() != FolderRequest.Action.CONFLICTS) {
+      if (!(request instanceof FolderRequest.ListConflicts)) {
         loop.wake();
       }
     }
@@ -87,13 +88,22 @@ public final class ContinuousSync implements Closeable {
     loop.stop();
   }
 
+  /// Returns whether a pass has run to its end.
+  boolean hasPassed() {
+    return hasPassed;
+  }
+
   SyncStatus status() {
     SyncStatus status = loop.status();
     return monitor.isOffline() ? status.withState(SyncStatus.State.OFFLINE, UNREACHABLE) : status;
   }
 
   private synchronized void publish() {
-    listener.status(status());
+    SyncStatus status = status();
+    listener.status(status);
+    if (status.state() == SyncStatus.State.FAILED) {
+      loop.stop();
+    }
   }
 
   private void connectionChanged() {
@@ -167,6 +177,7 @@ public final class ContinuousSync implements Closeable {
 
     @Override
     public void passed(SyncReport report) {
+      hasPassed = true;
       listener.passed(report);
       if (report.uploaded().changes() + report.downloaded().changes() >= LARGE_PASS_CHANGES) {
         System.gc(); // otherwise the idle process keeps its peak heap for over a minute

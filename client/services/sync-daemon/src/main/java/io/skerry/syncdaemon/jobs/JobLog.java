@@ -1,6 +1,6 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.shell.Terminal;
+import io.skerry.client.spi.ControlCharacters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -12,10 +12,26 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
-/// A job's log: lines of the form `TIME LEVEL MESSAGE` in two files of about [#FILE_BYTES] each. It
-/// has one writer and any number of readers.
-record JobLog(Path current, Path previous) {
+/// A job's log: lines of the form `TIME LEVEL MESSAGE` in two files of about 512 KiB each. It has
+/// one writer and any number of readers.
+public final class JobLog {
   static final int FILE_BYTES = 512 << 10;
+
+  private final Path current;
+  private final Path previous;
+
+  JobLog(Path current, Path previous) {
+    this.current = current;
+    this.previous = previous;
+  }
+
+  Path current() {
+    return current;
+  }
+
+  Path previous() {
+    return previous;
+  }
 
   void append(String level, String message) throws IOException {
     if (size() >= FILE_BYTES) {
@@ -26,7 +42,7 @@ record JobLog(Path current, Path previous) {
             + " "
             + level
             + " "
-            + Terminal.replaceControlCharacters(message)
+            + ControlCharacters.replace(message)
             + "\n";
     Files.write(
         current,
@@ -45,7 +61,7 @@ record JobLog(Path current, Path previous) {
   }
 
   /// Reads a log from its start and follows rotations. Not thread-safe.
-  static final class Cursor {
+  public static final class Cursor {
     private final JobLog log;
     private long size = -1;
     private String older = "";
@@ -56,7 +72,7 @@ record JobLog(Path current, Path previous) {
     }
 
     /// Returns the complete lines that earlier calls have not returned.
-    List<String> next() throws IOException {
+    public List<String> next() throws IOException {
       long newSize = log.size();
       if (newSize == size) {
         return List.of();

@@ -1,11 +1,11 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.shell.Json;
-import io.skerry.cli.sync.FolderOptions;
+import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSettings;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.Properties;
 
@@ -14,15 +14,37 @@ import java.util.Properties;
 /// @param name unique on this machine; used in file names and metric labels
 /// @param id unique in the cluster
 /// @param every the interval between passes; empty to watch for changes
-record Job(
+public record Job(
     String name,
     String id,
     FolderSettings settings,
     ClusterSelection selection,
     Optional<Duration> every,
     boolean paused) {
-  static boolean isValidName(String name) {
+  /// Returns whether a name has up to 48 letters, digits, `_`, `.` or `-`, and starts with neither
+  /// of the last two.
+  public static boolean isValidName(String name) {
     return name.matches("[\\p{L}\\p{N}_][\\p{L}\\p{M}\\p{N}._-]{0,47}");
+  }
+
+  /// Returns the status in the form that the cluster records.
+  public SyncJobStatus toReport(SyncStatus status) {
+    return new SyncJobStatus(
+        id,
+        name,
+        SyncJobStatus.printable(settings.device()),
+        SyncJobStatus.printable(settings.path()),
+        paused ? SyncJobStatus.State.PAUSED : SyncJobStatus.State.valueOf(status.state().name()),
+        status
+            .lastSuccess()
+            .map(time -> Duration.between(time, Instant.now()))
+            .map(age -> age.isNegative() ? Duration.ZERO : age),
+        every.filter(it -> it.compareTo(JobReporter.INTERVAL) > 0).orElse(JobReporter.INTERVAL),
+        status.pendingFiles(),
+        status.pendingBytes(),
+        status.errors(),
+        status.conflicts(),
+        SyncJobStatus.printable(status.message()));
   }
 
   Job withPaused(boolean value) {
@@ -65,35 +87,5 @@ record Job(
   private static String required(Properties values, String key) {
     return optional(values, key)
         .orElseThrow(() -> new IllegalArgumentException("missing setting '" + key + "'"));
-  }
-
-  Map<String, Object> json() {
-    return Json.object(
-        "name",
-        name,
-        "id",
-        id,
-        "folder",
-        settings.folder(),
-        "path",
-        settings.path(),
-        "cluster",
-        selection.cluster().orElseGet(selection.source()::toString),
-        "identity",
-        selection.identity(),
-        "device",
-        settings.device(),
-        "direction",
-        FolderOptions.label(settings.direction()),
-        "everySeconds",
-        every.map(Duration::toSeconds),
-        "only",
-        settings.subtrees(),
-        "conflictRules",
-        settings.conflictRules(),
-        "bytesPerSecond",
-        settings.bytesPerSecond(),
-        "paused",
-        paused);
   }
 }

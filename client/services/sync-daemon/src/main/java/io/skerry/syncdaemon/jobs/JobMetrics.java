@@ -1,10 +1,10 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.sync.FolderOptions;
 import io.skerry.client.admin.SyncJobStatus;
 import io.skerry.daemon.runtime.MetricTable;
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.sync.SyncStatus;
+import io.skerry.syncdaemon.folder.SyncText;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +22,7 @@ public final class JobMetrics {
 
   private record JobState(Sample job, String label) {
     boolean isCurrent() {
-      return label.equals(job.paused() ? "paused" : FolderOptions.label(job.status().state()));
+      return label.equals(job.paused() ? "paused" : SyncText.label(job.status().state()));
     }
   }
 
@@ -70,6 +70,6 @@ public final class JobMetrics {
 
   private static Stream<JobState> states(Sample job) {
     return Stream.of(SyncJobStatus.State.values())
-        .map(state -> new JobState(job, FolderOptions.label(state)));
+        .map(state -> new JobState(job, SyncText.label(state)));
   }
 }

@@ -1,9 +1,5 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.config.Connections;
-import io.skerry.cli.config.RemotePath;
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.CommandException;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.ClientConfigFile;
 import io.skerry.client.config.Identity;
@@ -11,7 +7,6 @@ import io.skerry.client.config.LocalClusterFile;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.Profile;
 import io.skerry.client.config.Profiles;
-import io.skerry.client.config.TokenAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -21,37 +16,37 @@ import java.util.Optional;
 ///
 /// @param source the configuration file or, if `cluster` is empty, a local cluster's directory
 /// @param cluster a profile name or a list of addresses
-record ClusterSelection(
+public record ClusterSelection(
     Path source,
     Optional<String> cluster,
     String identity,
     Optional<String> site,
     Optional<Integer> timeoutSeconds) {
-  /// Returns what the options and the environment of a command select.
-  static ClusterSelection of(CommandContext context, RemotePath path) {
-    Optional<String> as = context.globals().as();
-    if (as.isEmpty() && context.variable(TokenAccess.VARIABLE).isPresent()) {
-      throw CommandException.of(
-          "a job does not store SKERRY_TOKEN; use --as with an identity from skerry join");
-    }
-    Optional<Integer> timeout = context.globals().timeoutSeconds();
-    Profile profile = new Connections(context).select(path.cluster());
-    Identity files = profile.identityOrFail(as.or(() -> context.variable("SKERRY_AS")));
+  /// Records a profile that the user's configuration currently resolves.
+  ///
+  /// @param as the name of an identity; empty for the profile's default
+  /// @param timeout of each request, in seconds
+  /// @throws io.skerry.client.config.ConfigurationException if the profile has no such identity
+  public static ClusterSelection of(
+      ProcessEnvironment user,
+      Profile profile,
+      Optional<String> as,
+      Optional<String> site,
+      Optional<Integer> timeout) {
+    Identity files = profile.identityOrFail(as);
     String identity =
         profile.identities().entrySet().stream()
             .filter(entry -> entry.getValue().equals(files))
             .findFirst()
             .orElseThrow()
             .getKey();
-    Optional<String> site = context.globals().site();
-    ProcessEnvironment environment = context.processEnvironment();
     Optional<LocalClusterFile> local =
-        LocalClusterFile.of(environment)
+        LocalClusterFile.of(user)
             .filter(file -> file.profile().identities().equals(profile.identities()));
     if (local.isPresent()) {
       return new ClusterSelection(local.get().dir(), Optional.empty(), identity, site, timeout);
     }
-    ClientConfigFile file = ClientConfigFile.of(environment);
+    ClientConfigFile file = ClientConfigFile.of(user);
     String cluster =
         file.names().contains(profile.name())
             ? profile.name()
@@ -62,9 +57,8 @@ record ClusterSelection(
   /// Loads the current addresses and credentials. Caches are disabled, as sync requires.
   ///
   /// @throws io.skerry.client.config.ConfigurationException if they are no longer configured
-  ClientConfig config(CommandContext context) {
-    Profiles profiles =
-        new Profiles(context.processEnvironment().with("SKERRY_CONFIG", source.toString()));
+  ClientConfig config(ProcessEnvironment user) {
+    Profiles profiles = new Profiles(user.with("SKERRY_CONFIG", source.toString()));
     ClientConfig config =
         cluster
             .map(profiles::resolve)

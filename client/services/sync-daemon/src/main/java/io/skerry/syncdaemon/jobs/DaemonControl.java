@@ -1,7 +1,5 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.shell.CommandException;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.config.ProtectedPaths;
 import java.io.File;
@@ -20,8 +18,9 @@ import java.util.function.BooleanSupplier;
 
 /// Starts and stops the user's sync daemon in the background: through the systemd user unit if that
 /// would run the same jobs, and otherwise as a process in a session of its own.
-record DaemonControl(CommandContext context, JobStore store) {
-  private static final String UNIT = "skerry-sync.service";
+public final class DaemonControl {
+  /// The name of the systemd user unit.
+  public static final String UNIT = "skerry-sync.service";
 
   /// The installation directory that the unit file of the distribution refers to.
   private static final Path UNIT_HOME = Path.of("/opt/skerry");
@@ -29,57 +28,83 @@ record DaemonControl(CommandContext context, JobStore store) {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  /// Starts the daemon, waits until it runs, and tells the user what happens after a reboot.
-  void start() throws IOException {
+  /// The result of [#start].
+  public enum Started {
+    ALREADY_RUNNING,
+    /// The unit is enabled, so the daemon starts again at each login.
+    SYSTEMD,
+    /// The daemon outlives the terminal, but not a reboot.
+    DETACHED
+  }
+
+  /// The result of [#stop].
+  public record Stopped(boolean wasRunning, boolean disabledUnit) {}
+
+  private final ProcessEnvironment user;
+  private final Optional<Path> distribution;
+  private final JobStore store;
+
+  /// @param user also the environment of the daemon
+  /// @param distribution the installation directory, which contains `bin/skerry`
+  public DaemonControl(ProcessEnvironment user, Optional<Path> distribution) {
+    this.user = user;
+    this.distribution = distribution;
+    store = JobStore.of(user);
+  }
+
+  /// Returns whether a daemon runs the user's jobs, however it was started.
+  public boolean isRunning() throws IOException {
+    return store.isDaemonRunning();
+  }
+
+  /// Starts the daemon unless it is running, and waits up to a minute until it runs.
+  public Started start() throws IOException {
+    if (isRunning()) {
+      return Started.ALREADY_RUNNING;
+    }
     store.createDirectories();
     Optional<String> unit = unit();
-    if (unit.isPresent() && systemctl("enable", "--now", unit.get()).isPresent()) {
-      if (!await(store.daemonPid()::isAlive)) {
-        throw CommandException.of(
-            "the sync daemon did not start; see: journalctl --user -u " + UNIT);
-      }
-      note("started the sync daemon as the systemd user unit " + UNIT);
-      note(
-          "after a reboot it starts again when you log in; to start it at boot, run:"
-              + " loginctl enable-linger");
-    } else {
+    if (unit.isEmpty() || systemctl("enable", "--now", unit.get()).isEmpty()) {
       startDetached();
-      note("started the sync daemon in the background");
-      note("it will not come back after a reboot; then run: " + context.command() + " sync start");
+      return Started.DETACHED;
     }
-    note("to stop it, run: " + context.command() + " sync stop");
+    if (!await(store.daemonPid()::isAlive)) {
+      throw new IOException("the sync daemon did not start; see: journalctl --user -u " + UNIT);
+    }
+    return Started.SYSTEMD;
   }
 
   private void startDetached() throws IOException {
+    if (distribution.isEmpty()) {
+      throw new IOException(
+          "cannot locate the installation directory; run this command through bin/skerry");
+    }
     Path log = store.root().resolve("daemon.log");
-    String launcher = context.distributionOrFail().resolve("bin/skerry").toString();
+    String launcher = distribution.get().resolve("bin/skerry").toString();
     ProcessBuilder builder = process(List.of("setsid", launcher, "sync", "daemon"));
-    builder
-        .environment()
-        .put("XDG_STATE_HOME", String.valueOf(context.stateDirectory().getParent()));
+    builder.environment().put("XDG_STATE_HOME", String.valueOf(user.stateDirectory().getParent()));
     Process daemon = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
     if (!await(() -> store.daemonPid().isAlive() || !daemon.isAlive())
         || !store.isDaemonRunning()) {
       daemon.destroy();
-      throw CommandException.of("the sync daemon did not start; see " + log);
+      throw new IOException("the sync daemon did not start; see " + log);
     }
   }
 
   /// Stops the daemon, however it was started, and keeps systemd from starting it again.
-  void stop() throws IOException {
+  public Stopped stop() throws IOException {
     Optional<ProcessHandle> daemon = store.daemonPid().pid().flatMap(ProcessHandle::of);
-    if (unit().isPresent()
-        && systemctl("is-enabled", UNIT).isPresent()
-        && systemctl("disable", "--now", UNIT).isPresent()) {
-      note("disabled the systemd user unit " + UNIT);
-    }
+    boolean disabled =
+        unit().isPresent()
+            && systemctl("is-enabled", UNIT).isPresent()
+            && systemctl("disable", "--now", UNIT).isPresent();
     if (store.isDaemonRunning()) {
       daemon.ifPresent(ProcessHandle::destroy);
     }
     if (!await(() -> !store.daemonPid().isAlive()) || store.isDaemonRunning()) {
-      throw CommandException.of("the sync daemon for " + store.root() + " has not stopped");
+      throw new IOException("the sync daemon for " + store.root() + " has not stopped");
     }
-    note(daemon.isPresent() ? "stopped the sync daemon" : "the sync daemon is not running");
+    return new Stopped(daemon.isPresent(), disabled);
   }
 
   /// Returns the name or file of the unit, if systemd can run it with this state directory.
@@ -91,15 +116,14 @@ record DaemonControl(CommandContext context, JobStore store) {
     }
     Path home = Path.of(variables.getOrDefault("HOME", "/"));
     Path state = new ProcessEnvironment(variables, home, home).stateDirectory();
-    if (variables.isEmpty() || !state.equals(context.stateDirectory())) {
+    if (variables.isEmpty() || !state.equals(user.stateDirectory())) {
       return Optional.empty();
     }
     if (systemctl("cat", UNIT).isPresent()) {
       return Optional.of(UNIT);
     }
     Path file = UNIT_HOME.resolve("systemd/user").resolve(UNIT);
-    return context
-        .distribution()
+    return distribution
         .filter(own -> own.equals(ProtectedPaths.realPath(UNIT_HOME)) && Files.exists(file))
         .map(_ -> file.toString());
   }
@@ -122,7 +146,7 @@ record DaemonControl(CommandContext context, JobStore store) {
     ProcessBuilder builder =
         new ProcessBuilder(command).directory(new File("/")).redirectInput(new File("/dev/null"));
     builder.environment().clear();
-    builder.environment().putAll(context.environment());
+    builder.environment().putAll(user.environment());
     return builder;
   }
 
@@ -140,9 +164,5 @@ record DaemonControl(CommandContext context, JobStore store) {
       }
     }
     return true;
-  }
-
-  private void note(String text) {
-    context.terminal().note(text);
   }
 }

@@ -1,10 +1,12 @@
-package io.skerry.cli.sync;
+package io.skerry.syncdaemon.folder;
 
-import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.Terminal;
-import io.skerry.sync.internal.endpoint.TreePath;
-import java.io.ByteArrayOutputStream;
+import io.skerry.cli.sync.FolderRequest;
+import io.skerry.client.spi.FailureText;
+import io.skerry.sync.folder.FolderSync;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
+import java.io.DataOutput;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.SocketException;
@@ -16,9 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.OptionalInt;
-import java.util.Set;
+import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -31,9 +31,16 @@ final class ControlChannel implements AutoCloseable {
   private static final String NAME = "control";
   private static final int MAX_ADDRESS_BYTES = 100;
 
-  /// Executes a request and returns its exit code.
+  /// Executes a request.
   interface Handler {
-    int execute(FolderRequest request, Terminal terminal) throws IOException;
+    <T> T execute(FolderRequest<T> request) throws IOException;
+  }
+
+  /// Starts a response. The result follows DONE, and a message follows the others.
+  private enum Status {
+    DONE,
+    INVALID_ARGUMENT,
+    FAILED
   }
 
   private interface SocketOpener<T> {
@@ -66,7 +73,7 @@ final class ControlChannel implements AutoCloseable {
   }
 
   private void accept(Path folder, Handler handler) throws IOException {
-    Path socket = folder.resolve(TreePath.STATE_DIRECTORY).resolve(NAME);
+    Path socket = folder.resolve(FolderSync.STATE_DIRECTORY).resolve(NAME);
     Files.deleteIfExists(socket);
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       withAddress(folder, server::bind);
@@ -81,7 +88,7 @@ final class ControlChannel implements AutoCloseable {
 
   /// An address is limited to about 108 bytes, so a deep folder is reached through a link.
   private static <T> T withAddress(Path folder, SocketOpener<T> opener) throws IOException {
-    Path directory = folder.resolve(TreePath.STATE_DIRECTORY);
+    Path directory = folder.resolve(FolderSync.STATE_DIRECTORY);
     if (directory.resolve(NAME).toString().getBytes(StandardCharsets.UTF_8).length
         <= MAX_ADDRESS_BYTES) {
       return opener.open(UnixDomainSocketAddress.of(directory.resolve(NAME)));
@@ -98,60 +105,71 @@ final class ControlChannel implements AutoCloseable {
   }
 
   private static void serve(SocketChannel connection, Handler handler) {
-    try (connection) {
-      DataInputStream in = new DataInputStream(Channels.newInputStream(connection));
-      Set<Terminal.Stream> ttys = in.readBoolean() ? Set.of(Terminal.Stream.OUT) : Set.of();
-      FolderRequest request = FolderRequest.read(in);
-      ByteArrayOutputStream out = new ByteArrayOutputStream();
-      ByteArrayOutputStream err = new ByteArrayOutputStream();
-      Terminal terminal = new Terminal(out, err, ttys);
-      int exitCode;
-      try {
-        exitCode = handler.execute(request, terminal);
-      } catch (CancellationException e) {
-        return; // the sender reports that the sync has stopped
-      } catch (IOException | RuntimeException e) {
-        terminal.error(FailureReason.describe(e));
-        exitCode = FailureReason.exitCode(e);
-      }
-      terminal.flush();
-      DataOutputStream response = new DataOutputStream(Channels.newOutputStream(connection));
-      for (ByteArrayOutputStream text : List.of(err, out)) {
-        response.writeInt(text.size());
-        text.writeTo(response);
-      }
-      response.writeInt(exitCode);
+    try (connection;
+        var out =
+            new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(connection)))) {
+      respond(
+          FolderRequest.read(new DataInputStream(Channels.newInputStream(connection))),
+          handler,
+          out);
     } catch (IOException | IllegalArgumentException e) {
       // The sender has exited, or is not a Skerry command.
     }
   }
 
-  /// Has the running sync execute a request after its current pass, and prints the output.
-  ///
-  /// @return the exit code, or empty if no process is listening
-  static OptionalInt send(Path folder, FolderRequest request, Terminal terminal)
+  private static <T> void respond(FolderRequest<T> request, Handler handler, DataOutput out)
       throws IOException {
+    T result;
+    try {
+      result = handler.execute(request);
+    } catch (CancellationException e) {
+      return; // the sender reports that the sync has stopped
+    } catch (IllegalArgumentException e) {
+      out.writeUTF(Status.INVALID_ARGUMENT.name());
+      out.writeUTF(String.valueOf(e.getMessage()));
+      return;
+    } catch (IOException | RuntimeException e) {
+      out.writeUTF(Status.FAILED.name());
+      out.writeUTF(FailureText.describe(e));
+      return;
+    }
+    out.writeUTF(Status.DONE.name());
+    request.writeResult(result, out);
+  }
+
+  /// Has the running sync execute a request after its current pass.
+  ///
+  /// @return the result, or empty if no process is listening
+  /// @throws IllegalArgumentException if the request threw it
+  static <T> Optional<T> send(Path folder, FolderRequest<T> request) throws IOException {
     SocketChannel connection;
     try {
       connection = withAddress(folder, SocketChannel::open);
     } catch (SocketException e) {
-      return OptionalInt.empty();
+      return Optional.empty();
     }
+    Status status;
+    String message;
     try (connection) {
-      DataOutputStream out = new DataOutputStream(Channels.newOutputStream(connection));
-      out.writeBoolean(terminal.isTty(Terminal.Stream.OUT));
-      request.write(out);
-      DataInputStream response = new DataInputStream(Channels.newInputStream(connection));
-      readText(response).lines().forEach(terminal::note);
-      terminal.out().print(readText(response));
-      return OptionalInt.of(response.readInt());
+      request.write(new DataOutputStream(Channels.newOutputStream(connection)));
+      connection.shutdownOutput(); // so that an incompatible build does not wait for more
+      var in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(connection)));
+      status = Status.valueOf(in.readUTF());
+      if (status == Status.DONE) {
+        return Optional.of(request.readResult(in));
+      }
+      message = in.readUTF();
     } catch (IOException e) {
-      throw new IOException("the running sync of " + folder + " has stopped; try again", e);
+      throw new IOException(
+          "the running sync of "
+              + folder
+              + " has stopped or is of another version; try again or restart it",
+          e);
     }
-  }
-
-  private static String readText(DataInputStream in) throws IOException {
-    return new String(in.readNBytes(in.readInt()), StandardCharsets.UTF_8);
+    if (status == Status.INVALID_ARGUMENT) {
+      throw new IllegalArgumentException(message);
+    }
+    throw new IOException(message);
   }
 
   /// Interrupts the requests in progress and waits for them to end.

@@ -1,14 +1,14 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.CommandContext;
-import io.skerry.cli.sync.ContinuousSync;
-import io.skerry.cli.sync.SyncText;
 import io.skerry.client.Skerry;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.spi.FailureText;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.SyncReport;
 import io.skerry.sync.SyncStatus;
 import io.skerry.sync.folder.FolderSync;
+import io.skerry.syncdaemon.folder.ContinuousSync;
+import io.skerry.syncdaemon.folder.SyncText;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -27,7 +27,8 @@ final class JobRunner implements ContinuousSync.Listener {
   /// Keeps a large pass from displacing the rest of the log.
   private static final int LOGGED_CHANGES_PER_PASS = 200;
 
-  private final CommandContext context;
+  private final ProcessEnvironment user;
+  private final JobOutput output;
   private final JobStore store;
   private final Job job;
   private final JobReporter reporter;
@@ -41,11 +42,12 @@ final class JobRunner implements ContinuousSync.Listener {
   private long uploadedBytes;
   private long downloadedBytes;
 
-  JobRunner(CommandContext context, Job job) {
-    this.context = context;
+  JobRunner(ProcessEnvironment user, Job job, JobOutput output) {
+    this.user = user;
+    this.output = output;
     this.job = job;
-    store = JobStore.of(context);
-    reporter = new JobReporter(context, job);
+    store = JobStore.of(user);
+    reporter = new JobReporter(user, job);
     status = store.status(job).withState(SyncStatus.State.STARTING, "");
   }
 
@@ -61,10 +63,6 @@ final class JobRunner implements ContinuousSync.Listener {
   void stop() {
     stopped.countDown();
     reporter.wake();
-    stopAttempt();
-  }
-
-  private void stopAttempt() {
     ContinuousSync running = sync;
     if (running != null) {
       running.stop();
@@ -107,17 +105,15 @@ final class JobRunner implements ContinuousSync.Listener {
       log("info", "synchronizing " + job.settings().folder() + " with " + job.settings().path());
       status(status);
     }
-    var folder =
-        new ContinuousSync.Folder(
-            job.settings(), Set.of(FolderSync.Flag.EXISTING), context.processEnvironment());
-    try (Skerry client = Skerry.connect(job.selection().config(context));
+    var folder = new ContinuousSync.Folder(job.settings(), Set.of(FolderSync.Flag.EXISTING), user);
+    try (Skerry client = Skerry.connect(job.selection().config(user));
         ContinuousSync opened = new ContinuousSync(client, folder, job.every(), this)) {
       sync = opened;
       if (stopped.getCount() > 0) {
         opened.run();
       }
     } catch (IOException | RuntimeException | Error e) {
-      status(status.withState(SyncStatus.State.FAILED, FailureReason.describe(e)));
+      status(status.withState(SyncStatus.State.FAILED, FailureText.describe(e)));
     }
     sync = null;
     if (stopped.getCount() == 0) {
@@ -126,14 +122,7 @@ final class JobRunner implements ContinuousSync.Listener {
   }
 
   @Override
-  public void status(SyncStatus next) {
-    update(next);
-    if (next.state() == SyncStatus.State.FAILED) {
-      stopAttempt();
-    }
-  }
-
-  private synchronized void update(SyncStatus next) {
+  public synchronized void status(SyncStatus next) {
     SyncStatus before = status;
     status =
         new SyncStatus(
@@ -200,7 +189,7 @@ final class JobRunner implements ContinuousSync.Listener {
   }
 
   private void log(String level, String message) {
-    context.terminal().note(job.name() + ": " + message);
+    output.note(job.name() + ": " + message);
     append(level, message);
   }
 
@@ -213,6 +202,6 @@ final class JobRunner implements ContinuousSync.Listener {
   }
 
   private void printError(IOException failure) {
-    context.terminal().error(job.name() + ": " + FailureReason.describe(failure));
+    output.error(job.name() + ": " + FailureText.describe(failure));
   }
 }

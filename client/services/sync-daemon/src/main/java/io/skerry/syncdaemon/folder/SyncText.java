@@ -1,39 +1,39 @@
-package io.skerry.cli.sync;
+package io.skerry.syncdaemon.folder;
 
-import io.skerry.cli.shell.Json;
-import io.skerry.cli.shell.Quantity;
+import io.skerry.proto.types.Units;
 import io.skerry.sync.Conflict;
 import io.skerry.sync.EntryType;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Side;
 import io.skerry.sync.SyncListener;
 import io.skerry.sync.SyncReport;
-import io.skerry.sync.internal.endpoint.TreePath;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 
-/// Formats the events and results of a sync.
+/// Formats the events and results of a sync, for the log of a job and for front ends.
 public final class SyncText {
   private static final int MAX_LINES_PER_KIND = 20;
 
   private SyncText() {}
 
-  static String count(long number, String noun) {
+  /// Returns a number with its noun, such as `2 files`.
+  public static String count(long number, String noun) {
     return number + " " + noun + (number == 1 ? "" : "s");
   }
 
   /// Returns whether a pass changed anything.
-  static boolean hasChanges(SyncReport report) {
+  public static boolean hasChanges(SyncReport report) {
     return report.uploaded().changes() + report.downloaded().changes() + report.merged() > 0;
   }
 
+  /// Returns one line with the totals of a pass.
   public static String summary(SyncReport report) {
     StringJoiner line = new StringJoiner("; ").setEmptyValue("up to date");
     add(line, report.uploaded().changes(), "up: " + totals(report.uploaded()));
@@ -51,7 +51,7 @@ public final class SyncText {
     add(
         line,
         totals.files(),
-        count(totals.files(), "file") + " (" + Quantity.formatSize(totals.bytes()) + ")");
+        count(totals.files(), "file") + " (" + Units.formatRoundedSize(totals.bytes()) + ")");
     add(
         line,
         totals.directories(),
@@ -68,20 +68,23 @@ public final class SyncText {
     }
   }
 
+  /// Returns one line with the direction, action and path.
   public static String change(SyncListener.Change change) {
     return "%-4s %-10s %s%s%s"
         .formatted(
             direction(change),
-            FolderOptions.label(change.action()),
+            label(change.action()),
             change.from().isEmpty() ? "" : change.from() + " -> ",
             change.path(),
             change.type() == EntryType.DIRECTORY ? "/" : "");
   }
 
-  private static String direction(SyncListener.Change change) {
+  /// Returns `up` or `down`.
+  public static String direction(SyncListener.Change change) {
     return change.target() == Side.REMOTE ? "up" : "down";
   }
 
+  /// Returns one line with the path and its conflict copy.
   public static String conflict(Conflict conflict) {
     String version = conflict.copyIsLocal() ? "local" : "remote";
     return "conflict: "
@@ -92,7 +95,8 @@ public final class SyncText {
             .orElse("");
   }
 
-  static String describe(Problem problem) {
+  /// Returns `PATH: REASON`.
+  public static String describe(Problem problem) {
     return (problem.path().isEmpty() ? "." : problem.path()) + ": " + problem.message();
   }
 
@@ -124,10 +128,14 @@ public final class SyncText {
   /// that the user has not been shown.
   private static List<String> heldTrees(List<Problem> problems, Path folder) {
     Set<String> directories = new HashSet<>();
-    problems.forEach(it -> TreePath.addWithAncestors(TreePath.parent(it.path()), directories));
+    for (Problem problem : problems) {
+      if (problem.path().contains("/")) {
+        directories.add(topLevel(problem));
+      }
+    }
     Map<List<String>, List<Problem>> trees = new LinkedHashMap<>();
     for (Problem problem : problems) {
-      String top = problem.path().split("/", 2)[0];
+      String top = topLevel(problem);
       List<String> key = List.of(directories.contains(top) ? top : "", problem.message());
       trees.computeIfAbsent(key, _ -> new ArrayList<>()).add(problem);
     }
@@ -142,6 +150,10 @@ public final class SyncText {
               + " directories; skerry sync --json lists them all");
     }
     return lines;
+  }
+
+  private static String topLevel(Problem problem) {
+    return problem.path().split("/", 2)[0];
   }
 
   private static String advice(Problem problem, int total, Path folder) {
@@ -169,47 +181,8 @@ public final class SyncText {
     return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
   }
 
-  static Map<String, Object> json(SyncReport report) {
-    return Json.object(
-        "event", "pass",
-        "complete", report.isComplete(),
-        "bytesUploaded", report.uploaded().bytes(),
-        "bytesDownloaded", report.downloaded().bytes(),
-        "conflicts", report.conflicts(),
-        "merged", report.merged(),
-        "ignored", report.ignored(),
-        "uploaded", json(report.uploaded()),
-        "downloaded", json(report.downloaded()),
-        "problems", report.problems().stream().map(SyncText::json).toList());
-  }
-
-  private static Map<String, Object> json(SyncReport.Totals totals) {
-    return Json.object(
-        "files", totals.files(),
-        "directories", totals.directories(),
-        "moved", totals.moved(),
-        "deleted", totals.deleted(),
-        "attributes", totals.attributes());
-  }
-
-  static Map<String, Object> json(Problem problem) {
-    return Json.object(
-        "path", problem.path(),
-        "kind", FolderOptions.label(problem.kind()),
-        "message", problem.message());
-  }
-
-  static Map<String, Object> json(Conflict conflict) {
-    return Json.object(
-        "path", conflict.path(), "copy", conflict.copy(), "copyIsLocal", conflict.copyIsLocal());
-  }
-
-  static Map<String, Object> json(SyncListener.Change change) {
-    return Json.object(
-        "direction", direction(change),
-        "action", FolderOptions.label(change.action()),
-        "type", FolderOptions.label(change.type()),
-        "path", change.path(),
-        "from", Optional.of(change.from()).filter(from -> !from.isEmpty()));
+  /// Returns the spelling of a constant in output, such as `other-direction`.
+  public static String label(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

@@ -1,16 +1,14 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.client.IdentityRenewer;
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.SyncJobStatus;
+import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.client.error.SkerryException;
+import io.skerry.client.spi.FailureText;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.sync.SyncStatus;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -23,23 +21,23 @@ import java.util.function.Supplier;
 /// works for a job that cannot start. Thread-safe.
 final class JobReporter {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration INTERVAL = Duration.ofMinutes(2);
+  static final Duration INTERVAL = Duration.ofMinutes(2);
   private static final long MAX_PAUSE_SECONDS = 30;
 
-  private final CommandContext context;
+  private final ProcessEnvironment user;
   private final JobStore store;
   private final Job job;
   private final Semaphore changes = new Semaphore(0);
   private List<String> lastWarnings = List.of();
 
-  JobReporter(CommandContext context, Job job) {
-    this.context = context;
+  JobReporter(ProcessEnvironment user, Job job) {
+    this.user = user;
     this.job = job;
-    store = JobStore.of(context);
+    store = JobStore.of(user);
   }
 
   private Skerry connect() {
-    return Skerry.connect(job.selection().config(context).withCallTimeout(TIMEOUT));
+    return Skerry.connect(job.selection().config(user).withCallTimeout(TIMEOUT));
   }
 
   /// Sends the current status, unless the job's definition has changed.
@@ -47,7 +45,7 @@ final class JobReporter {
     try (var _ = store.lockReport(job.name());
         Skerry client = connect()) {
       if (store.isCurrent(job)) {
-        client.cluster().syncJobs().report(convert(job, status.get()));
+        client.cluster().syncJobs().report(job.toReport(status.get()));
       }
     }
   }
@@ -62,27 +60,6 @@ final class JobReporter {
         throw e;
       }
     }
-  }
-
-  static SyncJobStatus convert(Job job, SyncStatus status) {
-    return new SyncJobStatus(
-        job.id(),
-        job.name(),
-        SyncJobStatus.printable(job.settings().device()),
-        SyncJobStatus.printable(job.settings().path()),
-        job.paused()
-            ? SyncJobStatus.State.PAUSED
-            : SyncJobStatus.State.valueOf(status.state().name()),
-        status
-            .lastSuccess()
-            .map(time -> Duration.between(time, Instant.now()))
-            .map(age -> age.isNegative() ? Duration.ZERO : age),
-        job.every().filter(every -> every.compareTo(INTERVAL) > 0).orElse(INTERVAL),
-        status.pendingFiles(),
-        status.pendingBytes(),
-        status.errors(),
-        status.conflicts(),
-        SyncJobStatus.printable(status.message()));
   }
 
   /// Makes [#run] report early, or notice that it is stopped.
@@ -121,12 +98,12 @@ final class JobReporter {
       if (e instanceof SkerryException failure && failure.errorCode() == ErrorCode.UNAVAILABLE) {
         return false;
       }
-      found.add("cannot report to the cluster: " + FailureReason.describe(e));
+      found.add("cannot report to the cluster: " + FailureText.describe(e));
     }
     try {
-      IdentityRenewer.renewIfDue(job.selection().config(context));
+      IdentityRenewer.renewIfDue(job.selection().config(user));
     } catch (IOException | RuntimeException e) {
-      found.add("cannot renew the certificate: " + FailureReason.describe(e));
+      found.add("cannot renew the certificate: " + FailureText.describe(e));
     }
     found.stream().filter(warning -> !lastWarnings.contains(warning)).forEach(warnings);
     lastWarnings = found;

@@ -1,9 +1,9 @@
-package io.skerry.cli.sync.jobs;
+package io.skerry.syncdaemon.jobs;
 
-import io.skerry.cli.config.FailureReason;
-import io.skerry.cli.shell.CommandContext;
 import io.skerry.proto.files.DurableFiles;
 import io.skerry.proto.files.FileProtection;
+import io.skerry.client.config.ProcessEnvironment;
+import io.skerry.client.spi.FailureText;
 import io.skerry.provision.PidFile;
 import io.skerry.sync.SyncStatus;
 import java.io.ByteArrayOutputStream;
@@ -33,8 +33,8 @@ import java.util.stream.Stream;
 record JobStore(Path root) {
   private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(1);
 
-  static JobStore of(CommandContext context) {
-    return new JobStore(context.stateDirectory().resolve("sync"));
+  static JobStore of(ProcessEnvironment user) {
+    return new JobStore(user.stateDirectory().resolve("sync"));
   }
 
   Path definitions() {
@@ -113,7 +113,7 @@ record JobStore(Path root) {
         try {
           read(name).ifPresent(jobs::add);
         } catch (IOException e) {
-          errors.accept(FailureReason.describe(e));
+          errors.accept(FailureText.describe(e));
         }
       }
     } catch (NoSuchFileException e) {

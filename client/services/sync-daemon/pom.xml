@@ -1,0 +1,58 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+
+  <parent>
+    <groupId>io.skerry</groupId>
+    <artifactId>skerry-client-parent</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+
+  <artifactId>skerry-sync-daemon</artifactId>
+
+  <name>Skerry Sync Daemon</name>
+  <description>Runs and controls the folder synchronization jobs of one user.</description>
+
+  <dependencies>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-provision</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-sync</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.skerry</groupId>
+      <artifactId>skerry-daemon</artifactId>
+      <!-- For metrics only; keeps Logback out of the command line. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.tngtech.archunit</groupId>
+      <artifactId>archunit</artifactId>
+      <scope>test</scope>
+    </dependency>
+  </dependencies>
+</project>
