@@ -14,6 +14,7 @@ import io.skerry.client.admin.MirrorLink.Settings;
 import io.skerry.client.admin.MirrorReport;
 import io.skerry.client.admin.Mirrors;
 import io.skerry.client.error.SkerryException;
+import io.skerry.mirror.LinkConflictRules;
 import io.skerry.mirror.MirrorOperations;
 import io.skerry.mirror.MirrorPairing;
 import io.skerry.mirror.MirrorPairing.Mode;
@@ -270,7 +271,7 @@ class MirrorServiceTest extends TwoNamespaces {
     pair(
         Mode.TWO_WAY,
         new Settings(
-            1, false, Duration.ZERO, 0, Map.of(MirrorService.CONFLICT_RULES, "file=local")));
+            1, false, Duration.ZERO, 0, LinkConflictRules.store(Map.of(), List.of("file=local"))));
     start();
     assertRefused("already running", this::runOnce);
     eventually(() -> report(second).conflicts() == 1);

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// Keeps a service running for the current pairing of one link. Not thread-safe.
-public final class LinkSupervisor {
+final class LinkSupervisor {
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
   private record Running(LinkDirectory pairing, MirrorService service, Thread thread) {}
@@ -22,13 +22,13 @@ public final class LinkSupervisor {
   /// A pairing that another service has taken over. Restarting it would fence that service.
   private volatile @Nullable LinkDirectory superseded;
 
-  public LinkSupervisor(Path directory, Consumer<String> log) {
+  LinkSupervisor(Path directory, Consumer<String> log) {
     this.directory = directory;
     this.log = log;
   }
 
   /// Starts the service, or stops it if the link was removed or paired again. Does not wait.
-  public void refresh() {
+  void refresh() {
     try {
       if (Files.notExists(directory)) {
         stop();
@@ -73,14 +73,14 @@ public final class LinkSupervisor {
     lastError = error;
   }
 
-  public void stop() {
+  void stop() {
     if (running != null && running.thread().isAlive()) {
       running.service().stop();
     }
   }
 
   /// Waits even if the caller was interrupted earlier, which is one way to stop `mirror run`.
-  public void awaitStopped() {
+  void awaitStopped() {
     boolean interrupted = Thread.interrupted();
     try {
       if (running != null && !running.thread().join(STOP_TIMEOUT)) {

@@ -172,6 +172,13 @@ public final class MirrorOperations {
     return row;
   }
 
+  /// Returns whether [#failover] would start a promotion that omits the other side's latest
+  /// changes. A front end asks the user first in that case.
+  public boolean failoverMayLoseChanges() {
+    return link.role() == Role.FROZEN
+        || (link.role() == Role.REPLICA && link.recoveryPoint().isPresent());
+  }
+
   /// Makes this side the primary without contacting the other. A replica returns to its recovery
   /// point. A primary that a switchover has left frozen resumes without loss.
   ///

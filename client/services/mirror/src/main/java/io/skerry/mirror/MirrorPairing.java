@@ -1,11 +1,13 @@
 package io.skerry.mirror;
 
 import io.skerry.client.Skerry;
+import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.MirrorLink.Role;
 import io.skerry.client.admin.MirrorLink.Settings;
 import io.skerry.client.admin.MirrorSpec;
 import io.skerry.client.admin.Mirrors;
+import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.JoinKey;
 import io.skerry.client.error.SkerryException;
 import io.skerry.transport.security.MirrorToken;
@@ -85,6 +87,19 @@ public final class MirrorPairing {
     this.namespace = plan.request().namespace();
     this.directory = root.resolve(plan.name());
     this.pending = root.resolve(".pairing-" + plan.token().account().id());
+  }
+
+  /// Creates a private namespace with default settings, as the receiving side of a link.
+  ///
+  /// @return false if the namespace exists
+  public static boolean createNamespaceIfMissing(ClusterAdmin cluster, String name)
+      throws IOException {
+    if (cluster.namespaces().stream().anyMatch(namespace -> namespace.name().equals(name))) {
+      return false;
+    }
+    NamespaceSpec spec = NamespaceSpec.of(name);
+    cluster.createNamespace(spec.fittedTo(cluster.describe()));
+    return true;
   }
 
   /// Pairs two namespaces. Changes no files in either. Idempotent and thread-safe.

@@ -22,10 +22,6 @@ import java.util.function.Consumer;
 /// certificates and reports to both clusters. It makes only outbound connections, and the process
 /// may end at any time. One thread runs the service; any thread may [#stop] it.
 public final class MirrorService implements Closeable {
-  /// The key of a two-way link's conflict rules in `MirrorLink.Settings.options`. The value has one
-  /// rule per line, as [io.skerry.sync.ConflictRules] accepts them.
-  public static final String CONFLICT_RULES = "conflict";
-
   private static final long RETRY_MILLIS = 2_000;
 
   /// Why [#run] returned.

@@ -3,7 +3,6 @@ package io.skerry.mirror;
 import io.skerry.client.admin.MirrorLink.Role;
 import io.skerry.client.admin.MirrorLink.Settings;
 import io.skerry.mirror.MirrorPlanner.Step;
-import io.skerry.sync.ConflictRules;
 import io.skerry.sync.Problem;
 import io.skerry.sync.Scan;
 import io.skerry.sync.Side;
@@ -205,10 +204,8 @@ final class Rounds implements Closeable {
   }
 
   private TwoWayReplicator.Options options(Setup wanted) {
-    List<String> rules =
-        wanted.options().getOrDefault(MirrorService.CONFLICT_RULES, "").lines().toList();
     return new TwoWayReplicator.Options(
-        ConflictRules.parse(rules),
+        LinkConflictRules.load(wanted.options()),
         wanted.bytesPerSecond(),
         link.label(Side.REMOTE),
         link.label(Side.LOCAL));

@@ -2,8 +2,8 @@ package io.skerry.cli.config;
 
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.ExitCode;
-import io.skerry.client.config.ConfigurationException;
 import io.skerry.client.error.IoFailures;
+import io.skerry.client.spi.FailureText;
 import io.skerry.provision.ProvisionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -17,12 +17,7 @@ public final class FailureReason {
     return switch (failure) {
       case CommandException e -> e.line();
       case ProvisionException e -> String.valueOf(e.getMessage());
-      case ConfigurationException e -> e.message();
-      case IOException io -> IoFailures.describe(io);
-      case UncheckedIOException wrapped -> describe(cause(wrapped));
-      case OutOfMemoryError e ->
-          "out of memory: " + e.getMessage() + " (for a larger heap, set SKERRY_JAVA_OPTS=-Xmx1g)";
-      default -> "internal error: " + failure;
+      default -> FailureText.describe(failure);
     };
   }
 

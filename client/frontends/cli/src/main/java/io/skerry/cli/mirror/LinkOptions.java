@@ -3,10 +3,8 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.MirrorLink;
-import io.skerry.mirror.MirrorService;
-import io.skerry.sync.ConflictRules;
+import io.skerry.mirror.LinkConflictRules;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,22 +41,16 @@ final class LinkOptions {
   ///
   /// @throws CommandException if an option is invalid
   MirrorLink.Settings apply(MirrorLink.Settings settings, boolean twoWay) {
-    Map<String, String> options = new HashMap<>(settings.options());
+    Map<String, String> options = settings.options();
     if (!conflicts.isEmpty()) {
       if (!twoWay) {
         throw CommandException.usage("--conflict applies only to a two-way link");
       }
-      String rules = String.join("\n", conflicts);
-      if (rules.lines().anyMatch(rule -> rule.matches("(?i)(.*=)?manual"))) {
-        throw CommandException.usage(
-            "a link has no policy manual; use keep-both and skerry mirror resolve");
-      }
       try {
-        ConflictRules.parse(List.of(rules.split("\\R", -1)));
+        options = LinkConflictRules.store(options, conflicts);
       } catch (IllegalArgumentException e) {
         throw CommandException.usage(String.valueOf(e.getMessage()));
       }
-      options.put(MirrorService.CONFLICT_RULES, rules);
     }
     return new MirrorLink.Settings(
         settings.version(),

@@ -8,6 +8,7 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.MirrorLink;
 import io.skerry.client.admin.Mirrors;
+import io.skerry.mirror.MirrorHost;
 import io.skerry.mirror.MirrorOperations;
 import java.io.IOException;
 import java.util.List;
@@ -76,7 +77,8 @@ abstract class LinkSubcommand extends Subcommand {
   /// Returns operations that do the service's work if the link is in `root` and no service runs.
   final MirrorOperations operations(Skerry admin, MirrorLink link, LinkRoot root)
       throws IOException {
-    return new MirrorOperations(admin, link, root.find(context(), link), terminal()::note);
+    return new MirrorOperations(
+        admin, link, new MirrorHost(root.path(context())).find(link), terminal()::note);
   }
 
   /// Prints a successful result.

@@ -3,7 +3,7 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.file.PathCommand;
 import io.skerry.cli.file.TreeVisitor;
 import io.skerry.cli.shell.Json;
-import io.skerry.sync.internal.plan.ConflictName;
+import io.skerry.sync.namespace.ConflictCopies;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class MirrorConflicts extends PathCommand {
   }
 
   private void print(String copy) {
-    Optional<String> original = ConflictName.original(copy);
+    Optional<String> original = ConflictCopies.original(copy);
     if (original.isPresent() && json) {
       printJson(Json.object("path", original.get(), "copy", copy));
     } else if (original.isPresent()) {

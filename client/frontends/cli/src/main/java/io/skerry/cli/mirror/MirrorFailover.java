@@ -33,14 +33,13 @@ final class MirrorFailover extends LinkSubcommand {
   @Override
   int run(Skerry admin, MirrorLink link) throws IOException {
 
-    if (!yes
-        && (link.role() == MirrorLink.Role.FROZEN
-            || (link.role() == MirrorLink.Role.REPLICA && link.recoveryPoint().isPresent()))) {
+    MirrorOperations operations = operations(admin, link);
+    if (!yes && operations.failoverMayLoseChanges()) {
       confirm(
           "/%s becomes writable without the other side's changes since the recovery point (%s)"
               .formatted(link.namespace(), LinkText.recoveryPoint(link)));
     }
-    MirrorOperations.Failover result = operations(admin, link).failover(force);
+    MirrorOperations.Failover result = operations.failover(force);
     List<String> lines = new ArrayList<>();
     lines.add(
         "/%s is %s the primary, at epoch %d"

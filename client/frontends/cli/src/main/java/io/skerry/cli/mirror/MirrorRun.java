@@ -7,16 +7,12 @@ import io.skerry.cli.shell.ExitCode;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
-import io.skerry.mirror.LinkDirectory;
-import io.skerry.mirror.LinkSupervisor;
-import io.skerry.mirror.MirrorService;
+import io.skerry.mirror.MirrorHost;
 import io.skerry.sync.SyncReport;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Command;
@@ -34,8 +30,6 @@ import picocli.CommandLine.Parameters;
             + " for this command, systemd/skerry-mirror.service.",
     footer = {"  skerry mirror run", "  skerry mirror run data --once"})
 final class MirrorRun extends Subcommand {
-  private static final Duration RELOAD_INTERVAL = Duration.ofSeconds(1);
-
   @Option(
       names = "--once",
       description = "Run one round of each link; exit with 1 unless all are complete.")
@@ -53,9 +47,10 @@ final class MirrorRun extends Subcommand {
   public Integer call() throws IOException {
 
     Path directory = root.path(context());
-    List<Path> links = links(directory);
+    MirrorHost host = new MirrorHost(directory);
+    List<String> links = host.links(names);
     for (String name : names) {
-      if (!links.contains(directory.resolve(name))) {
+      if (!links.contains(name)) {
         throw CommandException.of(
             "no link " + name + " in " + directory + "; check --dir, or run skerry mirror create");
       }
@@ -65,46 +60,25 @@ final class MirrorRun extends Subcommand {
           "no links in " + directory + "; check --dir, or run skerry mirror create");
     }
     try (var signal = new CancelOnSignal()) {
+      signal.onSignal(host::stop);
       if (once) {
-        return runOnce(links, signal);
+        return runOnce(host, links, signal);
       }
       terminal()
           .note((links.isEmpty() ? "waiting for links in " : "serving the links in ") + directory);
-      serve(directory, signal);
+      host.serve(names, this::log);
       return ExitCode.DONE;
     }
   }
 
-  /// Includes unreadable directories, so that wrong ownership is reported.
-  private List<Path> links(Path directory) throws IOException {
-    if (Files.notExists(directory)) {
-      return List.of();
-    }
-    try (var entries = Files.list(directory)) {
-      return entries
-          .filter(path -> names.isEmpty() || names.contains(name(path)))
-          .filter(
-              path ->
-                  LinkDirectory.exists(path)
-                      || (Files.isDirectory(path) && !Files.isReadable(path)))
-          .sorted()
-          .toList();
-    }
-  }
-
-  private static String name(Path link) {
-    return String.valueOf(link.getFileName());
-  }
-
-  private int runOnce(List<Path> links, CancelOnSignal signal) {
+  private int runOnce(MirrorHost host, List<String> links, CancelOnSignal signal) {
     int exitCode = ExitCode.DONE;
-    for (Path link : links) {
+    for (String link : links) {
       if (signal.await(Duration.ZERO)) {
         return ExitCode.FAILED;
       }
-      try (MirrorService service = MirrorService.open(link, message -> log(link, message))) {
-        signal.onSignal(service::stop);
-        SyncReport report = service.runOnce();
+      try {
+        SyncReport report = host.runOnce(link, message -> log(link, message));
         long changes = report.uploaded().changes() + report.downloaded().changes();
         long bytes = report.uploaded().bytes() + report.downloaded().bytes();
         log(
@@ -117,33 +91,17 @@ final class MirrorRun extends Subcommand {
             "conflicts",
             report.conflicts());
       } catch (IOException e) {
-        terminal().error(name(link) + ": " + FailureReason.describe(e));
+        terminal().error(link + ": " + FailureReason.describe(e));
         exitCode = ExitCode.FAILED;
       }
     }
     return exitCode;
   }
 
-  private void serve(Path directory, CancelOnSignal signal) throws IOException {
-    Map<Path, LinkSupervisor> supervisors = new HashMap<>();
-    try {
-      do {
-        for (Path link : links(directory)) {
-          supervisors.computeIfAbsent(
-              link, _ -> new LinkSupervisor(link, message -> log(link, message)));
-        }
-        supervisors.values().forEach(LinkSupervisor::refresh);
-      } while (!signal.await(RELOAD_INTERVAL));
-    } finally {
-      supervisors.values().forEach(LinkSupervisor::stop);
-      supervisors.values().forEach(LinkSupervisor::awaitStopped);
-    }
-  }
-
-  private synchronized void log(Path link, String message, Object... fields) {
+  private synchronized void log(String link, String message, Object... fields) {
     String time = LinkText.time(Instant.now());
-    Map<String, Object> event = Json.object("time", time, "name", name(link), "message", message);
+    Map<String, Object> event = Json.object("time", time, "name", link, "message", message);
     event.putAll(Json.object(fields));
-    terminal().step(json ? Json.text(event) : time + " " + name(link) + ": " + message);
+    terminal().step(json ? Json.text(event) : time + " " + link + ": " + message);
   }
 }

@@ -3,7 +3,7 @@ package io.skerry.cli.mirror;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
 import io.skerry.client.admin.ClusterAdmin;
-import io.skerry.client.admin.NamespaceSpec;
+import io.skerry.mirror.MirrorPairing;
 import java.io.IOException;
 
 /// Handles the namespace operands of the mirror commands.
@@ -22,9 +22,7 @@ final class Namespaces {
 
   static void createIfMissing(ClusterAdmin cluster, String name, Terminal terminal)
       throws IOException {
-    if (cluster.namespaces().stream().noneMatch(namespace -> namespace.name().equals(name))) {
-      NamespaceSpec spec = NamespaceSpec.of(name);
-      cluster.createNamespace(spec.fittedTo(cluster.describe()));
+    if (MirrorPairing.createNamespaceIfMissing(cluster, name)) {
       terminal.note(
           "created /"
               + name

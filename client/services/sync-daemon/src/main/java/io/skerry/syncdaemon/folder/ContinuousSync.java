@@ -1,6 +1,5 @@
 package io.skerry.syncdaemon.folder;
 
-import io.skerry.cli.sync.FolderRequest;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ProcessEnvironment;
 import io.skerry.sync.Backlog;

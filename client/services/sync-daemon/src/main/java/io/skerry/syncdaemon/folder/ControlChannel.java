@@ -1,6 +1,5 @@
 package io.skerry.syncdaemon.folder;
 
-import io.skerry.cli.sync.FolderRequest;
 import io.skerry.client.spi.FailureText;
 import io.skerry.sync.folder.FolderSync;
 import java.io.BufferedInputStream;
