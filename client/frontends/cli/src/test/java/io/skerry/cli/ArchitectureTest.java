@@ -26,7 +26,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
-            "io.skerry.client.internal..",
+            "io.skerry..internal..",
             "io.skerry.client.nio..",
             "io.skerry.proto.rpc..",
             "io.grpc..",

@@ -126,7 +126,7 @@ public record Entry(
 
   /// Returns whether this is another inode than `earlier` that must not be treated as its next
   /// version: a directory with other permissions, or a file or link of another owner.
-  public boolean displaces(Entry earlier) {
+  public boolean isUnrelatedTo(Entry earlier) {
     return type == earlier.type
         && id != earlier.id
         && (isDirectory()

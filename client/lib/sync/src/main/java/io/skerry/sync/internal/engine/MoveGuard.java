@@ -73,16 +73,16 @@ final class MoveGuard {
       Entry entry = seen.on(source);
 
       boolean unknown = entry.type() == Entry.Type.UNKNOWN;
-      boolean displaced = entry.isDirectory() && seen.isDisplaced(source);
+      boolean unrelated = entry.isDirectory() && seen.isUnrelatedToBase(source);
       if (unknown
-          || displaced
+          || unrelated
           || (entry.isPresent() && seen.changed(source) && !entry.sameContent(seen.on(target)))) {
         changed.put(item.path(), seen);
         keys(seen).forEach(key -> byKey.putIfAbsent(key, seen));
         ConflictName.original(item.path()).ifPresent(path -> byKey.put("?" + path, seen));
       }
       // A path that stays unreadable, such as lost+found, must not hold all future deletions.
-      if ((unknown && !tracker.hadProblem(item.path())) || (displaced && !isEmpty(item))) {
+      if ((unknown && !tracker.hadProblem(item.path())) || (unrelated && !isEmpty(item))) {
         opaque.add(seen);
       }
     }

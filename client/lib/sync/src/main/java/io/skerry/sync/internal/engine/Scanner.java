@@ -198,12 +198,12 @@ final class Scanner {
       differences.put(path, new Item(path, base, base.with(side, entry)));
     }
     if (entry.isDirectory() || (agreed.isDirectory() && (entry.isPresent() || entry.isAbsent()))) {
-      // A displaced directory is removed first. A later round scans the one that took its place.
+      // The old directory is removed first. A later round scans an unrelated one at its path.
       return Optional.of(
           new Visit(
               path,
               base,
-              entry.isDirectory() && !entry.displaces(agreed),
+              entry.isDirectory() && !entry.isUnrelatedTo(agreed),
               whole || scope.contains(path) || !entry.sameVersion(agreed)));
     }
     return Optional.empty();

@@ -242,8 +242,8 @@ final class StepExecutor {
               for (int i = 0; i < steps.size(); i++) {
                 Step step = steps.get(i);
                 if (step.kind() == Step.Kind.FORGET
-                    && (step.item().isDisplaced(Side.LOCAL)
-                        || step.item().isDisplaced(Side.REMOTE))) {
+                    && (step.item().isUnrelatedToBase(Side.LOCAL)
+                        || step.item().isUnrelatedToBase(Side.REMOTE))) {
                   tracker.revisit(step.path());
                 }
                 pair.state()

@@ -23,6 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /// Applies operations in phases, so that they share their disk flushes: stage the new files, make
 /// them durable, record the [Displacement]s, and rename. Used once, by one thread.
+///
+/// An operation's *slot* is its position in the batch. `docs/internals/sync.md` has an example.
 final class ChangeBatch {
   /// Puts the content of a new file into a directory, and returns its layout.
   interface Content {

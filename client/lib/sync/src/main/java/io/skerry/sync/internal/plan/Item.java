@@ -27,20 +27,20 @@ public record Item(String path, Entries base, Entries current) {
 
   /// Returns whether the type or content on a side may differ from the base.
   public boolean changed(Side side) {
-    return !on(side).sameContent(base.on(side)) || isDisplaced(side);
+    return !on(side).sameContent(base.on(side)) || isUnrelatedToBase(side);
   }
 
-  /// Returns whether the entry on a side [displaces][Entry#displaces] that of the base.
-  public boolean isDisplaced(Side side) {
-    return on(side).displaces(base.on(side));
+  /// Returns whether the entry on a side [is unrelated to][Entry#isUnrelatedTo] that of the base.
+  public boolean isUnrelatedToBase(Side side) {
+    return on(side).isUnrelatedTo(base.on(side));
   }
 
   /// Returns whether the sides hold entries that must stay apart even if their content is equal,
   /// because combining them would hand one user's data to another.
   boolean holdsUnrelatedEntries() {
-    boolean displaced = isDisplaced(Side.LOCAL) || isDisplaced(Side.REMOTE);
-    return (displaced && current.local().isDirectory())
-        || ((displaced || base.local().type() != current.local().type())
+    boolean unrelated = isUnrelatedToBase(Side.LOCAL) || isUnrelatedToBase(Side.REMOTE);
+    return (unrelated && current.local().isDirectory())
+        || ((unrelated || base.local().type() != current.local().type())
             && current.local().attributes().differsInOwner(current.remote().attributes()));
   }
 

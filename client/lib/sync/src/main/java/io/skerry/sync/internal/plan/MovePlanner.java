@@ -125,7 +125,7 @@ public final class MovePlanner {
       // history.
       if (from != null
           && (from.on(source).isAbsent()
-              || from.isDisplaced(source)
+              || from.isUnrelatedToBase(source)
               || departed.containsKey(from.on(source).id()))) {
         Move move = new Move(source.other(), from, to);
         if (isSameEntry(tree, move, source) && isPossible(tree, move)) {
@@ -162,7 +162,7 @@ public final class MovePlanner {
     Entry agreed = move.from().base().on(target);
     Entry found = move.isDone() ? move.to().on(target) : move.from().on(target);
     if (found.type() != agreed.type()
-        || found.displaces(agreed)
+        || found.isUnrelatedTo(agreed)
         || exposes(move)
         || TreePath.isWithin(move.to().path(), move.from().path())
         || (move.isDone()

@@ -60,8 +60,8 @@ public final class Planner {
       }
     } else if (local.isAbsent() && remote.isAbsent()) {
       forget(item);
-    } else if (item.isDisplaced(Side.LOCAL)
-        && item.isDisplaced(Side.REMOTE)
+    } else if (item.isUnrelatedToBase(Side.LOCAL)
+        && item.isUnrelatedToBase(Side.REMOTE)
         && local.isDirectory()) {
       forget(item); // The next round compares the two new directories.
     } else if (local.sameContent(remote) && !item.holdsUnrelatedEntries()) {
@@ -119,7 +119,7 @@ public final class Planner {
   }
 
   private void planEditAgainstDeletion(Item item, Side deleted) {
-    if (item.isDisplaced(deleted.other()) && item.on(deleted.other()).isDirectory()) {
+    if (item.isUnrelatedToBase(deleted.other()) && item.on(deleted.other()).isDirectory()) {
       forget(item); // Its entries have not been scanned.
       return;
     }
