@@ -5,6 +5,7 @@ Usage: mirror-sites.py SKERRY WORK SEED SECONDS true|false one-way|two-way...
 WORK/real holds the initial files. The fifth argument enables sabotage. The mirror service runs at site a.
 """
 import contextlib
+import ctypes
 import errno
 import hashlib
 import itertools
@@ -27,6 +28,11 @@ SIZES = [100] * 40 + [70_000] * 8 + [2_000_000]
 launcher, work, seed, seconds = sys.argv[1], Path(sys.argv[2]), sys.argv[3], int(sys.argv[4])
 rng, sabotage = random.Random(seed), sys.argv[5] == "true"
 cleanup = contextlib.ExitStack()
+# Processes are started by a thread with its own descriptor table. A child that inherited a writer's open file would
+# flush it before exec, and so wait for the very server that it is about to become.
+CLONE_FILES = 0x400
+spawner = ThreadPoolExecutor(1)
+assert spawner.submit(ctypes.CDLL(None).unshare, CLONE_FILES).result() == 0
 
 
 def require(condition, message):
@@ -45,10 +51,12 @@ class Process:
     def __init__(self, name, *command):
         self.name, self.command, self.log = name, command, work / f"{name}.log"
 
-    def start(self, ready=""):
+    def spawn(self):
         with open(self.log, "a") as log:
-            offset = log.tell()
-            self.process = subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            return log.tell(), subprocess.Popen(self.command, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+
+    def start(self, ready=""):
+        offset, self.process = spawner.submit(self.spawn).result()
         cleanup.callback(self.process.wait)
         cleanup.callback(self.process.kill)
         wait_for(self.name, lambda: self.check() and ready.encode() in self.log.read_bytes()[offset:])

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Tests `testkit/checks/run` with small fake checks, and compares the README with the real ones.
+@Tag("e2e")
 @EnabledOnOs(OS.LINUX)
 class CheckRunnerTest {
   private static final Path CHECKS = Path.of("checks").toAbsolutePath();
