@@ -21,6 +21,7 @@
       <groupId>io.skerry</groupId>
       <artifactId>skerry-client</artifactId>
     </dependency>
+    <!-- For configuration templates only; keeps Logback out of the command line. -->
     <dependency>
       <groupId>io.skerry</groupId>
       <artifactId>skerry-provision</artifactId>

@@ -2,6 +2,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.ServerProcess;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.local.Deadline;
 import io.skerry.provision.local.LocalLayout;
 import java.io.IOException;
@@ -89,7 +90,7 @@ final class FailoverTimes {
   /// Checks heartbeat age, because a killed server is reported as up until its lease expires.
   private static boolean hasRecentHeartbeats(Skerry admin) throws IOException {
     return admin.cluster().describe().nodes().stream()
-        .filter(node -> node.role().equals("metadata"))
+        .filter(node -> node.role() == Role.METADATA)
         .allMatch(node -> node.lastSeenAgo().toSeconds() < 1);
   }
 

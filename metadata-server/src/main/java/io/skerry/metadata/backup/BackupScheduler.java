@@ -4,11 +4,13 @@ import io.skerry.metadata.command.backup.BeginBackup;
 import io.skerry.metadata.command.backup.CompleteScheduledBackup;
 import io.skerry.metadata.command.backup.ReleaseAbandonedBackups;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -144,7 +146,9 @@ public final class BackupScheduler {
     return symptom.map(
         it ->
             new HealthProblem(
-                "scheduled backups",
+                ProblemCode.SCHEDULED_BACKUP_FAILING,
+                Subject.of(Subject.Kind.SCHEDULED_BACKUPS),
+                List.of(Subject.metadataServer(server)),
                 "the backup to %s:%s %s".formatted(server, directory.path(), it),
                 "a failed backup is retried within five minutes; earlier backups are kept",
                 "check that the directory (backupDir in metadata.yaml) is mounted and writable and"

@@ -2,9 +2,9 @@ package io.skerry.metadata.group;
 
 import io.skerry.metadata.codec.EncodedChange;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;

@@ -8,7 +8,10 @@ import io.skerry.metadata.model.history.Snapshot;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.types.AsyncSiteStatus;
+import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -74,11 +77,14 @@ public final class AsyncSiteReport {
     for (String site : namespace.policy().asyncSites()) {
       SiteBacklog.Size size = new SiteBacklog(state, namespace, site).measure(MAX_CHUNKS);
       long seconds = Math.max(0, nowMillis - size.oldestMillis()) / 1_000;
-      List<String> warnings = new ArrayList<>();
+      List<HealthNotice> warnings = new ArrayList<>();
       if (seconds > MAX_BACKLOG_SECONDS) {
         warnings.add(
-            "site %s is %d s behind; check its storage nodes and the bandwidth of its link"
-                .formatted(site, seconds));
+            new HealthNotice(
+                NoticeCode.ASYNC_SITE_BEHIND,
+                Subject.namespace(namespace.name()),
+                "site %s is %d s behind; check its storage nodes and the bandwidth of its link"
+                    .formatted(site, seconds)));
       }
       commitWarning(root, namespace, site).ifPresent(warnings::add);
       Optional<AsyncSiteStatus.RecoveryPoint> point =
@@ -94,7 +100,7 @@ public final class AsyncSiteReport {
     return sites;
   }
 
-  private static Optional<String> commitWarning(
+  private static Optional<HealthNotice> commitWarning(
       RootGroupSnapshot root, Namespace namespace, String site) {
     List<String> voterSites =
         root.peersIncludingRemoved().stream()
@@ -108,15 +114,21 @@ public final class AsyncSiteReport {
         voterSites.stream().filter(it -> !namespace.policy().asyncSites().contains(it)).count();
     if (2 * others <= voterSites.size()) {
       return Optional.of(
-          ("commits still wait for site %s, because the synchronous sites have only %d of %d"
-                  + " metadata voters; see: skerry node learner --help")
-              .formatted(site, others, voterSites.size()));
+          new HealthNotice(
+              NoticeCode.ASYNC_SITE_IN_QUORUM,
+              Subject.namespace(namespace.name()),
+              ("commits still wait for site %s, because the synchronous sites have only %d of %d"
+                      + " metadata voters; see: skerry node learner --help")
+                  .formatted(site, others, voterSites.size())));
     }
     return namespace.leaderSite().isEmpty() || namespace.leaderSite().equals(site)
         ? Optional.of(
-            ("commits wait for site %s whenever its metadata voter is the leader; set leader-site"
-                    + " to a synchronous site")
-                .formatted(site))
+            new HealthNotice(
+                NoticeCode.ASYNC_SITE_MAY_LEAD,
+                Subject.namespace(namespace.name()),
+                ("commits wait for site %s whenever its metadata voter is the leader; set"
+                     + " leader-site to a synchronous site")
+                    .formatted(site)))
         : Optional.empty();
   }
 }

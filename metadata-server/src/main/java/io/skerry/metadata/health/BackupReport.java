@@ -1,11 +1,15 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.backup.Backup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -32,28 +36,35 @@ public final class BackupReport {
   }
 
   /// Describes the data retained for backups, if any.
-  static Optional<String> describeRetention(RootGroupSnapshot snapshot, List<GroupReplica> data) {
+  static Optional<HealthNotice> describeRetention(
+      RootGroupSnapshot snapshot, List<GroupReplica> data) {
     long bytes = retainedBytes(data);
     if (bytes == 0 || snapshot.backups().isEmpty()) {
       return Optional.empty();
     }
     Backup oldest = snapshot.backups().get(0);
     return Optional.of(
-        ("%d MiB of deleted data retained for %d backup(s); the oldest is backup %d"
-                + " (created %s, expires %s)")
-            .formatted(
-                (bytes + (1 << 20) - 1) >> 20,
-                snapshot.backups().size(),
-                oldest.id(),
-                formatTime(oldest.createdAtMillis()),
-                oldest.isScheduled() ? "when superseded" : formatTime(oldest.expiresAtMillis())));
+        new HealthNotice(
+            NoticeCode.BACKUP_RETENTION,
+            Subject.of(Subject.Kind.BACKUPS),
+            ("%d MiB of deleted data retained for %d backup(s); the oldest is backup %d"
+                    + " (created %s, expires %s)")
+                .formatted(
+                    (bytes + (1 << 20) - 1) >> 20,
+                    snapshot.backups().size(),
+                    oldest.id(),
+                    formatTime(oldest.createdAtMillis()),
+                    oldest.isScheduled()
+                        ? "when superseded"
+                        : formatTime(oldest.expiresAtMillis()))));
   }
 
   /// Reports retained data as a problem. Used when storage nodes are low on space.
-  static HealthProblem lowSpaceProblem(String retention) {
+  static HealthProblem lowSpaceProblem(HealthNotice retention) {
     return new HealthProblem(
-        "backups",
-        retention + "; storage nodes are low on space",
+        ProblemCode.BACKUPS_RETAIN_SPACE,
+        retention.subject(),
+        retention.description() + "; storage nodes are low on space",
         "the data is deleted once no backup references it",
         "release unneeded backups: skerry backup list, skerry backup release ID");
   }
@@ -65,7 +76,8 @@ public final class BackupReport {
     }
     return Optional.of(
         new HealthProblem(
-            "restore",
+            ProblemCode.RESTORE_NOT_FINALIZED,
+            Subject.of(Subject.Kind.RESTORE),
             "restore from backup is not finalized; chunks written after the backup remain"
                 + " unreferenced on the storage nodes",
             "verifying the chunks on each storage node; unreferenced chunks are retained",

@@ -1,9 +1,13 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.file.CompactionCandidate;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -41,12 +45,15 @@ public final class CompactionReport {
   }
 
   /// Describes the backlog, if any.
-  Optional<String> activity() {
+  Optional<HealthNotice> activity() {
     return ranges.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%d fragmented file range(s) of up to 64 MiB pending compaction"
-                .formatted(ranges.size()));
+            new HealthNotice(
+                NoticeCode.COMPACTION_PENDING,
+                Subject.of(Subject.Kind.FILES),
+                "%d fragmented file range(s) of up to 64 MiB pending compaction"
+                    .formatted(ranges.size())));
   }
 
   /// Reports a significant backlog when no worker is up.
@@ -58,7 +65,8 @@ public final class CompactionReport {
         ? Optional.empty()
         : Optional.of(
             new HealthProblem(
-                "files",
+                ProblemCode.COMPACTION_NEEDS_WORKER,
+                Subject.of(Subject.Kind.FILES),
                 "some files are heavily fragmented and no worker is up to compact them",
                 "the files remain available, but I/O is slower and they use more space",
                 "start a worker: skerry server worker --config FILE"));

@@ -1,12 +1,16 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.SiteErasureCoding;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.placement.Stripes;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.ArrayList;
@@ -41,7 +45,8 @@ public final class ErasureCodingReport {
       if (Stripes.asGroups(snapshot.placementGroups(), kind).isEmpty()) {
         problems.add(
             new HealthProblem(
-                "namespace " + namespace.name(),
+                ProblemCode.ERASURE_CODING_NEEDS_NODES,
+                Subject.namespace(namespace.name()),
                 tooFewNodes(kind),
                 "data stays replicated, which is equally durable but uses more space",
                 ("add storage nodes, or disable erasure coding: skerry namespace set %s"
@@ -52,7 +57,9 @@ public final class ErasureCodingReport {
     if (!codedNamespaces.isEmpty() && !snapshot.hasLiveWorker()) {
       problems.add(
           new HealthProblem(
-              "files",
+              ProblemCode.ERASURE_CODING_NEEDS_WORKER,
+              Subject.of(Subject.Kind.FILES),
+              codedNamespaces.stream().map(it -> Subject.namespace(it.name())).toList(),
               "erasure coding is enabled but no worker is up",
               "data stays replicated, which is equally durable but uses more space",
               "start a worker: skerry server worker --config FILE"));
@@ -61,7 +68,9 @@ public final class ErasureCodingReport {
     if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
-              "placement groups",
+              ProblemCode.STRIPES_AT_RISK,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              groupsOf(atRisk),
               "at risk, cannot tolerate the loss of another shard: " + formatStripes(atRisk),
               "missing shards are rebuilt from the remaining shards if target nodes are available",
               "start the storage nodes that are down: skerry node list"));
@@ -90,23 +99,31 @@ public final class ErasureCodingReport {
   }
 
   /// Returns informational messages that do not affect the health status.
-  public List<String> activities() {
+  public List<HealthNotice> activities() {
     List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(snapshot.placementGroups()));
-    List<String> lines = new ArrayList<>();
+    List<HealthNotice> lines = new ArrayList<>();
     List<Integer> closed = ids(stripes.stream().filter(stripe -> stripe.getFirst().closed()));
     if (!closed.isEmpty()) {
       lines.add(
-          ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are"
-                  + " no longer in snapshots or file versions, and are deleted or transcoded"
-                  + " (skerry namespace transcode): %s")
-              .formatted(closed.size(), formatStripes(closed)));
+          new HealthNotice(
+              NoticeCode.STRIPES_OBSOLETE,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              groupsOf(closed),
+              ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards"
+                   + " are no longer in snapshots or file versions, and are deleted or transcoded"
+                   + " (skerry namespace transcode): %s")
+                  .formatted(closed.size(), formatStripes(closed))));
     }
     List<Integer> vulnerable = ids(stripes.stream().filter(this::isVulnerableToSiteLoss));
     if (!vulnerable.isEmpty()) {
       lines.add(
-          ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two sites,"
-                  + " rs-4-2 for three): %s")
-              .formatted(vulnerable.size(), formatStripes(vulnerable)));
+          new HealthNotice(
+              NoticeCode.STRIPES_NEED_SITE,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              groupsOf(vulnerable),
+              ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two"
+                   + " sites, rs-4-2 for three): %s")
+                  .formatted(vulnerable.size(), formatStripes(vulnerable))));
     }
     return lines;
   }
@@ -124,6 +141,13 @@ public final class ErasureCodingReport {
 
   private static List<Integer> ids(Stream<List<PlacementGroup>> stripes) {
     return stripes.map(stripe -> stripe.getFirst().stripe()).toList();
+  }
+
+  private List<Subject> groupsOf(List<Integer> stripes) {
+    return RepairReport.subjects(
+        snapshot.placementGroups().stream()
+            .filter(group -> group.isStriped() && stripes.contains(group.stripe()))
+            .toList());
   }
 
   private static String formatStripes(List<Integer> stripes) {

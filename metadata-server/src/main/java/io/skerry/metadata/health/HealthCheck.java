@@ -8,7 +8,6 @@ import io.skerry.metadata.maintenance.rekey.CaRotationProgress;
 import io.skerry.metadata.maintenance.rekey.NamespaceKeys;
 import io.skerry.metadata.maintenance.repair.RepairState;
 import io.skerry.metadata.maintenance.repair.SiteBacklog;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.MemberBacklog;
@@ -17,8 +16,14 @@ import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Token;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
-import io.skerry.proto.types.AsyncSiteStatus;
-import io.skerry.proto.types.DataMovement;
+import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.InstantSource;
@@ -26,7 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /// Builds the cluster health report on the root group leader. Each problem states what is wrong,
@@ -60,31 +65,21 @@ public final class HealthCheck {
     this.asyncSites = new AsyncSiteReport(groups, clock::millis);
   }
 
-  /// Overall severity.
-  public enum Status {
-    /// All policies are satisfied.
-    OK,
-    /// There are problems, but files can still be read and written.
-    DEGRADED,
-    /// Some files cannot be written or read.
-    FAILED
-  }
-
   /// The result of a health check.
   ///
   /// @param missingReplicas number of replicas that have yet to be created
   /// @param inconsistent number of (placement group, storage node) pairs that differ from the
   ///   metadata
-  /// @param activities informational messages about background work, one line each
+  /// @param activities background work in progress
   /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
   ///   status
   public record Report(
-      Status status,
+      HealthStatus status,
       List<HealthProblem> problems,
       long missingReplicas,
       long inconsistent,
-      List<String> activities,
-      List<String> warnings,
+      List<HealthNotice> activities,
+      List<HealthNotice> warnings,
       List<DataMovement> movements,
       SyncJobCounts syncJobs,
       MirrorHealth mirrors) {
@@ -110,7 +105,7 @@ public final class HealthCheck {
     new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
     new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
     addCaProblem(snapshot, problems);
-    boolean allHaveLeaders = addGroupProblems(problems);
+    boolean allHaveLeaders = addGroupProblems(snapshot, problems);
     new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
     RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
     storage.forEach(node -> addNodeProblems(snapshot, node, repair, problems));
@@ -120,19 +115,19 @@ public final class HealthCheck {
     CompactionReport compaction = CompactionReport.of(groups.data());
     compaction.problem(snapshot).ifPresent(problems::add);
     problems.addAll(new ErasureCodingReport(snapshot).problems());
-    Optional<String> retention = addBackupProblems(snapshot, storage, problems);
+    Optional<HealthNotice> retention = addBackupProblems(snapshot, storage, problems);
     PauseReport pauses = PauseReport.of(rootCache);
     problems.addAll(pauses.problems());
     MirrorHealth mirrors = MirrorHealth.of(snapshot, groups, clock.millis());
     problems.addAll(mirrors.problems());
     boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     long missingReplicas = addMissingReplicas(repair, problems);
-    Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
+    HealthStatus status = problems.isEmpty() ? HealthStatus.OK : HealthStatus.DEGRADED;
     writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     SyncJobCounts syncJobs = groups.root().readApplied(it -> SyncJobCounts.of(it, clock.millis()));
     List<MovementTracker.Work> work = repair.work();
     return new Report(
-        writable ? status : Status.FAILED,
+        writable ? status : HealthStatus.FAILED,
         problems,
         missingReplicas,
         inconsistent,
@@ -160,11 +155,11 @@ public final class HealthCheck {
   }
 
   /// Returns a description of the data that backups retain, if any.
-  private Optional<String> addBackupProblems(
+  private Optional<HealthNotice> addBackupProblems(
       RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
     backups.problem().ifPresent(problems::add);
     BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
-    Optional<String> retention = BackupReport.describeRetention(snapshot, groups.data());
+    Optional<HealthNotice> retention = BackupReport.describeRetention(snapshot, groups.data());
     retention
         .filter(it -> storage.stream().anyMatch(this::isLowOnSpace))
         .map(BackupReport::lowSpaceProblem)
@@ -172,11 +167,11 @@ public final class HealthCheck {
     return retention;
   }
 
-  private Stream<String> backgroundActivities(
-      RootGroupSnapshot snapshot, Optional<String> retention, CompactionReport compaction) {
+  private Stream<HealthNotice> backgroundActivities(
+      RootGroupSnapshot snapshot, Optional<HealthNotice> retention, CompactionReport compaction) {
     return Stream.of(
             new ErasureCodingReport(snapshot).activities().stream(),
-            describeAsyncSites(it -> Stream.of("async site " + it.site() + ", " + it.summary())),
+            describeAsyncSites(HealthCheck::backlog),
             retention.stream(),
             CaRotationProgress.activity(snapshot).stream(),
             compaction.activity().stream(),
@@ -190,28 +185,39 @@ public final class HealthCheck {
         .flatMap(lines -> lines);
   }
 
-  private List<String> warnings(RootGroupSnapshot snapshot) {
-    List<String> warnings = new ArrayList<>();
+  private List<HealthNotice> warnings(RootGroupSnapshot snapshot) {
+    List<HealthNotice> warnings = new ArrayList<>();
     if (groups.root().voters().size() == 1) {
-      warnings.add("metadata has one replica; add two metadata servers to survive the loss of one");
+      warnings.add(
+          new HealthNotice(
+              NoticeCode.SINGLE_METADATA_REPLICA,
+              Subject.of(Subject.Kind.METADATA_SERVERS),
+              "metadata has one replica; add two metadata servers to survive the loss of one"));
     }
     for (var namespace : snapshot.namespaces()) {
       if (namespace.policy().replicas() == 1) {
         warnings.add(
-            "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
-                .formatted(
-                    namespace.name(),
-                    namespace.name(),
-                    namespace.policy().sites().isUnconstrained()
-                        ? "replicas=3"
-                        : "sites=SITE=N,..."));
+            new HealthNotice(
+                NoticeCode.SINGLE_DATA_REPLICA,
+                Subject.namespace(namespace.name()),
+                "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
+                    .formatted(
+                        namespace.name(),
+                        namespace.name(),
+                        namespace.policy().sites().isUnconstrained()
+                            ? "replicas=3"
+                            : "sites=SITE=N,...")));
       } else if (namespace.policy().minReplicas() == 1) {
-        warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
+        warnings.add(
+            new HealthNotice(
+                NoticeCode.SINGLE_REPLICA_WRITES,
+                Subject.namespace(namespace.name()),
+                "namespace " + namespace.name() + " acknowledges writes after one replica"));
       }
     }
     List<List<String>> voters = groups.all().stream().map(GroupReplica::voters).toList();
     warnings.addAll(new SiteLossReport(snapshot, voters).warnings());
-    describeAsyncSites(it -> it.warnings().stream()).forEach(warnings::add);
+    describeAsyncSites((_, site) -> site.warnings().stream()).forEach(warnings::add);
     return warnings;
   }
 
@@ -247,7 +253,8 @@ public final class HealthCheck {
     if (count > 0) {
       problems.add(
           new HealthProblem(
-              "replicas",
+              ProblemCode.REPLICAS_MISSING,
+              Subject.of(Subject.Kind.REPLICAS),
               count + (count == 1 ? " replica is" : " replicas are") + " missing",
               "the assigned nodes fetch missing replicas once they are up",
               ""));
@@ -262,10 +269,13 @@ public final class HealthCheck {
         .anyMatch(it -> row.filter(it.policy()::isAsync).isPresent());
   }
 
-  private static String describeUnregistered(Token token) {
-    return ("%s %s was issued a certificate but has never sent a heartbeat; start it, or"
-            + " run: skerry node revoke %s")
-        .formatted(token.role().label(), token.name(), token.name());
+  private static HealthNotice describeUnregistered(Token token) {
+    return new HealthNotice(
+        NoticeCode.SERVER_NEVER_STARTED,
+        Subject.server(token.role(), token.name()),
+        ("%s %s was issued a certificate but has never sent a heartbeat; start it, or"
+                + " run: skerry node revoke %s")
+            .formatted(token.role().label(), token.name(), token.name()));
   }
 
   private long addInconsistencies(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
@@ -277,14 +287,19 @@ public final class HealthCheck {
 
   /// Returns whether every data group has a leader. The root group has one, since this check runs
   /// on it.
-  private boolean addGroupProblems(List<HealthProblem> problems) {
+  private boolean addGroupProblems(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
     boolean allHaveLeaders = true;
     for (GroupReplica replica : groups.data()) {
       if (replica.leaderAddress().isEmpty() || hasLostQuorum(replica)) {
         allHaveLeaders = false;
         problems.add(
             new HealthProblem(
-                "metadata group " + replica.group(),
+                ProblemCode.NO_LEADER,
+                Subject.metadataGroup(replica.group()),
+                snapshot.namespaces().stream()
+                    .filter(it -> it.group() == replica.group())
+                    .map(it -> Subject.namespace(it.name()))
+                    .toList(),
                 "no leader; its namespaces are unavailable, and drains and backups cannot complete",
                 "a leader is elected as soon as a quorum of its voters is reachable",
                 "start the metadata servers that are down: skerry node list"));
@@ -309,7 +324,8 @@ public final class HealthCheck {
       if (node.role() == Role.WORKER && !node.up()) {
         problems.add(
             new HealthProblem(
-                "worker " + node.name(),
+                ProblemCode.WORKER_DOWN,
+                Subject.server(Role.WORKER, node.name()),
                 "down, last heartbeat %d s ago"
                     .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
                 "no requests are blocked",
@@ -328,10 +344,11 @@ public final class HealthCheck {
 
   private void addNodeProblems(
       RootGroupSnapshot snapshot, Node node, RepairReport repair, List<HealthProblem> problems) {
-    String subject = "storage node " + node.name();
+    Subject subject = Subject.storageNode(node.name());
     if (!node.up() && !repair.isReplaced(node)) {
       problems.add(
           new HealthProblem(
+              ProblemCode.STORAGE_NODE_DOWN,
               subject,
               "down, last heartbeat %d s ago"
                   .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
@@ -345,6 +362,7 @@ public final class HealthCheck {
     if (node.up() && space.isFull()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.STORAGE_NODE_FULL,
               subject,
               "the disk of %s is full: only reserved space is left (capacity %d MiB)"
                   .formatted(node.name(), mebibytes(space.capacityBytes())),
@@ -353,6 +371,7 @@ public final class HealthCheck {
     } else if (isLowOnSpace(node)) {
       problems.add(
           new HealthProblem(
+              ProblemCode.STORAGE_NODE_LOW_ON_SPACE,
               subject,
               "low on space: %d MiB free of %d MiB"
                   .formatted(mebibytes(space.freeBytes()), mebibytes(space.capacityBytes())),
@@ -395,7 +414,8 @@ public final class HealthCheck {
       if (undersizedSite.isPresent()) {
         problems.add(
             new HealthProblem(
-                "namespace " + namespace.name(),
+                ProblemCode.SITE_CONSTRAINT_UNMET,
+                Subject.namespace(namespace.name()),
                 "site constraint %s is not met: %d storage node(s) up at %s"
                     .formatted(sites, countAtSite(up, undersizedSite.get()), undersizedSite.get()),
                 "replicas assigned to that site are not placed at other sites",
@@ -403,7 +423,8 @@ public final class HealthCheck {
       } else if (!placed) {
         problems.add(
             new HealthProblem(
-                "namespace " + namespace.name(),
+                ProblemCode.NO_PLACEMENT_GROUP,
+                Subject.namespace(namespace.name()),
                 "no placement group with %d replica(s); %d storage node(s) up"
                     .formatted(replicas, up.size()),
                 "placement groups are created as soon as enough nodes are up",
@@ -432,13 +453,25 @@ public final class HealthCheck {
     return asyncSites.byNamespace(rootCache.current());
   }
 
-  private Stream<String> describeAsyncSites(Function<AsyncSiteStatus, Stream<String>> lines) {
+  private static Stream<HealthNotice> backlog(Subject namespace, AsyncSiteStatus site) {
+    return Stream.of(
+        new HealthNotice(
+            NoticeCode.ASYNC_SITE_BACKLOG,
+            namespace,
+            "async site " + site.site() + ", " + site.summary()));
+  }
+
+  /// Returns the notices about all asynchronous sites, each preceded by its namespace.
+  private Stream<HealthNotice> describeAsyncSites(
+      BiFunction<Subject, AsyncSiteStatus, Stream<HealthNotice>> notices) {
     return asyncSites().entrySet().stream()
         .flatMap(
             it ->
                 it.getValue().stream()
-                    .flatMap(lines)
-                    .map(line -> "namespace " + it.getKey() + ": " + line));
+                    .flatMap(site -> notices.apply(Subject.namespace(it.getKey()), site)))
+        .map(
+            it ->
+                new HealthNotice(it.code(), it.subject(), it.subject() + ": " + it.description()));
   }
 
   private static long mebibytes(long bytes) {

@@ -1,7 +1,6 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.chunk.Chunk;
 import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.model.chunk.MemberBacklog;
@@ -10,6 +9,9 @@ import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.rules.chunk.SuspectReplicas;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -64,7 +66,8 @@ final class InconsistencyReport {
     if (unrecoverable > 0) {
       problems.add(
           new HealthProblem(
-              "replicas",
+              ProblemCode.NO_GOOD_REPLICA,
+              Subject.of(Subject.Kind.REPLICAS),
               ("possible data loss: %d chunk(s) have no known good replica; corrupt"
                       + " replicas are retained")
                   .formatted(unrecoverable),
@@ -77,7 +80,9 @@ final class InconsistencyReport {
 
   private HealthProblem rejectedSource(String node, List<MissingReplica> reports) {
     return new HealthProblem(
-        "storage node " + node,
+        ProblemCode.REPLICAS_REJECTED,
+        Subject.storageNode(node),
+        reports.stream().map(MissingReplica::pg).distinct().map(Subject::placementGroup).toList(),
         "sent %d chunk(s) that do not match the committed digest, according to %s"
             .formatted(
                 reports.stream().map(MissingReplica::chunk).distinct().count(),
@@ -103,7 +108,9 @@ final class InconsistencyReport {
       boolean stuck = differing.stream().anyMatch(row -> row.searches() >= STUCK_SEARCH_COUNT);
       problems.add(
           new HealthProblem(
-              "storage node " + node,
+              ProblemCode.REPLICAS_INCONSISTENT,
+              Subject.storageNode(node),
+              subjects(differing),
               "inconsistent with the metadata in %d placement group(s): %s"
                   .formatted(differing.size(), formatGroups(differing)),
               "locating the differences; missing chunks are fetched from other members, and"
@@ -122,7 +129,9 @@ final class InconsistencyReport {
     if (!unverified.isEmpty()) {
       problems.add(
           new HealthProblem(
-              "storage node " + node,
+              ProblemCode.REPLICAS_UNVERIFIED,
+              Subject.storageNode(node),
+              subjects(unverified),
               "replicas are unverified in %d placement group(s), so a loss would go undetected: %s"
                   .formatted(unverified.size(), formatGroups(unverified)),
               "verification resumes once the node responds and its backlog of deletes, writes and"
@@ -133,7 +142,8 @@ final class InconsistencyReport {
     if (retained > 0) {
       problems.add(
           new HealthProblem(
-              "storage node " + node,
+              ProblemCode.FOREIGN_CHUNKS,
+              Subject.storageNode(node),
               "has %d unreferenced chunk(s) from another cluster incarnation".formatted(retained),
               "the chunks are retained",
               rows.isRestorePending()
@@ -141,6 +151,10 @@ final class InconsistencyReport {
                   : "if the chunks are not needed, drain the node and rejoin it with an empty data"
                       + " directory"));
     }
+  }
+
+  private static List<Subject> subjects(List<Inconsistency> rows) {
+    return rows.stream().map(Inconsistency::pg).distinct().map(Subject::placementGroup).toList();
   }
 
   private static String formatGroups(List<Inconsistency> rows) {

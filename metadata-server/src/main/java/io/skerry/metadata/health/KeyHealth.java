@@ -1,10 +1,12 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.keys.ActiveMasterKey;
 import io.skerry.metadata.security.AvailableMasterKeys;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.Optional;
 
@@ -29,10 +31,11 @@ final class KeyHealth {
   }
 
   private Optional<HealthProblem> problem(String server, AvailableMasterKeys available) {
-    String subject = "metadata server " + server;
+    Subject subject = Subject.metadataServer(server);
     if (!available.problem().isEmpty()) {
       return Optional.of(
           new HealthProblem(
+              ProblemCode.MASTER_KEY_UNUSABLE,
               subject,
               "cannot use its master key: " + available.problem(),
               "the server runs on keys cached in memory; restarts, backups, namespace creation and"
@@ -48,6 +51,7 @@ final class KeyHealth {
     return missingKey.map(
         name ->
             new HealthProblem(
+                ProblemCode.MASTER_KEY_MISSING,
                 subject,
                 "missing master key " + name + ", which wraps the cluster's secrets",
                 "the server runs on keys cached in memory but cannot be restarted",

@@ -2,10 +2,14 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.mirror.Mirror;
 import io.skerry.metadata.model.mirror.MirrorConfig;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,10 +49,18 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     return links.values().stream().flatMap(List::stream);
   }
 
-  /// Returns a line for each link. `skerry explain` relies on the `/NAME ` prefix.
-  public List<String> activities() {
-    List<String> lines = new ArrayList<>();
-    links.forEach((name, own) -> own.forEach(link -> lines.add("/" + name + ' ' + describe(link))));
+  /// Returns a notice for each link.
+  public List<HealthNotice> activities() {
+    List<HealthNotice> lines = new ArrayList<>();
+    links.forEach(
+        (name, own) ->
+            own.forEach(
+                link ->
+                    lines.add(
+                        new HealthNotice(
+                            NoticeCode.MIRROR_PROGRESS,
+                            Subject.namespace(name),
+                            "/" + name + ' ' + describe(link)))));
     return lines;
   }
 
@@ -79,12 +91,13 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     links.forEach(
         (name, own) -> {
           for (Mirror link : own) {
-            Subject subject = new Subject(name, link);
-            roleProblem(subject).ifPresent(problems::add);
-            serviceProblem(subject).ifPresent(problems::add);
+            NamedLink named = new NamedLink(name, link);
+            roleProblem(named).ifPresent(problems::add);
+            serviceProblem(named).ifPresent(problems::add);
             if (link.report().divergent() > 0) {
               problems.add(
-                  subject.problem(
+                  named.problem(
+                      ProblemCode.MIRROR_DIVERGENT,
                       "has " + link.report().divergent() + " divergent path(s)",
                       "other paths are mirrored",
                       "status"));
@@ -94,30 +107,39 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
     return problems;
   }
 
-  private record Subject(String namespace, Mirror link) {
-    HealthProblem problem(String state, String effect, String command) {
+  private record NamedLink(String namespace, Mirror link) {
+    HealthProblem problem(ProblemCode code, String state, String effect, String command) {
       return new HealthProblem(
-          "namespace " + namespace,
+          code,
+          Subject.namespace(namespace),
           "mirror " + link.name() + ' ' + state,
           effect,
           "run: skerry mirror " + command + ' ' + link.name());
     }
   }
 
-  private static Optional<HealthProblem> roleProblem(Subject subject) {
+  private static Optional<HealthProblem> roleProblem(NamedLink named) {
     String effect = "the namespace is read-only";
-    if (subject.link().role() == MirrorConfig.Role.PROMOTING) {
-      return Optional.of(subject.problem("has an unfinished failover", effect, "failover"));
+    if (named.link().role() == MirrorConfig.Role.PROMOTING) {
+      return Optional.of(
+          named.problem(
+              ProblemCode.MIRROR_FAILOVER_UNFINISHED,
+              "has an unfinished failover",
+              effect,
+              "failover"));
     }
-    return subject
+    return named
         .link()
         .config()
         .freezeReason()
-        .map(it -> subject.problem("is frozen " + it.describe(), effect, "status"));
+        .map(
+            it ->
+                named.problem(
+                    ProblemCode.MIRROR_FROZEN, "is frozen " + it.describe(), effect, "status"));
   }
 
-  private Optional<HealthProblem> serviceProblem(Subject subject) {
-    Mirror link = subject.link();
+  private Optional<HealthProblem> serviceProblem(NamedLink named) {
+    Mirror link = named.link();
     MirrorConfig.Settings settings = link.config().settings();
     long lag = link.lagMillis(nowMillis);
     if (settings.paused()) {
@@ -126,17 +148,24 @@ public record MirrorHealth(Map<String, List<Mirror>> links, long nowMillis) {
       String retained =
           link.snapshots().names().isEmpty() ? "" : ", and its snapshots retain deleted data";
       return Optional.of(
-          subject.problem(
+          named.problem(
+              ProblemCode.MIRROR_SERVICE_SILENT,
               "has had no report from its service for "
                   + link.reportAgeMillis(nowMillis) / 1_000
                   + " s",
               "nothing is mirrored" + retained,
               "run"));
     } else if (!link.report().error().isEmpty()) {
-      return Optional.of(subject.problem("reports an error", "the service retries", "status"));
+      return Optional.of(
+          named.problem(
+              ProblemCode.MIRROR_ERROR, "reports an error", "the service retries", "status"));
     } else if ((lag - LAG_GRACE_MILLIS) / 2 > settings.intervalMillis()) {
       return Optional.of(
-          subject.problem("is " + lag / 1_000 + " s behind", "the service is copying", "status"));
+          named.problem(
+              ProblemCode.MIRROR_BEHIND,
+              "is " + lag / 1_000 + " s behind",
+              "the service is copying",
+              "status"));
     }
     return Optional.empty();
   }

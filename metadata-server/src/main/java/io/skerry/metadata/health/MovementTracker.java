@@ -1,7 +1,10 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.maintenance.repair.RepairProgress;
-import io.skerry.proto.types.DataMovement;
+import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -17,9 +20,20 @@ final class MovementTracker {
   ///
   /// @param replicas estimates the replicas left to copy, which reads thousands of rows
   record Work(
-      String kind, String node, int placementGroups, boolean complete, LongSupplier replicas) {
+      DataMovement.Kind kind,
+      String node,
+      int placementGroups,
+      boolean complete,
+      LongSupplier replicas) {
     String label() {
-      return node.isEmpty() ? kind : kind + " of " + node;
+      return node.isEmpty() ? kind.label() : kind + " of " + node;
+    }
+
+    HealthNotice notice(String description) {
+      return kind == DataMovement.Kind.DRAIN
+          ? new HealthNotice(NoticeCode.DRAIN_PROGRESS, Subject.storageNode(node), description)
+          : new HealthNotice(
+              NoticeCode.REPAIR_PROGRESS, Subject.of(Subject.Kind.PLACEMENT_GROUPS), description);
     }
   }
 
@@ -48,10 +62,10 @@ final class MovementTracker {
   }
 
   /// Returns a line for each repair or drain that has replicas left to copy.
-  synchronized List<String> describe(List<Work> current) {
+  synchronized List<HealthNotice> describe(List<Work> current) {
     return current.stream()
-        .filter(work -> !work.kind().equals("rebalance"))
-        .flatMap(work -> latest(work).describe(work.label()).stream())
+        .filter(work -> work.kind() != DataMovement.Kind.REBALANCE)
+        .flatMap(work -> latest(work).describe(work.label()).map(work::notice).stream())
         .toList();
   }
 

@@ -18,6 +18,9 @@ import io.skerry.metadata.rules.quota.TrashEviction;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,11 +32,11 @@ import java.util.List;
 /// user may run `health`, so messages never contain file names.
 public final class NamespaceActivityReport {
   private final Instant now;
-  private final List<String> lines = new ArrayList<>();
+  private final List<HealthNotice> lines = new ArrayList<>();
 
-  /// Number of namespaces whose trash has only unexpired entries. This is the normal state, so they
-  /// share one line.
-  private int namespacesWithTrash;
+  /// The namespaces whose trash has only unexpired entries. This is the normal state, so they share
+  /// one line.
+  private final List<Subject> namespacesWithTrash = new ArrayList<>();
 
   public NamespaceActivityReport(Instant now) {
     this.now = now;
@@ -59,6 +62,7 @@ public final class NamespaceActivityReport {
     if (QuotaScanWalk.scannedDirectory(state, namespace.id()) != 0) {
       addLine(
           namespace,
+          NoticeCode.QUOTA_SCAN,
           "is running an initial quota scan of a large directory; usage is approximate until it"
               + " completes");
     }
@@ -69,7 +73,12 @@ public final class NamespaceActivityReport {
         .ifPresent(row -> addReencryption(state, namespace, row));
     new MaintainSnapshots(EpochNanos.now(InstantSource.fixed(now)), namespace.id())
         .refusal(state, namespace)
-        .ifPresent(reason -> addLine(namespace, "is skipping scheduled snapshots. " + reason));
+        .ifPresent(
+            reason ->
+                addLine(
+                    namespace,
+                    NoticeCode.SNAPSHOTS_SKIPPED,
+                    "is skipping scheduled snapshots. " + reason));
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
   }
 
@@ -78,12 +87,15 @@ public final class NamespaceActivityReport {
     long bytes =
         state.counter(Counter.Kind.BYTES_LIVE, id) + state.counter(Counter.Kind.HISTORY_BYTES, id);
     lines.add(
-        "deleted namespace /%s is being purged: %d inodes, %d history rows and %d MiB left"
-            .formatted(
-                namespace.name(),
-                state.counter(Counter.Kind.INODES_LIVE, id),
-                state.counter(Counter.Kind.HISTORY_ROWS, id),
-                Math.ceilDiv(bytes, 1 << 20)));
+        new HealthNotice(
+            NoticeCode.NAMESPACE_PURGE,
+            Subject.namespace(namespace.name()),
+            "deleted namespace /%s is being purged: %d inodes, %d history rows and %d MiB left"
+                .formatted(
+                    namespace.name(),
+                    state.counter(Counter.Kind.INODES_LIVE, id),
+                    state.counter(Counter.Kind.HISTORY_ROWS, id),
+                    Math.ceilDiv(bytes, 1 << 20))));
   }
 
   private void addTranscode(StateReader state, Namespace namespace) {
@@ -99,7 +111,7 @@ public final class NamespaceActivityReport {
     } else if (!BackgroundWriteHeadroom.isSufficient(map, namespace.policy())) {
       line += "; waiting for storage nodes that are up and have 10% free space: skerry node list";
     }
-    addLine(namespace, line);
+    addLine(namespace, NoticeCode.TRANSCODING, line);
   }
 
   private void addReencryption(StateReader state, Namespace namespace, Reencryption row) {
@@ -110,34 +122,45 @@ public final class NamespaceActivityReport {
             .orElse("see: skerry key reencrypt /" + namespace.name() + " --status");
     addLine(
         namespace,
+        NoticeCode.REENCRYPTION,
         "is being re-encrypted, with %d file(s) queued; %s".formatted(row.pendingFiles(), next));
   }
 
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {
     Instant expiry = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
     if (TrashEviction.needsEviction(state, namespace)) {
-      addLine(namespace, "is low on quota; evicting the oldest trash entries early");
+      addLine(
+          namespace,
+          NoticeCode.TRASH_EVICTION,
+          "is low on quota; evicting the oldest trash entries early");
     } else if (expiry.isBefore(now)) {
       long seconds = Duration.between(expiry, now).toSeconds();
       addLine(
-          namespace, "is purging expired trash entries; the oldest expired " + seconds + " s ago");
+          namespace,
+          NoticeCode.TRASH_PURGE,
+          "is purging expired trash entries; the oldest expired " + seconds + " s ago");
     } else {
-      namespacesWithTrash++;
+      namespacesWithTrash.add(Subject.namespace(namespace.name()));
     }
   }
 
-  /// `skerry explain` relies on the `/NAME ` prefix to find the lines of a namespace.
-  private void addLine(Namespace namespace, String message) {
-    lines.add("/" + namespace.name() + ' ' + message);
+  private void addLine(Namespace namespace, NoticeCode code, String message) {
+    lines.add(
+        new HealthNotice(
+            code, Subject.namespace(namespace.name()), "/" + namespace.name() + ' ' + message));
   }
 
-  public List<String> activities() {
-    List<String> all = new ArrayList<>(lines);
-    if (namespacesWithTrash > 0) {
+  public List<HealthNotice> activities() {
+    List<HealthNotice> all = new ArrayList<>(lines);
+    int count = namespacesWithTrash.size();
+    if (count > 0) {
       all.add(
-          "unexpired trash entries in %d %s"
-              .formatted(
-                  namespacesWithTrash, namespacesWithTrash == 1 ? "namespace" : "namespaces"));
+          new HealthNotice(
+              NoticeCode.TRASH_RETAINED,
+              Subject.CLUSTER,
+              namespacesWithTrash,
+              "unexpired trash entries in %d %s"
+                  .formatted(count, count == 1 ? "namespace" : "namespaces")));
     }
     return all;
   }

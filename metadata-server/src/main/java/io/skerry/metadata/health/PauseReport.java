@@ -1,8 +1,12 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.RootGroupCache;
-import io.skerry.metadata.membership.HealthProblem;
-import io.skerry.metadata.model.cluster.Job;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -39,7 +43,8 @@ record PauseReport(Map<Job, Duration> remaining) {
         .map(
             entry ->
                 new HealthProblem(
-                    entry.getKey().label(),
+                    ProblemCode.SAFETY_JOB_PAUSED,
+                    Subject.job(entry.getKey()),
                     "paused for another %s: %s"
                         .formatted(formatDuration(entry.getValue()), IMPACT.get(entry.getKey())),
                     "",
@@ -48,16 +53,19 @@ record PauseReport(Map<Job, Duration> remaining) {
         .toList();
   }
 
-  List<String> activities() {
+  List<HealthNotice> activities() {
     return remaining.entrySet().stream()
         .filter(entry -> !IMPACT.containsKey(entry.getKey()))
         .map(
             entry ->
-                "%s is paused for another %s; to resume: skerry job resume %s"
-                    .formatted(
-                        entry.getKey().label(),
-                        formatDuration(entry.getValue()),
-                        entry.getKey().label()))
+                new HealthNotice(
+                    NoticeCode.JOB_PAUSED,
+                    Subject.job(entry.getKey()),
+                    "%s is paused for another %s; to resume: skerry job resume %s"
+                        .formatted(
+                            entry.getKey().label(),
+                            formatDuration(entry.getValue()),
+                            entry.getKey().label())))
         .toList();
   }
 

@@ -2,11 +2,13 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.LinkHealth;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.raft.GroupReplica;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +42,7 @@ final class PeerHealth {
       } else if (voter.report().isEmpty()) {
         problems.add(
             new HealthProblem(
+                ProblemCode.METADATA_SERVER_SILENT,
                 subject(voter),
                 "stopped, or no heartbeat received by the current leader yet",
                 "",
@@ -60,7 +63,9 @@ final class PeerHealth {
         if (unreachable.contains(to.address())) {
           problems.add(
               new HealthProblem(
+                  ProblemCode.METADATA_LINK_DOWN,
                   subject(from),
+                  List.of(subject(to)),
                   "network link to %s is down in one or both directions".formatted(to.name()),
                   "leadership moves to a server that can reach both, if there is one",
                   "check the network between %s and %s: routes, firewalls, MTU"
@@ -72,6 +77,7 @@ final class PeerHealth {
 
   private static HealthProblem downProblem(HeartbeatTracker.Voter voter, String automaticAction) {
     return new HealthProblem(
+        ProblemCode.METADATA_SERVER_DOWN,
         subject(voter),
         "down, last heartbeat %d s ago".formatted(voter.heartbeatAge().toSeconds()),
         automaticAction,
@@ -97,9 +103,12 @@ final class PeerHealth {
   }
 
   private HealthProblem leavingProblem(HeartbeatTracker.Voter voter) {
-    String groupNames = names(groups(group -> group.hasMember(voter.address())));
+    List<Integer> remaining = groups(group -> group.hasMember(voter.address()));
+    String groupNames = names(remaining);
     return new HealthProblem(
+        ProblemCode.METADATA_SERVER_LEAVING,
         subject(voter),
+        subjects(remaining),
         groupNames.isEmpty()
             ? "leaving: removed from all metadata groups"
             : "leaving: still a member of " + groupNames,
@@ -109,12 +118,15 @@ final class PeerHealth {
 
   private void addJoining(
       RootGroupSnapshot snapshot, HeartbeatTracker.Voter voter, List<HealthProblem> problems) {
-    String missing = names(groups(group -> !snapshot.hasDesiredRole(voter.peer(), group)));
+    List<Integer> missing = groups(group -> !snapshot.hasDesiredRole(voter.peer(), group));
     if (!missing.isEmpty()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.METADATA_SERVER_JOINING,
               subject(voter),
-              "joining: does not yet have its assigned role (voter or learner) in " + missing,
+              subjects(missing),
+              "joining: does not yet have its assigned role (voter or learner) in "
+                  + names(missing),
               "the server is catching up; each group leader then adds it, starting with the root"
                   + " group",
               ""));
@@ -154,13 +166,18 @@ final class PeerHealth {
     String shrinkAdvice = ", or remove or demote a voter (skerry node remove, skerry node learner)";
     problems.add(
         new HealthProblem(
-            "metadata servers",
+            voterCount < MIN_VOTERS ? ProblemCode.TOO_FEW_VOTERS : ProblemCode.EVEN_VOTER_COUNT,
+            Subject.of(Subject.Kind.METADATA_SERVERS),
             description,
             "",
             voterCount < MIN_VOTERS ? growAdvice : growAdvice + shrinkAdvice));
   }
 
-  private static String subject(HeartbeatTracker.Voter voter) {
-    return "metadata server " + voter.name();
+  private static Subject subject(HeartbeatTracker.Voter voter) {
+    return Subject.metadataServer(voter.name());
+  }
+
+  private static List<Subject> subjects(List<Integer> groupIds) {
+    return groupIds.stream().map(Subject::metadataGroup).toList();
   }
 }

@@ -6,7 +6,6 @@ import io.skerry.metadata.health.MovementTracker.Work;
 import io.skerry.metadata.maintenance.repair.BlockingWriters;
 import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairState;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.chunk.MemberBacklog;
 import io.skerry.metadata.model.chunk.PlacementGroup;
@@ -14,12 +13,19 @@ import io.skerry.metadata.model.chunk.PlacementGroup.State;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.placement.SpreadPlanner;
 import io.skerry.metadata.placement.Stripes;
+import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.SiteReplicas;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.IntPredicate;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -81,16 +87,23 @@ final class RepairReport {
         groupsWhere(group -> draining.stream().noneMatch(it -> group.holders().contains(it.id())));
     RepairBacklog repair = new RepairBacklog(others, this::isInService);
     if (repair.isBackfilling()) {
-      work.add(new Work("repair", "", repair.placementGroups(), false, backlog(others)));
+      work.add(
+          new Work(DataMovement.Kind.REPAIR, "", repair.placementGroups(), false, backlog(others)));
     }
     List<PlacementGroup> moving =
         groupsWhere(PlacementGroup::isRebalancing).stream().map(RepairReport::afterMove).toList();
     if (!moving.isEmpty()) {
-      work.add(new Work("rebalance", "", moving.size(), false, backlog(moving)));
+      work.add(new Work(DataMovement.Kind.REBALANCE, "", moving.size(), false, backlog(moving)));
     }
     for (Node node : draining) {
       List<PlacementGroup> left = groupsNeeding(node);
-      work.add(new Work("drain", node.name(), left.size(), !isStillNeeded(node), backlog(left)));
+      work.add(
+          new Work(
+              DataMovement.Kind.DRAIN,
+              node.name(),
+              left.size(),
+              !isStillNeeded(node),
+              backlog(left)));
     }
     return work;
   }
@@ -123,9 +136,11 @@ final class RepairReport {
             .map(
                 writers ->
                     new HealthProblem(
+                        problem.code(),
                         problem.subject(),
+                        problem.affected(),
                         description,
-                        problem.automaticAction() + "; " + writers,
+                        problem.automaticAction() + "; " + writers.description(),
                         "to finish sooner, close those files, or stop the node (their writes will"
                             + " fail)"))
             .orElse(problem));
@@ -152,17 +167,17 @@ final class RepairReport {
   }
 
   /// Describes leaving or moving members that are blocked by open writers, if any.
-  Optional<String> describeBlockingWriters() {
+  Optional<HealthNotice> describeBlockingWriters() {
     return describeBlockingWriters(snapshot.placementGroups());
   }
 
-  private Optional<String> describeBlockingWriters(List<PlacementGroup> placementGroups) {
+  private Optional<HealthNotice> describeBlockingWriters(List<PlacementGroup> placementGroups) {
     return RepairState.of(
         groups.data(),
         repairState -> describeBlockingWriters(placementGroups, new BlockingWriters(repairState)));
   }
 
-  private Optional<String> describeBlockingWriters(
+  private Optional<HealthNotice> describeBlockingWriters(
       List<PlacementGroup> placementGroups, BlockingWriters writers) {
     List<PlacementGroup> waiting =
         placementGroups.stream()
@@ -179,8 +194,12 @@ final class RepairReport {
             .limit(MAX_LISTED)
             .collect(Collectors.joining(", "));
     return Optional.of(
-        "members leaving %s are waiting up to one day for open files of %s to be committed"
-            .formatted(formatGroups(waiting), principals));
+        new HealthNotice(
+            NoticeCode.HANDOVER_AWAITS_WRITERS,
+            Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+            subjects(waiting),
+            "members leaving %s are waiting up to one day for open files of %s to be committed"
+                .formatted(formatGroups(waiting), principals)));
   }
 
   /// A node that is out never waits for writers.
@@ -196,23 +215,26 @@ final class RepairReport {
       List<PlacementGroup> remaining,
       IntPredicate inService,
       String handoverWait) {
-    String subject = "storage node " + node.name();
+    BiFunction<String, String, HealthProblem> problem =
+        (automaticAction, operatorAction) ->
+            new HealthProblem(
+                ProblemCode.STORAGE_NODE_DRAINING,
+                Subject.storageNode(node.name()),
+                subjects(remaining),
+                description,
+                automaticAction,
+                operatorAction);
     if (remaining.isEmpty()) {
-      return new HealthProblem(
-          subject,
-          description,
-          "verifying the new replicas, unless the gc or anti-entropy job is paused",
-          "");
+      return problem.apply(
+          "verifying the new replicas, unless the gc or anti-entropy job is paused", "");
     }
     if (remaining.stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty())) {
-      return new HealthProblem(subject, description, "copying its replicas to other nodes", "");
+      return problem.apply("copying its replicas to other nodes", "");
     }
     if (remaining.stream().anyMatch(group -> isFullyReplicated(group, inService))) {
-      return new HealthProblem(subject, description, handoverWait, "");
+      return problem.apply(handoverWait, "");
     }
-    return new HealthProblem(
-        subject,
-        description,
+    return problem.apply(
         "waiting for nodes that can accept its replicas",
         "if this persists, add a storage node or free space on the others");
   }
@@ -264,7 +286,9 @@ final class RepairReport {
     if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
-              "placement groups",
+              ProblemCode.PLACEMENT_AT_RISK,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              subjects(atRisk),
               "at risk, at most one complete replica is available: " + formatGroups(atRisk),
               "these groups are backfilled first, from the members that are up",
               "start the storage nodes that are down: skerry node list; to list unreadable files:"
@@ -278,7 +302,9 @@ final class RepairReport {
     if (!backfilling.isEmpty()) {
       problems.add(
           new HealthProblem(
-              "placement groups",
+              ProblemCode.PLACEMENT_BACKFILLING,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              subjects(backfilling),
               "%d of %d backfilling, %d replica(s) left to copy: %s"
                   .formatted(
                       backfilling.size(),
@@ -315,7 +341,9 @@ final class RepairReport {
     }
     return Optional.of(
         new HealthProblem(
-            "placement groups",
+            ProblemCode.PLACEMENT_UNDERSIZED,
+            Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+            subjects(undersized),
             "%d undersized, missing a replica or shard: %s"
                 .formatted(undersized.size(), formatGroups(undersized)),
             "waiting for an eligible storage node",
@@ -331,7 +359,9 @@ final class RepairReport {
     }
     return Optional.of(
         new HealthProblem(
-            "placement groups",
+            ProblemCode.PLACEMENT_MISPLACED,
+            Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+            subjects(moving),
             "%d misplaced (site constraint not yet met), %d replica(s) left to copy: %s"
                 .formatted(moving.size(), countBackfillReplicas(moving), formatGroups(moving)),
             "copying replicas to the required sites, then deleting them from other sites",
@@ -355,7 +385,7 @@ final class RepairReport {
   }
 
   /// Describes the rebalancing in progress, if any.
-  Optional<String> describeRebalance() {
+  Optional<HealthNotice> describeRebalance() {
     List<PlacementGroup> moving = groupsWhere(PlacementGroup::isRebalancing);
     if (moving.isEmpty()) {
       return Optional.empty();
@@ -367,35 +397,47 @@ final class RepairReport {
             .mapToLong(Node.Space::usedPercent)
             .summaryStatistics();
     return Optional.of(
-        ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks: %d"
-                + " of %d placement groups, %d replica(s) left to copy")
-            .formatted(
-                used.getMin(),
-                used.getMax(),
-                moving.size(),
-                snapshot.placementGroups().size(),
-                countBackfillReplicas(moving)));
+        new HealthNotice(
+            NoticeCode.REBALANCING,
+            Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+            subjects(moving),
+            ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks:"
+                 + " %d of %d placement groups, %d replica(s) left to copy")
+                .formatted(
+                    used.getMin(),
+                    used.getMax(),
+                    moving.size(),
+                    snapshot.placementGroups().size(),
+                    countBackfillReplicas(moving))));
   }
 
   /// Describes placement groups and stripes that could span more failure domains.
-  static List<String> describePoorSpread(RootGroupSnapshot snapshot) {
+  static List<HealthNotice> describePoorSpread(RootGroupSnapshot snapshot) {
     List<PlacementGroup> poorlySpread =
         SpreadPlanner.poorlySpreadGroups(snapshot.nodes(), snapshot.placementGroups());
     List<PlacementGroup> replicas =
         poorlySpread.stream().filter(group -> !group.isStriped()).toList();
     List<PlacementGroup> shards = poorlySpread.stream().filter(PlacementGroup::isStriped).toList();
-    List<String> lines = new ArrayList<>();
+    List<HealthNotice> lines = new ArrayList<>();
     if (!replicas.isEmpty()) {
       lines.add(
-          ("%d placement group(s) span fewer sites or racks than possible; waiting for rebalancing"
-                  + " to find free space: %s")
-              .formatted(replicas.size(), formatGroups(replicas)));
+          new HealthNotice(
+              NoticeCode.REPLICAS_POORLY_SPREAD,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              subjects(replicas),
+              ("%d placement group(s) span fewer sites or racks than possible; waiting for"
+                   + " rebalancing to find free space: %s")
+                  .formatted(replicas.size(), formatGroups(replicas))));
     }
     if (!shards.isEmpty()) {
       lines.add(
-          ("%d stripe(s) have more shards in one site or rack than necessary; waiting for"
-                  + " rebalancing to find free space: %s")
-              .formatted(Stripes.of(shards).size(), formatGroups(shards)));
+          new HealthNotice(
+              NoticeCode.SHARDS_POORLY_SPREAD,
+              Subject.of(Subject.Kind.PLACEMENT_GROUPS),
+              subjects(shards),
+              ("%d stripe(s) have more shards in one site or rack than necessary; waiting for"
+                      + " rebalancing to find free space: %s")
+                  .formatted(Stripes.of(shards).size(), formatGroups(shards))));
     }
     return lines;
   }
@@ -407,6 +449,10 @@ final class RepairReport {
         .filter(PlacementGroup::isRebalancing)
         .filter(group -> group.in(State.BACKFILLING).contains(backlog.node()))
         .isPresent();
+  }
+
+  static List<Subject> subjects(List<PlacementGroup> groups) {
+    return groups.stream().map(group -> Subject.placementGroup(group.id())).toList();
   }
 
   private static String formatGroups(List<PlacementGroup> groups) {

@@ -1,11 +1,12 @@
 package io.skerry.metadata.health;
 
 import io.skerry.metadata.membership.ClockSkewDetector;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.LeaderEligibility;
 import io.skerry.metadata.model.cluster.Node;
-import io.skerry.proto.types.Role;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,7 @@ final class ServerHealth {
     for (HeartbeatTracker.Voter voter : voters) {
       Optional<HeartbeatTracker.Report> report = voter.report().filter(known -> voter.up());
       if (report.isPresent()) {
-        String subject = "metadata server " + voter.name();
+        Subject subject = Subject.metadataServer(voter.name());
         addDiskFull(subject, voter.name(), report.get().space(), problems);
         addCorruption(subject, report.get().corruption(), problems);
         String automaticAction =
@@ -53,7 +54,7 @@ final class ServerHealth {
       Optional<HeartbeatTracker.Report> report =
           heartbeats.report(node.id()).filter(known -> node.up());
       if (report.isPresent()) {
-        String subject = (node.role() == Role.WORKER ? "worker " : "storage node ") + node.name();
+        Subject subject = Subject.server(node.role(), node.name());
         heartbeats.probes().problem(node).ifPresent(problems::add);
         addFailedDisks(subject, report.get().failedDisks(), problems);
         addIndexCorruption(subject, node.name(), report.get().corruption(), problems);
@@ -68,10 +69,11 @@ final class ServerHealth {
   }
 
   private static void addDiskFull(
-      String subject, String name, Node.Space space, List<HealthProblem> problems) {
+      Subject subject, String name, Node.Space space, List<HealthProblem> problems) {
     if (space.isFull()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.METADATA_DISK_FULL,
               subject,
               "the disk of %s is full: only reserved space is left (capacity %d MiB)"
                   .formatted(name, space.capacityBytes() >> 20),
@@ -82,10 +84,11 @@ final class ServerHealth {
   }
 
   private static void addCorruption(
-      String subject, String corruption, List<HealthProblem> problems) {
+      Subject subject, String corruption, List<HealthProblem> problems) {
     if (!corruption.isEmpty()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.METADATA_CORRUPT,
               subject,
               "corrupt metadata on disk: " + corruption,
               "another server is preferred as leader",
@@ -96,10 +99,11 @@ final class ServerHealth {
   }
 
   private static void addFailedDisks(
-      String subject, String failedDisks, List<HealthProblem> problems) {
+      Subject subject, String failedDisks, List<HealthProblem> problems) {
     if (!failedDisks.isEmpty()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.DISK_FAILED,
               subject,
               "disk(s) out of service: " + failedDisks,
               "the node serves from its remaining disks and refetches lost replicas as free space"
@@ -109,10 +113,11 @@ final class ServerHealth {
   }
 
   private static void addIndexCorruption(
-      String subject, String name, String corruption, List<HealthProblem> problems) {
+      Subject subject, String name, String corruption, List<HealthProblem> problems) {
     if (!corruption.isEmpty()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.CHUNK_INDEX_CORRUPT,
               subject,
               "chunk index is corrupt: " + corruption,
               "the node serves the chunks it can read, but they are no longer verified or scrubbed",
@@ -124,12 +129,13 @@ final class ServerHealth {
   }
 
   private static void addCertificateExpiry(
-      String subject, HeartbeatTracker.Report report, List<HealthProblem> problems) {
+      Subject subject, HeartbeatTracker.Report report, List<HealthProblem> problems) {
     Optional<Duration> remaining =
         report.certificateTtl().filter(ttl -> ttl.compareTo(EXPIRY_WARNING) < 0);
     if (remaining.isPresent()) {
       problems.add(
           new HealthProblem(
+              ProblemCode.CERTIFICATE_EXPIRING,
               subject,
               "certificate expires in %d day(s) and has not been renewed"
                   .formatted(remaining.get().toDays()),
@@ -140,10 +146,14 @@ final class ServerHealth {
   }
 
   private static void addClockSkew(
-      String subject, long differenceMillis, String automaticAction, List<HealthProblem> problems) {
+      Subject subject,
+      long differenceMillis,
+      String automaticAction,
+      List<HealthProblem> problems) {
     if (ClockSkewDetector.exceeds(ClockSkewDetector.WARNING_SKEW, differenceMillis)) {
       problems.add(
           new HealthProblem(
+              ProblemCode.CLOCK_SKEW,
               subject,
               "clock skew: %s relative to the majority of metadata servers"
                   .formatted(ClockSkewDetector.format(differenceMillis)),

@@ -4,6 +4,9 @@ import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +18,7 @@ import java.util.stream.Stream;
 ///
 /// @param voters the addresses of the voters of each metadata group, indexed by group ID
 record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
-  List<String> warnings() {
+  List<HealthNotice> warnings() {
     List<String> sites =
         Stream.concat(
                 rows.peersIncludingRemoved().stream().filter(Peer::isMember).map(Peer::location),
@@ -35,7 +38,7 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
             .toList();
   }
 
-  private Optional<String> quorumWarning(String site) {
+  private Optional<HealthNotice> quorumWarning(String site) {
     List<String> atSite =
         rows.peersIncludingRemoved().stream()
             .filter(it -> it.location().site().equals(site))
@@ -53,24 +56,36 @@ record SiteLossReport(RootGroupSnapshot rows, List<List<String>> voters) {
             : namespaces(it -> stopped.contains(it.group())))
         .map(
             what ->
-                "losing site "
-                    + site
-                    + " would stop "
-                    + what
-                    + ": no majority of voters would remain; spread the voters over three sites, or"
-                    + " keep a mirror (skerry mirror)");
+                new HealthNotice(
+                    NoticeCode.SITE_LOSS_STOPS_QUORUM,
+                    Subject.CLUSTER,
+                    stopped.stream().map(Subject::metadataGroup).toList(),
+                    "losing site "
+                        + site
+                        + " would stop "
+                        + what
+                        + ": no majority of voters would remain; spread the voters over three"
+                        + " sites, or keep a mirror (skerry mirror)"));
   }
 
-  private Optional<String> writeWarning(String site) {
-    return namespaces(it -> needsSite(it.policy(), site))
+  private Optional<HealthNotice> writeWarning(String site) {
+    Predicate<Namespace> stopped = it -> needsSite(it.policy(), site);
+    return namespaces(stopped)
         .map(
             what ->
-                "losing site "
-                    + site
-                    + " would stop writes to "
-                    + what
-                    + ": fewer than min-replicas replicas are at other synchronous sites; change"
-                    + " sites or min-replicas with skerry namespace set");
+                new HealthNotice(
+                    NoticeCode.SITE_LOSS_STOPS_WRITES,
+                    Subject.CLUSTER,
+                    rows.namespaces().stream()
+                        .filter(stopped)
+                        .map(it -> Subject.namespace(it.name()))
+                        .toList(),
+                    "losing site "
+                        + site
+                        + " would stop writes to "
+                        + what
+                        + ": fewer than min-replicas replicas are at other synchronous sites;"
+                        + " change sites or min-replicas with skerry namespace set"));
   }
 
   /// Writes continue as long as one placement group can reach the write quorum.

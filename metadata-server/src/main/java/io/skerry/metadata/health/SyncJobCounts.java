@@ -2,6 +2,9 @@ package io.skerry.metadata.health;
 
 import io.skerry.metadata.model.mirror.SyncJob;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.Optional;
 
@@ -23,11 +26,14 @@ public record SyncJobCounts(long total, long overdue) {
   }
 
   /// Names no job, because every user can read the health report.
-  Optional<String> note() {
+  Optional<HealthNotice> note() {
     return overdue == 0
         ? Optional.empty()
         : Optional.of(
-            "%d of %d sync job(s) overdue; see: skerry sync status --all"
-                .formatted(overdue, total));
+            new HealthNotice(
+                NoticeCode.SYNC_JOBS_OVERDUE,
+                Subject.CLUSTER,
+                "%d of %d sync job(s) overdue; see: skerry sync status --all"
+                    .formatted(overdue, total)));
   }
 }

@@ -2,8 +2,8 @@ package io.skerry.metadata.leader;
 
 import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.group.RootGroupCache;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.store.StoreFailedException;
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

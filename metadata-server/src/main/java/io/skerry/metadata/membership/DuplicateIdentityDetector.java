@@ -1,5 +1,9 @@
 package io.skerry.metadata.membership;
 
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,7 +22,8 @@ public final class DuplicateIdentityDetector {
   private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(15);
 
   private final LongSupplier nanoClock;
-  private final Map<String, History> servers = new TreeMap<>();
+  private final Map<Subject, History> servers =
+      new TreeMap<>(Comparator.comparing(Subject::toString));
 
   private static final class History {
     /// Source address by process ID, most recent last.
@@ -32,8 +37,8 @@ public final class DuplicateIdentityDetector {
     this.nanoClock = nanoClock;
   }
 
-  /// Records a heartbeat from a process of the server `ROLE/NAME`.
-  public synchronized void recordHeartbeat(String server, long process, String origin) {
+  /// Records a heartbeat from a process of a server.
+  public synchronized void recordHeartbeat(Subject server, long process, String origin) {
     History history = servers.computeIfAbsent(server, any -> new History());
     if (history.processes.containsKey(process)
         && history.processes.lastEntry().getKey() != process) {
@@ -53,10 +58,11 @@ public final class DuplicateIdentityDetector {
         .toList();
   }
 
-  private static HealthProblem problem(String server, History history) {
+  private static HealthProblem problem(Subject server, History history) {
     List<String> origins =
         history.processes.reversed().values().stream().limit(2).sorted().toList();
     return new HealthProblem(
+        ProblemCode.DUPLICATE_IDENTITY,
         server,
         "duplicate identity: two processes are sending heartbeats, from "
             + String.join(" and ", origins),

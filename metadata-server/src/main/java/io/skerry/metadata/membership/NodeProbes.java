@@ -1,6 +1,9 @@
 package io.skerry.metadata.membership;
 
 import io.skerry.metadata.model.cluster.Node;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -94,7 +97,8 @@ public final class NodeProbes {
         .map(
             target ->
                 new HealthProblem(
-                    "storage node " + node.name(),
+                    ProblemCode.STORAGE_NODE_UNREACHABLE,
+                    Subject.storageNode(node.name()),
                     "sends heartbeats, but %s cannot connect to it at %s"
                         .formatted(
                             String.join(", ", new TreeSet<>(target.failedProbers)), target.address),

@@ -20,7 +20,7 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.admission.AdmissionControl;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.state.View;
-import io.skerry.proto.types.AsyncSiteStatus;
+import io.skerry.proto.health.AsyncSiteStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;

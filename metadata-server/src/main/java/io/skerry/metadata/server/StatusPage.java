@@ -5,10 +5,10 @@ import io.skerry.metadata.group.LocalGroups;
 import io.skerry.metadata.health.HealthCheck;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.state.View;
+import io.skerry.proto.health.HealthStatus;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,7 +41,7 @@ final class StatusPage {
       rows.add(row);
       allHaveLeaders &= replica.leaderAddress().isPresent();
     }
-    page.put("status", allHaveLeaders ? clusterStatus() : "failed");
+    page.put("status", (allHaveLeaders ? clusterStatus() : HealthStatus.FAILED).label());
     page.put("node", config.node());
     page.put("cluster", config.cluster());
     page.put("groups", rows);
@@ -61,9 +61,7 @@ final class StatusPage {
     }
   }
 
-  private String clusterStatus() {
-    HealthCheck.Status status =
-        groups.root().isLeader() ? health.report().status() : HealthCheck.Status.OK;
-    return status.name().toLowerCase(Locale.ROOT);
+  private HealthStatus clusterStatus() {
+    return groups.root().isLeader() ? health.report().status() : HealthStatus.OK;
   }
 }

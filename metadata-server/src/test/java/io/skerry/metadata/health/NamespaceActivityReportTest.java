@@ -11,6 +11,9 @@ import io.skerry.metadata.command.fs.DeleteTree;
 import io.skerry.metadata.command.fs.EmptyTrash;
 import io.skerry.metadata.command.policy.NamespaceUpdates;
 import io.skerry.metadata.model.namespace.Namespace;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +35,7 @@ class NamespaceActivityReportTest {
     trashId = fixture.runOk(new DeleteTree(removedNanos, ALICE, at("a"))).ids().get(1);
   }
 
-  private List<String> activitiesAfter(long seconds) {
+  private List<HealthNotice> activitiesAfter(long seconds) {
     NamespaceActivityReport report =
         new NamespaceActivityReport(Instant.ofEpochSecond(seconds, removedNanos));
     report.add(fixture.store(), fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow());
@@ -41,9 +44,20 @@ class NamespaceActivityReportTest {
 
   @Test
   void reportsNamespaceOnceTrashEntryExpires() {
-    assertEquals(List.of("unexpired trash entries in 1 namespace"), activitiesAfter(HOUR));
     assertEquals(
-        List.of("/demo is purging expired trash entries; the oldest expired 90 s ago"),
+        List.of(
+            new HealthNotice(
+                NoticeCode.TRASH_RETAINED,
+                Subject.CLUSTER,
+                List.of(Subject.namespace("demo")),
+                "unexpired trash entries in 1 namespace")),
+        activitiesAfter(HOUR));
+    assertEquals(
+        List.of(
+            new HealthNotice(
+                NoticeCode.TRASH_PURGE,
+                Subject.namespace("demo"),
+                "/demo is purging expired trash entries; the oldest expired 90 s ago")),
         activitiesAfter(HOUR + 90));
   }
 
@@ -51,8 +65,8 @@ class NamespaceActivityReportTest {
   void reportsLowQuotaUntilTrashIsEmpty() {
     fixture.runOk(NamespaceUpdates.quota(ADMIN, "demo", new Namespace.Quota(0, 1)));
     assertEquals(
-        List.of("/demo is low on quota; evicting the oldest trash entries early"),
-        activitiesAfter(0));
+        List.of(NoticeCode.TRASH_EVICTION),
+        activitiesAfter(0).stream().map(HealthNotice::code).toList());
 
     fixture.runOk(new EmptyTrash(fixture.tick(), ALICE, NAMESPACE, List.of(trashId)));
     assertEquals(List.of(), activitiesAfter(0));

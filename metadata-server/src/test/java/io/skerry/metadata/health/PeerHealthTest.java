@@ -6,9 +6,9 @@ import static io.skerry.metadata.model.cluster.Peer.State.SERVING;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.cluster.Peer;
+import io.skerry.proto.health.HealthProblem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -13,22 +13,27 @@ import io.skerry.metadata.maintenance.repair.RepairBacklog;
 import io.skerry.metadata.maintenance.repair.RepairMonitor;
 import io.skerry.metadata.maintenance.repair.RepairProgress;
 import io.skerry.metadata.maintenance.repair.RepairState;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.TestChunks;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.chunk.Inconsistency;
 import io.skerry.metadata.model.chunk.MissingReplica;
-import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.PlacementGroup.Member;
 import io.skerry.metadata.model.chunk.PlacementGroup.State;
+import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.chunk.Sweep;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.session.Allocation;
 import io.skerry.metadata.model.session.Session;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -197,7 +202,7 @@ class RepairReportTest {
   void movementSurvivesOneIdleSampleAndKeepsItsTotalWhenCopied() {
     MovementTracker tracker = new MovementTracker(() -> 0);
     AtomicLong remaining = new AtomicLong(100);
-    var drain = new MovementTracker.Work("drain", "s3", 2, false, remaining::get);
+    var drain = new MovementTracker.Work(DataMovement.Kind.DRAIN, "s3", 2, false, remaining::get);
     assertEquals(100, tracker.movement(drain).remainingReplicas());
     tracker.sample(List.of());
     remaining.set(0);
@@ -250,8 +255,12 @@ class RepairReportTest {
     Duration hour = Duration.ofHours(1);
     PauseReport report = new PauseReport(Map.of(Job.ANTI_ENTROPY, hour, Job.SCRUB, hour));
     assertEquals(
-        List.of("anti-entropy"), report.problems().stream().map(HealthProblem::subject).toList());
-    assertEquals(1, report.activities().size());
+        List.of(Subject.job(Job.ANTI_ENTROPY)),
+        report.problems().stream().map(HealthProblem::subject).toList());
+    assertEquals(ProblemCode.SAFETY_JOB_PAUSED, report.problems().getFirst().code());
+    assertEquals(
+        List.of(NoticeCode.JOB_PAUSED),
+        report.activities().stream().map(HealthNotice::code).toList());
   }
 
   @Test
@@ -266,7 +275,7 @@ class RepairReportTest {
         new InconsistencyReport(List.of(state), new RootGroupSnapshot(1, state))
             .addProblems(problems));
     assertEquals(
-        List.of("storage node s1"), problems.stream().map(HealthProblem::subject).toList());
-    assertTrue(problems.getFirst().description().contains("replicas are unverified"));
+        List.of(Subject.storageNode("s1")), problems.stream().map(HealthProblem::subject).toList());
+    assertEquals(ProblemCode.REPLICAS_UNVERIFIED, problems.getFirst().code());
   }
 }

@@ -30,30 +30,37 @@ class SiteLossReportTest {
                         it,
                         Peer.State.SERVING)));
     return new SiteLossReport(new RootGroupSnapshot(1, state), List.of(root, data))
-        .warnings().stream().map(it -> it.substring(0, it.indexOf(':'))).toList();
+        .warnings().stream()
+            .map(it -> it.code().tag(it.description().substring(0, it.description().indexOf(':'))))
+            .toList();
   }
 
   @Test
   void warnsOfSiteWithAtLeastHalfOfTheVoters() {
     assertEquals(List.of(), warnings(SPREAD, SPREAD));
     assertEquals(
-        List.of("losing site a would stop the cluster"),
+        List.of("losing site a would stop the cluster [site-loss-stops-quorum]"),
         warnings(List.of("a1", "a2", "b1", "c1"), SPREAD));
     assertEquals(
-        List.of("losing site b would stop /demo"), warnings(SPREAD, List.of("a1", "b1", "b2")));
+        List.of("losing site b would stop /demo [site-loss-stops-quorum]"),
+        warnings(SPREAD, List.of("a1", "b1", "b2")));
   }
 
   @Test
   void warnsIfEveryPlacementGroupNeedsTheSite() {
     state.put(new PlacementGroup(2, 2, List.of(1, 3, 4)));
-    assertEquals(List.of("losing site b would stop writes to /demo"), warnings(SPREAD, SPREAD));
+    assertEquals(
+        List.of("losing site b would stop writes to /demo [site-loss-stops-writes]"),
+        warnings(SPREAD, SPREAD));
   }
 
   @Test
   void asynchronousReplicasDoNotCount() {
     state.put(new PlacementGroup(2, 2, List.of(1, 3, 4)));
     state.put(new RootGroupSnapshot(1, state).namespaces().getFirst().withAsyncSites(List.of("b")));
-    assertTrue(warnings(SPREAD, SPREAD).contains("losing site a would stop writes to /demo"));
+    assertTrue(
+        warnings(SPREAD, SPREAD)
+            .contains("losing site a would stop writes to /demo [site-loss-stops-writes]"));
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.skerry.metadata.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -14,9 +15,9 @@ final class DuplicateIdentityDetectorTest {
   private List<String> problemsAfter(long... processes) {
     for (long process : processes) {
       seconds++;
-      detector.recordHeartbeat("storage/s1", process, "/10.0.0." + process);
+      detector.recordHeartbeat(Subject.storageNode("s1"), process, "/10.0.0." + process);
     }
-    return detector.problems().stream().map(HealthProblem::description).toList();
+    return detector.problems().stream().map(it -> it.code().tag(it.description())).toList();
   }
 
   @Test
@@ -28,7 +29,8 @@ final class DuplicateIdentityDetectorTest {
   void alternatingProcessesAreReportedUntilOneStops() {
     assertEquals(
         List.of(
-            "duplicate identity: two processes are sending heartbeats, from 10.0.0.2 and 10.0.0.3"),
+            "duplicate identity: two processes are sending heartbeats, from 10.0.0.2 and 10.0.0.3"
+                + " [duplicate-identity]"),
         problemsAfter(1, 2, 3, 1, 2, 3, 1, 2, 3));
     seconds += 15;
     assertEquals(List.of(), problemsAfter(3));

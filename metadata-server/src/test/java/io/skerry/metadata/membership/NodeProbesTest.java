@@ -44,7 +44,7 @@ final class NodeProbesTest {
                   probeCount++;
                   probes.recordResult(from.name(), to.id(), reaches.test(from.id(), to.id()));
                 });
-        probes.problem(from).ifPresent(it -> problems.add(it.description()));
+        probes.problem(from).ifPresent(it -> problems.add(it.code().tag(it.description())));
       }
     }
     return List.copyOf(problems);
@@ -59,7 +59,8 @@ final class NodeProbesTest {
   @Test
   void unreachableNodeIsReportedUntilProbeSucceeds() {
     assertEquals(
-        List.of("sends heartbeats, but s0, s2 cannot connect to it at h:1"),
+        List.of(
+            "sends heartbeats, but s0, s2 cannot connect to it at h:1 [storage-node-unreachable]"),
         problemsDuring(30, (from, to) -> to != 1));
     problemsDuring(10, (from, to) -> true);
     assertEquals(List.of(), problemsDuring(1, (from, to) -> true));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.metadata.security.Vault;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
@@ -20,6 +21,7 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.wire.HealthMessages;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -127,7 +129,9 @@ final class KeyServiceOutageTest {
                     .getProblemsList()
                     .stream()
                     .anyMatch(
-                        problem -> problem.getDescription().contains("cannot use its master key")));
+                        problem ->
+                            HealthMessages.decode(problem).code()
+                                == ProblemCode.MASTER_KEY_UNUSABLE));
     servers.stop("m2");
     StartRefusedException refusal =
         assertThrows(StartRefusedException.class, () -> servers.start("m2"));

@@ -12,6 +12,9 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateTokenRequest;
@@ -26,7 +29,10 @@ import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.HealthMessages;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.MutualTls;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Pem;
@@ -79,61 +85,61 @@ final class P5ServerCertificatesTest {
 
   @Test
   void workerCannotClaimTasksBeforeRegistering() throws Exception {
-    MutualTls worker = servers.join(token("worker", "w1", "a"));
+    MutualTls worker = servers.join(token(Role.WORKER, "w1", "a"));
 
     assertFalse(canClaimTasks(worker));
-    await().until(() -> activities().contains("worker w1"));
+    await().until(() -> neverStarted().contains(Subject.server(Role.WORKER, "w1")));
 
     heartbeat(worker, "a");
     assertTrue(canClaimTasks(worker));
-    await().until(() -> !activities().contains("worker w1"));
+    await().until(() -> !neverStarted().contains(Subject.server(Role.WORKER, "w1")));
   }
 
   @Test
   void unregisteredServerCanBeRevoked() throws Exception {
-    MutualTls worker = servers.join(token("worker", "w2", "a"));
-    MutualTls metadata = servers.join(token("metadata", "m4", "a"));
-    String unused = token("storage", "s1", "a");
+    MutualTls worker = servers.join(token(Role.WORKER, "w2", "a"));
+    MutualTls metadata = servers.join(token(Role.METADATA, "m4", "a"));
+    String unused = token(Role.STORAGE, "s1", "a");
 
-    assertEquals("removed", revoke("w2"));
-    assertEquals("removed", revoke("m4"));
-    assertEquals("", revoke("s1"));
+    assertEquals(NodeRevocation.REMOVED, revoke("w2"));
+    assertEquals(NodeRevocation.REMOVED, revoke("m4"));
+    assertEquals(NodeRevocation.TOKENS_ONLY, revoke("s1"));
 
     assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(worker, "a"));
     assertTrue(heartbeat(metadata, "a").getRemoved());
-    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("metadata", "w2", "a"));
+    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.METADATA, "w2", "a"));
     assertRefused(ErrorCode.TOKEN_REFUSED, () -> servers.join(unused));
-    assertTrue(heartbeat(servers.join(token("storage", "s1", "a")), "a").getNode() > 0);
+    assertTrue(heartbeat(servers.join(token(Role.STORAGE, "s1", "a")), "a").getNode() > 0);
     assertRefused(ErrorCode.NOT_FOUND, () -> revoke("typo"));
   }
 
   @Test
   void nameCannotBeReusedForAnotherRole() throws Exception {
-    var _ = servers.join(token("metadata", "x1", "a"));
-    heartbeat(servers.join(token("worker", "x2", "a")), "a");
+    var _ = servers.join(token(Role.METADATA, "x1", "a"));
+    heartbeat(servers.join(token(Role.WORKER, "x2", "a")), "a");
 
-    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "x1", "a"));
-    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "x2", "a"));
+    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.STORAGE, "x1", "a"));
+    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.STORAGE, "x2", "a"));
   }
 
   @Test
   void reusedTokenErrorExplainsRevocation() throws Exception {
-    String stolen = token("worker", "w5", "a");
+    String stolen = token(Role.WORKER, "w5", "a");
     var _ = servers.join(stolen);
 
     Exception refused = assertThrows(StatusRuntimeException.class, () -> servers.join(stolen));
 
     assertTrue(refused.toString().contains("skerry node revoke w5"), refused::toString);
     assertFalse(
-        token("worker", "w5", "a").isEmpty(),
+        token(Role.WORKER, "w5", "a").isEmpty(),
         "a new token is allowed because the join may have failed");
   }
 
   @Test
   void revokingMetadataServerOnlyRevokesUnusedTokens() throws Exception {
-    String unused = token("metadata", "m1", "a");
+    String unused = token(Role.METADATA, "m1", "a");
 
-    assertEquals("", revoke("m1"));
+    assertEquals(NodeRevocation.TOKENS_ONLY, revoke("m1"));
 
     assertRefused(ErrorCode.TOKEN_REFUSED, () -> servers.join(unused));
     assertRefused(ErrorCode.NOT_PERMITTED, () -> revoke("m1"));
@@ -141,7 +147,7 @@ final class P5ServerCertificatesTest {
 
   @Test
   void storageNodeSiteMustMatchToken() throws Exception {
-    MutualTls node = servers.join(token("storage", "s2", "b"));
+    MutualTls node = servers.join(token(Role.STORAGE, "s2", "b"));
 
     assertRefused(ErrorCode.ROLE_REFUSED, () -> heartbeat(node, "a"));
 
@@ -184,7 +190,7 @@ final class P5ServerCertificatesTest {
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(identity.cluster())
             .setName(identity.name())
-            .setRole(identity.role().label())
+            .setRole(WireEnum.ROLE.encode(identity.role()))
             .setSite(site)
             .setRack("r1")
             .setAddress("127.0.0.1:1")
@@ -211,19 +217,23 @@ final class P5ServerCertificatesTest {
         });
   }
 
-  private static String activities() throws Exception {
+  private static List<Subject> neverStarted() throws Exception {
     HealthRequest request = HealthRequest.getDefaultInstance();
     return servers
         .onLeader(servers.admin(), it -> ClusterServiceGrpc.newBlockingStub(it).health(request))
         .getActivitiesList()
-        .toString();
+        .stream()
+        .map(HealthMessages::decode)
+        .filter(it -> it.code() == NoticeCode.SERVER_NEVER_STARTED)
+        .map(HealthNotice::subject)
+        .toList();
   }
 
-  private static String token(String role, String name, String site) throws Exception {
+  private static String token(Role role, String name, String site) throws Exception {
     CreateTokenRequest request =
         CreateTokenRequest.newBuilder()
             .setId(id())
-            .setRole(role)
+            .setRole(WireEnum.ROLE.encode(role))
             .setName(name)
             .setSite(site)
             .build();
@@ -234,12 +244,13 @@ final class P5ServerCertificatesTest {
   }
 
   /// Revokes a server and returns its new admin state.
-  private static String revoke(String name) throws Exception {
+  private static NodeRevocation revoke(String name) throws Exception {
     NodeRequest request = NodeRequest.newBuilder().setId(id()).setName(name).build();
-    return servers
-        .onLeader(servers.admin(), it -> ClusterServiceGrpc.newBlockingStub(it).revokeNode(request))
-        .getNode()
-        .getAdminState();
+    return WireEnum.REVOCATION.decode(
+        servers
+            .onLeader(
+                servers.admin(), it -> ClusterServiceGrpc.newBlockingStub(it).revokeNode(request))
+            .getRevocation());
   }
 
   private static RequestId id() throws Exception {

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.Channel;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
@@ -12,11 +15,14 @@ import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.HealthRequest;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.OpenSessionRequest;
-import io.skerry.proto.rpc.Problem;
+import io.skerry.proto.rpc.ProblemInfo;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
+import io.skerry.proto.rpc.WireHealthStatus;
+import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.wire.HealthMessages;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,15 +68,16 @@ final class P7StorageHealthTest {
               send(s1, heartbeat("s1").setCorruption("/one: bad checksum"));
               send(s2, heartbeat("s2"));
               HealthReply health = health();
-              assertEquals("degraded", health.getStatus());
-              List<Problem> problems = health.getProblemsList();
+              assertEquals(WireHealthStatus.HEALTH_STATUS_DEGRADED, health.getStatus());
+              List<ProblemInfo> problems = health.getProblemsList();
               assertEquals(1, problems.size(), problems.toString());
-              Problem problem = problems.getFirst();
-              assertEquals("storage node s1", problem.getSubject());
-              assertEquals("chunk index is corrupt: /one: bad checksum", problem.getDescription());
+              HealthProblem problem = HealthMessages.decode(problems.getFirst());
+              assertEquals(ProblemCode.CHUNK_INDEX_CORRUPT, problem.code());
+              assertEquals(Subject.storageNode("s1"), problem.subject());
+              assertEquals("chunk index is corrupt: /one: bad checksum", problem.description());
               assertTrue(
-                  problem.getOperatorAction().startsWith("run skerry node drain s1"),
-                  problem.getOperatorAction());
+                  problem.operatorAction().startsWith("run skerry node drain s1"),
+                  problem.operatorAction());
             });
 
     send(s1, heartbeat("s1").setStopping(true));
@@ -79,7 +86,10 @@ final class P7StorageHealthTest {
         .untilAsserted(
             () -> {
               send(s2, heartbeat("s2"));
-              assertEquals("failed", health().getStatus(), "even though s2 still accepts writes");
+              assertEquals(
+                  WireHealthStatus.HEALTH_STATUS_FAILED,
+                  health().getStatus(),
+                  "even though s2 still accepts writes");
             });
   }
 
@@ -98,7 +108,7 @@ final class P7StorageHealthTest {
 
   private MutualTls join(String name) throws Exception {
     CreateTokenRequest.Builder request =
-        CreateTokenRequest.newBuilder().setRole("storage").setName(name);
+        CreateTokenRequest.newBuilder().setRole(WireRole.ROLE_STORAGE).setName(name);
     return servers.join(
         servers.onLeader(
             admin,
@@ -122,7 +132,7 @@ final class P7StorageHealthTest {
         .setFormatLevel(FormatLevel.NEWEST)
         .setCluster(servers.cluster())
         .setName(name)
-        .setRole("storage")
+        .setRole(WireRole.ROLE_STORAGE)
         .setSite("a")
         .setRack("r1")
         .setAddress(name + ":1")

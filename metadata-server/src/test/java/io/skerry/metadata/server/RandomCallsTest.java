@@ -53,6 +53,8 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.MutualTls;
 import java.io.ByteArrayInputStream;
 import java.io.InputStream;
@@ -171,8 +173,8 @@ final class RandomCallsTest {
       methods.remove(KeyServiceGrpc.getRotateCaMethod()); // would lock out the fuzzer
       admins = channels(servers.admin().clientContext(), InitSpec.Server::port);
       rootSession = open("");
-      worker = servers.join(token("worker", "w1"));
-      var _ = register(worker, heartbeat("worker", "w1"));
+      worker = servers.join(token(Role.WORKER, "w1"));
+      var _ = register(worker, heartbeat(Role.WORKER, "w1"));
       channelsByService.put(
           TaskServiceGrpc.SERVICE_NAME, channels(worker.clientContext(), InitSpec.Server::port));
       setUpStorageNode();
@@ -206,11 +208,11 @@ final class RandomCallsTest {
 
     /// Registers a storage node whose random heartbeats usually carry its correct identity.
     private void setUpStorageNode() throws Exception {
-      MutualTls node = servers.join(token("storage", "s1"));
+      MutualTls node = servers.join(token(Role.STORAGE, "s1"));
       channelsByService.put(
           StorageMembershipServiceGrpc.SERVICE_NAME,
           channels(node.clientContext(), InitSpec.Server::port));
-      HeartbeatRequest.Builder heartbeat = heartbeat("storage", "s1");
+      HeartbeatRequest.Builder heartbeat = heartbeat(Role.STORAGE, "s1");
       HeartbeatReply registration = register(node, heartbeat);
       messages.preferValuesOf(heartbeat.setIncarnation(registration.getIncarnation()).build());
       messages.preferValuesOf(
@@ -221,11 +223,11 @@ final class RandomCallsTest {
               .build());
     }
 
-    private HeartbeatRequest.Builder heartbeat(String role, String name) throws Exception {
+    private HeartbeatRequest.Builder heartbeat(Role role, String name) throws Exception {
       return HeartbeatRequest.newBuilder()
           .setCluster(servers.cluster())
           .setName(name)
-          .setRole(role)
+          .setRole(WireEnum.ROLE.encode(role))
           .setAddress("127.0.0.1:1")
           .setFormatLevel(FormatLevel.NEWEST);
     }
@@ -265,11 +267,11 @@ final class RandomCallsTest {
       messages.addToPool(rootSession);
     }
 
-    private String token(String role, String name) throws Exception {
+    private String token(Role role, String name) throws Exception {
       CreateTokenRequest request =
           CreateTokenRequest.newBuilder()
               .setId(id(rootSession))
-              .setRole(role)
+              .setRole(WireEnum.ROLE.encode(role))
               .setName(name)
               .build();
       return servers.onLeader(

@@ -37,10 +37,13 @@ import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.rpc.WhoAmIRequest;
+import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.MutualTls;
 import java.io.IOException;
@@ -82,7 +85,7 @@ final class ThreeServersTest {
     NamespaceReply created = createNamespace("demo", "alice");
     assertEquals("alice", created.getNamespace().getOwner());
     assertEquals("3", created.getNamespace().getSettingsOrThrow("replicas"));
-    MutualTls alice = servers.join(token("user", "alice"));
+    MutualTls alice = servers.join(token(Role.USER, "alice"));
     StatReply directory =
         servers.onLeader(
             alice,
@@ -120,8 +123,8 @@ final class ThreeServersTest {
     createUser("frank");
     createUser("grace");
     createNamespace("library", "frank");
-    MutualTls frank = servers.join(token("user", "frank"));
-    MutualTls grace = servers.join(token("user", "grace"));
+    MutualTls frank = servers.join(token(Role.USER, "frank"));
+    MutualTls grace = servers.join(token(Role.USER, "grace"));
     long inode = create(frank, file("library", "book")).getInode();
     FileRef inodeRef = FileRef.newBuilder().setNamespace("library").setBase(inode).build();
     OpenFileRequest byPath =
@@ -149,7 +152,7 @@ final class ThreeServersTest {
   void p8RetriedCommitReturnsOriginalVersion() throws Exception {
     createUser("heidi");
     createNamespace("drafts", "heidi");
-    MutualTls heidi = servers.join(token("user", "heidi"));
+    MutualTls heidi = servers.join(token(Role.USER, "heidi"));
     Attributes file = create(heidi, file("drafts", "letter"));
     long userSession = servers.onLeader(heidi, channel -> openSession(channel, "drafts"));
     CommitFileRequest first =
@@ -228,7 +231,7 @@ final class ThreeServersTest {
   @Test
   void tokenWorksOnce() throws Exception {
     createUser("bob");
-    String token = token("user", "bob");
+    String token = token(Role.USER, "bob");
 
     MutualTls bob = servers.join(token);
 
@@ -239,7 +242,7 @@ final class ThreeServersTest {
   @Test
   void userCannotCallAdminMethods() throws Exception {
     createUser("carol");
-    MutualTls carol = servers.join(token("user", "carol"));
+    MutualTls carol = servers.join(token(Role.USER, "carol"));
     CreateUserRequest request =
         CreateUserRequest.newBuilder().setId(request(1, 1)).setName("eve").build();
 
@@ -253,7 +256,7 @@ final class ThreeServersTest {
   @Test
   void userIsRefusedOnRaftService() throws Exception {
     createUser("dave");
-    MutualTls dave = servers.join(token("user", "dave"));
+    MutualTls dave = servers.join(token(Role.USER, "dave"));
     Channel channel = servers.channel(servers.specs().get(0).port(), dave.clientContext());
     MethodDescriptor<WhoAmIRequest, WhoAmIRequest> anyMethod =
         MethodDescriptor.<WhoAmIRequest, WhoAmIRequest>newBuilder()
@@ -305,13 +308,13 @@ final class ThreeServersTest {
 
   @Test
   void storageNodeRegistersAndClockSkewIsRefused() throws Exception {
-    MutualTls node = servers.join(token("storage", "s1"));
+    MutualTls node = servers.join(token(Role.STORAGE, "s1"));
     HeartbeatRequest heartbeat =
         HeartbeatRequest.newBuilder()
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(servers.cluster())
             .setName("s1")
-            .setRole("storage")
+            .setRole(WireRole.ROLE_STORAGE)
             .setSite("a")
             .setRack("r1")
             .setAddress("127.0.0.1:1")
@@ -340,7 +343,7 @@ final class ThreeServersTest {
     assertRefused(
         ErrorCode.ROLE_REFUSED,
         () -> heartbeat(node, heartbeat.toBuilder().clearFormatLevel().build()));
-    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token("storage", "m1"));
+    assertRefused(ErrorCode.ALREADY_EXISTS, () -> token(Role.STORAGE, "m1"));
     HeartbeatRequest.Builder starting =
         heartbeat.toBuilder().setStarting(true).setClockMillis(System.currentTimeMillis());
     assertEquals(reply.getNode(), heartbeat(node, starting.setRack("r2").build()).getNode());
@@ -405,9 +408,13 @@ final class ThreeServersTest {
         admin, channel -> ClusterServiceGrpc.newBlockingStub(channel).createNamespace(request));
   }
 
-  private static String token(String role, String name) throws IOException {
+  private static String token(Role role, String name) throws IOException {
     CreateTokenRequest request =
-        CreateTokenRequest.newBuilder().setId(nextRequestId()).setRole(role).setName(name).build();
+        CreateTokenRequest.newBuilder()
+            .setId(nextRequestId())
+            .setRole(WireEnum.ROLE.encode(role))
+            .setName(name)
+            .build();
     return servers
         .onLeader(
             admin, channel -> ClusterServiceGrpc.newBlockingStub(channel).createToken(request))

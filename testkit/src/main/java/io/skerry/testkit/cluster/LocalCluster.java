@@ -12,6 +12,7 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.metadata.server.Main;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalNode;
@@ -381,7 +382,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private static long upStorageNodes(ClusterDescription description) {
     return description.nodes().stream()
-        .filter(node -> node.role().equals("storage") && node.state().equals("up"))
+        .filter(node -> node.role() == Role.STORAGE && node.isUp())
         .count();
   }
 }

@@ -3,6 +3,7 @@ package io.skerry.testkit.cluster;
 import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
+import io.skerry.proto.health.Subject;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -62,7 +63,8 @@ final class ReusedClusters implements ParameterResolver {
                 return admin.cluster().describe().nodes().stream()
                         .allMatch(node -> node.lastSeenAgo().compareTo(waited) < 0)
                     && admin.cluster().health().problems().stream()
-                        .noneMatch(problem -> problem.subject().startsWith("metadata server "));
+                        .noneMatch(
+                            problem -> problem.subject().kind() == Subject.Kind.METADATA_SERVER);
               });
     }
   }

@@ -7,6 +7,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.Subject;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -44,9 +47,9 @@ class P1DedicatedGroupTest {
       // Two servers miss the creation. On restart, m3 must discover the group and s3 must fetch its
       // chunks.
       cluster.stop("m3");
-      String problems = admin.cluster().health().problems().toString();
+      List<HealthProblem> problems = admin.cluster().health().problems();
       assertTrue(
-          problems.contains("metadata server m3"),
+          problems.stream().anyMatch(it -> it.subject().equals(Subject.metadataServer("m3"))),
           "a clean shutdown must be reported immediately: " + problems);
       cluster.stop("s3");
       cli.succeed("namespace", "create", "lake", "--dedicated-group");
@@ -71,7 +74,7 @@ class P1DedicatedGroupTest {
       cluster.kill("m2");
       Contents.write(admin.files(), "/lake/second", CONTENT);
       cluster.kill("m4");
-      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status() == HealthStatus.FAILED);
       cli.assertReportsFailure(
           List.of("explain", "/lake/first"),
           "metadata group 2: no quorum",

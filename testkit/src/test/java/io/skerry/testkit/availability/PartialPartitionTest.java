@@ -4,11 +4,14 @@ import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.PartitionableNetwork;
+import io.skerry.testkit.support.HealthQueries;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -55,19 +58,22 @@ final class PartialPartitionTest {
 
       network.blockLinks((caller, callee) -> !caller.equals(bridge) && !callee.equals(bridge));
       await().atMost(TIMEOUT).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
-      await().atMost(TIMEOUT).until(() -> problems(admin).contains("network link to " + preferred));
+      await()
+          .atMost(TIMEOUT)
+          .until(
+              () ->
+                  HealthQueries.problems(admin.cluster(), ProblemCode.METADATA_LINK_DOWN).stream()
+                      .anyMatch(it -> it.affected().contains(Subject.metadataServer(preferred))));
       admin.files().createDirectory("/demo/meanwhile", 0755);
 
       network.heal();
-      await().atMost(TIMEOUT).until(() -> !problems(admin).contains("network link to"));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !HealthQueries.hasProblem(admin.cluster(), ProblemCode.METADATA_LINK_DOWN));
     }
   }
 
   private static List<String> leaders(LocalCluster cluster) {
     return List.of(cluster.awaitLeader(0), cluster.awaitLeader(1));
-  }
-
-  private static String problems(Skerry admin) throws SkerryException {
-    return admin.cluster().health().problems().toString();
   }
 }

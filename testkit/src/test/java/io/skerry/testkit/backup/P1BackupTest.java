@@ -9,14 +9,16 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.FsckFinding;
-import io.skerry.client.admin.HealthReport;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import io.skerry.testkit.support.Writers;
 import java.io.IOException;
@@ -83,13 +85,15 @@ class P1BackupTest {
         assertTrue(restored >= acknowledged, restored + " of " + acknowledged);
         Writers.check(admin.files(), CONCURRENT_DIRECTORY, restored);
         assertFsckClean(admin);
-        assertTrue(subjects(admin).contains("restore"), () -> "health must report the restore");
+        assertTrue(
+            HealthQueries.hasProblem(admin.cluster(), ProblemCode.RESTORE_NOT_FINALIZED),
+            () -> "health must report the restore");
         assertWritable(alice);
         admin.cluster().backups().finalizeRestore();
         await()
             .atMost(TIMEOUT)
             .pollInterval(Duration.ofSeconds(1))
-            .untilAsserted(() -> assertEquals(List.of(), subjects(admin)));
+            .untilAsserted(() -> assertEquals(List.of(), admin.cluster().health().problems()));
       }
     }
   }
@@ -134,7 +138,10 @@ class P1BackupTest {
     admin.cluster().deleteNamespace("lake", /* recursive= */ true);
     await()
         .atMost(TIMEOUT)
-        .until(() -> !admin.cluster().health().activities().toString().contains("being purged"));
+        .until(
+            () ->
+                admin.cluster().health().activities().stream()
+                    .noneMatch(it -> it.code() == NoticeCode.NAMESPACE_PURGE));
   }
 
   private static String path(int i) {
@@ -181,10 +188,6 @@ class P1BackupTest {
     List<FsckFinding> findings = new ArrayList<>();
     assertTrue(admin.cluster().fsck(findings::add) > FILES);
     assertEquals(List.of(), findings);
-  }
-
-  private static List<String> subjects(Skerry admin) throws SkerryException {
-    return admin.cluster().health().problems().stream().map(HealthReport.Problem::subject).toList();
   }
 
   /// Verifies that the storage nodes accept chunks of the new incarnation.

@@ -9,10 +9,12 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.BackupSchedule;
 import io.skerry.client.admin.BackupStatus;
 import io.skerry.client.admin.Backups;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +99,9 @@ class P1ScheduledBackupTest {
   }
 
   private static boolean isFailing(Skerry admin) throws IOException {
-    return admin.cluster().health().problems().toString().contains("failed: no such directory");
+    return HealthQueries.problems(admin.cluster(), ProblemCode.SCHEDULED_BACKUP_FAILING)
+        .toString()
+        .contains("failed: no such directory");
   }
 
   private static BackupStatus awaitBackupAfter(Skerry admin, long id) {

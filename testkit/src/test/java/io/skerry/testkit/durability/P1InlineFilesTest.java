@@ -118,7 +118,7 @@ class P1InlineFilesTest {
               () ->
                   admin.cluster().describe().nodes().stream()
                       .filter(node -> STORAGE.contains(node.name()))
-                      .noneMatch(node -> node.state().equals("up")));
+                      .noneMatch(node -> node.isUp()));
     }
   }
 

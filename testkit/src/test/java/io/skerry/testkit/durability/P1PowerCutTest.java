@@ -140,7 +140,7 @@ class P1PowerCutTest {
 
   private static boolean isDown(Skerry admin, String name) throws SkerryException {
     return admin.cluster().describe().nodes().stream()
-        .anyMatch(node -> node.name().equals(name) && !node.state().equals("up"));
+        .anyMatch(node -> node.name().equals(name) && !node.isUp());
   }
 
   private void writeUntilPowerCut(LocalCluster cluster, int round) throws Exception {

@@ -6,13 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
-import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.transport.security.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -56,7 +59,9 @@ class ClockSkewTest {
       for (int hours : List.of(-3, 3)) {
         clock("s1").set(Duration.ofHours(hours));
         awaitProblem(
-            admin, "storage node s1", "(2 h 59|3 h 0) min " + (hours > 0 ? "ahead" : "behind"));
+            admin,
+            Subject.storageNode("s1"),
+            "(2 h 59|3 h 0) min " + (hours > 0 ? "ahead" : "behind"));
         cluster.pause("s2");
         cluster.pause("s3");
         assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/before"));
@@ -92,7 +97,7 @@ class ClockSkewTest {
         awaitOtherLeaders(cluster, skewed);
         awaitProblem(
             admin,
-            "metadata server " + skewed,
+            Subject.metadataServer(skewed),
             "(1 h 59|2 h 0) min " + (hours > 0 ? "ahead" : "behind"));
         alice.files().createDirectory("/demo/while" + hours, 0755);
         assertTrue(alice.files().stat("/demo/before").isDirectory());
@@ -114,9 +119,7 @@ class ClockSkewTest {
   }
 
   private static long countClockProblems(Skerry admin) throws Exception {
-    return admin.cluster().health().problems().stream()
-        .filter(problem -> problem.description().contains("clock"))
-        .count();
+    return HealthQueries.problems(admin.cluster(), ProblemCode.CLOCK_SKEW).size();
   }
 
   /// Installs a fake clock if the server's name starts with `prefix`. Call before the server
@@ -154,15 +157,15 @@ class ClockSkewTest {
 
   /// Waits for a clock skew report. `amount` is a regex, because latency can reduce the measured
   /// skew.
-  private static void awaitProblem(Skerry admin, String subject, String amount) {
+  private static void awaitProblem(Skerry admin, Subject subject, String amount) {
     await()
         .atMost(TIMEOUT)
         .ignoreExceptions()
         .until(
             () ->
-                admin.cluster().health().problems().stream()
+                HealthQueries.problems(admin.cluster(), ProblemCode.CLOCK_SKEW).stream()
                     .filter(problem -> problem.subject().equals(subject))
-                    .map(HealthReport.Problem::description)
+                    .map(HealthProblem::description)
                     .anyMatch(
                         description -> description.matches(".*clock skew: " + amount + ".*")));
   }

@@ -9,6 +9,9 @@ import io.skerry.client.FileReader;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -41,7 +44,7 @@ class ExplainTest {
           .pollInterval(Duration.ofMillis(500))
           .until(() -> admin.cluster().health().problems().isEmpty());
       for (String name : List.of("m1", "m2", "m3", "s1", "s2", "s3")) {
-        assertTrue(node(admin, name).filter(n -> n.state().equals("up")).isPresent(), name);
+        assertTrue(node(admin, name).filter(n -> n.isUp()).isPresent(), name);
         assertTrue(cli.run(List.of("node", "list")).out().contains(name), name);
       }
       // Retry, because an election can happen between any two commands.
@@ -148,8 +151,11 @@ class ExplainTest {
 
   private static List<String> downSubjects(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(it -> it.description().startsWith("down"))
-        .map(HealthReport.Problem::subject)
+        .filter(
+            it ->
+                it.code() == ProblemCode.METADATA_SERVER_DOWN
+                    || it.code() == ProblemCode.STORAGE_NODE_DOWN)
+        .map(it -> it.subject().toString())
         .toList();
   }
 
@@ -162,9 +168,9 @@ class ExplainTest {
 
   private static void assertProblemsExplained(CliRun cli, Skerry admin) throws Exception {
     HealthReport report = admin.cluster().health();
-    assertEquals("degraded", report.status());
-    for (HealthReport.Problem problem : report.problems()) {
-      CliRun.Result result = cli.run(List.of("explain", problem.subject()));
+    assertEquals(HealthStatus.DEGRADED, report.status());
+    for (HealthProblem problem : report.problems()) {
+      CliRun.Result result = cli.run(List.of("explain", problem.subject().toString()));
       assertEquals(0, result.exitCode(), result.err());
       assertFalse(problem.operatorAction().isEmpty(), problem.toString());
       assertTrue(

@@ -12,6 +12,8 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -72,8 +74,8 @@ class FullDiskTest {
       Contents.writeToAll(alice.files(), "/demo/before", BEFORE);
 
       disks.get(1).fillUpTo(0);
-      HealthReport report = awaitProblem(admin, "the disk of s2 is full");
-      assertEquals("degraded", report.status());
+      HealthReport report = awaitProblem(admin, ProblemCode.STORAGE_NODE_FULL, "s2");
+      assertEquals(HealthStatus.DEGRADED, report.status());
       Contents.write(alice.files(), "/demo/while", DURING);
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       assertTrue(cluster.server("s2").isAlive());
@@ -81,7 +83,7 @@ class FullDiskTest {
 
       disks.get(0).fillUpTo(0);
       disks.get(2).fillUpTo(0);
-      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status().equals("failed"));
+      await().atMost(TIMEOUT).until(() -> admin.cluster().health().status() == HealthStatus.FAILED);
       assertPutFailsWithOneLine(cluster);
       alice.files().delete("/demo/before");
 
@@ -106,7 +108,7 @@ class FullDiskTest {
       alice.files().createDirectory("/demo/before", 0755);
       String full = cluster.awaitLeader(1);
       disk(full).fillUpTo(LOW_BYTES);
-      awaitProblem(admin, "the disk of " + full + " is full");
+      awaitProblem(admin, ProblemCode.METADATA_DISK_FULL, full);
       await()
           .atMost(TIMEOUT)
           .until(
@@ -164,7 +166,7 @@ class FullDiskTest {
 
   private static boolean isUp(Skerry admin, String name) throws Exception {
     return admin.cluster().describe().nodes().stream()
-        .anyMatch(node -> node.name().equals(name) && node.state().equals("up"));
+        .anyMatch(node -> node.name().equals(name) && node.isUp());
   }
 
   private SmallDisk disk(String name) {
@@ -226,23 +228,28 @@ class FullDiskTest {
     assertFalse(cli.run(List.of("ls", "/demo")).out().contains("refused"));
   }
 
-  private static HealthReport awaitProblem(Skerry admin, String text) {
+  private static HealthReport awaitProblem(Skerry admin, ProblemCode code, String server) {
     return await()
         .atMost(TIMEOUT)
-        .until(() -> Optional.of(admin.cluster().health()), found -> hasProblem(found.get(), text))
+        .until(
+            () -> Optional.of(admin.cluster().health()),
+            found -> hasProblem(found.get(), code, server))
         .orElseThrow();
   }
 
   private static long fullDisks(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(problem -> problem.description().startsWith("the disk of"))
+        .filter(problem -> problem.code() == ProblemCode.METADATA_DISK_FULL)
         .count();
   }
 
-  private static boolean hasProblem(HealthReport report, String text) {
+  private static boolean hasProblem(HealthReport report, ProblemCode code, String server) {
     return report.problems().stream()
         .anyMatch(
-            problem -> problem.description().contains(text) && !problem.operatorAction().isEmpty());
+            problem ->
+                problem.code() == code
+                    && problem.subject().id().equals(server)
+                    && !problem.operatorAction().isEmpty());
   }
 
   @Test

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.types.NodeState;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.fault.PartitionableNetwork;
 import io.skerry.testkit.fault.PowerCutDisk;
@@ -185,7 +187,9 @@ record DataFaultInjector(LocalCluster cluster, PartitionableNetwork network, Pow
           disk.fill(); // repeated because garbage collection frees space
           return admin.health().problems().stream()
               .anyMatch(
-                  problem -> problem.description().contains("the disk of " + node + " is full"));
+                  problem ->
+                      problem.code() == ProblemCode.STORAGE_NODE_FULL
+                          && problem.subject().id().equals(node));
         });
     return disk::free;
   }
@@ -205,7 +209,7 @@ record DataFaultInjector(LocalCluster cluster, PartitionableNetwork network, Pow
     awaitCondition(
         admin ->
             admin.describe().nodes().stream()
-                .anyMatch(it -> it.name().equals(server) && it.state().equals("down")));
+                .anyMatch(it -> it.name().equals(server) && it.state() == NodeState.DOWN));
   }
 
   private void awaitCondition(ClusterCondition condition) {

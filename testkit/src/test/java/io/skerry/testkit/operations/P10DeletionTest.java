@@ -20,15 +20,19 @@ import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.InodePath;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -76,7 +80,8 @@ class P10DeletionTest {
 
   private static boolean isPurging() throws SkerryException {
     admin.fsck(finding -> fail(finding.toString()));
-    return admin.health().activities().toString().contains("/doomed is being purged");
+    return HealthQueries.hasActivity(
+        admin, NoticeCode.NAMESPACE_PURGE, Subject.namespace("doomed"));
   }
 
   private static boolean hasGroupsOfTwo() throws SkerryException {
@@ -104,14 +109,14 @@ class P10DeletionTest {
     assertTrue(
         files.locks().tryAcquire("/doomed/f", LockSpec.wholeFile(true).withOwner(1)).isPresent());
     admin.keys().reencrypt("doomed");
-    admin.pauseJob("gc", TIMEOUT);
+    admin.pauseJob(Job.GC, TIMEOUT);
 
     assertFails(ErrorCode.DIRECTORY_NOT_EMPTY, () -> admin.deleteNamespace("doomed", false));
     admin.deleteNamespace("doomed", true);
     assertTrue(isPurging());
     String leader = cluster.awaitLeader(group);
     cluster.kill(leader);
-    admin.pauseJob("gc", Duration.ZERO);
+    admin.pauseJob(Job.GC, Duration.ZERO);
     eventually(() -> !isPurging());
     cluster.restart(leader);
 

@@ -11,13 +11,17 @@ import io.skerry.client.Skerry;
 import io.skerry.client.SpaceStatus;
 import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -94,7 +98,7 @@ class P10QuotaTest {
   @Test
   void firstQuotaOnLargeDirectoryTriggersScan(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().pauseJob("quota-scan", TIMEOUT.multipliedBy(5));
+      admin.cluster().pauseJob(Job.QUOTA_SCAN, TIMEOUT.multipliedBy(5));
       FileSystem files = admin.files();
       files.createDirectory("/demo/grown", 0755);
       files.createDirectory("/demo/grown/0", 0755);
@@ -108,7 +112,7 @@ class P10QuotaTest {
 
       files.quotas().set("/demo/grown", 0, 100);
       await().atMost(TIMEOUT).until(() -> isScanReported(admin));
-      admin.cluster().pauseJob("quota-scan", Duration.ZERO);
+      admin.cluster().pauseJob(Job.QUOTA_SCAN, Duration.ZERO);
 
       DirectoryQuotaStatus scanned =
           await()
@@ -122,8 +126,8 @@ class P10QuotaTest {
   }
 
   private static boolean isScanReported(Skerry admin) throws SkerryException {
-    return admin.cluster().health().activities().stream()
-        .anyMatch(line -> line.startsWith("/demo is running an initial quota scan"));
+    return HealthQueries.hasActivity(
+        admin.cluster(), NoticeCode.QUOTA_SCAN, Subject.namespace("demo"));
   }
 
   private static void assertDirectoryQuotaEnforced(FileSystem files, FileSystem admin)

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.types.Job;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -36,7 +37,7 @@ class PausedJobsTest {
   @AfterEach
   void resume(LocalCluster cluster) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
-      admin.cluster().pauseJob("repair", Duration.ZERO);
+      admin.cluster().pauseJob(Job.REPAIR, Duration.ZERO);
     }
   }
 

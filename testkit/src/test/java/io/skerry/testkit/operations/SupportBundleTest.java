@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.Yaml;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -102,7 +103,7 @@ class SupportBundleTest {
       admin.cluster().createUser("bundled", 0, List.of());
       Contents.write(
           admin.files(), "/bundled/" + PRIVATE, PRIVATE.getBytes(StandardCharsets.UTF_8));
-      secrets.add(admin.cluster().createJoinToken("user", "bundled", "", "", ttl));
+      secrets.add(admin.cluster().createJoinToken(Role.USER, "bundled", "", "", ttl));
       secrets.add(admin.cluster().createAccessToken("bundled", "", ttl).text());
       secrets.add(admin.cluster().mirrors().createToken("bundled", ttl));
       admin.cluster().mirrors().revoke(MirrorToken.parse(secrets.getLast()).account().principal());

@@ -14,11 +14,14 @@ import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
+import io.skerry.testkit.support.HealthQueries;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +65,9 @@ class SyncJobReportTest {
       assertEquals(60, others.list().size());
       assertEquals(62, all.list().size());
       HealthReport health = admin.cluster().health();
+      assertTrue(
+          HealthQueries.hasActivity(
+              admin.cluster(), NoticeCode.SYNC_JOBS_OVERDUE, Subject.CLUSTER));
       assertTrue(health.activities().toString().contains("1 of 62 sync job(s) overdue"));
       assertFalse(health.problems().toString().contains("sync job"));
       URI metrics =
@@ -80,7 +86,9 @@ class SyncJobReportTest {
       own.remove("j1");
       assertFails(ErrorCode.NOT_FOUND, () -> own.remove("j1"));
       assertEquals(60, all.list().size());
-      assertFalse(admin.cluster().health().activities().toString().contains("overdue"));
+      assertFalse(
+          HealthQueries.hasActivity(
+              admin.cluster(), NoticeCode.SYNC_JOBS_OVERDUE, Subject.CLUSTER));
     }
   }
 

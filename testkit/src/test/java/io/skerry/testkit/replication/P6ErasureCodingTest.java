@@ -11,6 +11,7 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.TreeEntry;
 import io.skerry.client.admin.KeyStatus;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
@@ -18,6 +19,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import io.skerry.testkit.support.StoppedNode;
 import java.io.IOException;
@@ -195,8 +197,7 @@ class P6ErasureCodingTest {
     cluster.stop("s6");
     awaitDown(admin, "s6");
     cli.succeed("node", "remove", "s6", "--lost");
-    String problems = admin.cluster().health().problems().toString();
-    assertTrue(problems.contains("undersized, missing a replica or shard"), problems);
+    assertTrue(HealthQueries.hasProblem(admin.cluster(), ProblemCode.PLACEMENT_UNDERSIZED));
   }
 
   private void assertDeleteFreesAllChunks(LocalCluster cluster, Skerry alice) throws Exception {
@@ -242,9 +243,7 @@ class P6ErasureCodingTest {
         .until(
             () ->
                 admin.cluster().describe().nodes().stream()
-                    .anyMatch(
-                        candidate ->
-                            candidate.name().equals(node) && !candidate.state().equals("up")));
+                    .anyMatch(candidate -> candidate.name().equals(node) && !candidate.isUp()));
   }
 
   private static void awaitHealthy(Skerry admin) {

@@ -7,11 +7,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import io.skerry.testkit.support.StoppedNode;
 import java.io.IOException;
@@ -61,13 +63,13 @@ class P6ForgedReplicaTest {
     tamper("s1", StoppedNode::forge);
     tamper("s2", StoppedNode::delete);
 
-    eventually(() -> fetched("s2") > 0 || hasProblem("do not match the committed digest"));
+    eventually(() -> fetched("s2") > 0 || hasProblem(ProblemCode.REPLICAS_REJECTED));
     double copies = fetched("s2");
     String explained = cli.run(List.of("explain", "s1")).out();
 
     cluster.restart("s3");
     assertEquals(0, copies, "the forged replica was copied");
-    assertTrue(explained.contains("do not match the committed digest"), explained);
+    assertTrue(explained.contains("[replicas-rejected]"), explained);
     assertTrue(StatusPages.metric(cluster, "s2", "skerry_storage_digest_mismatches_total") > 0);
 
     assertRepairedFromThirdNode("/demo/repaired");
@@ -84,7 +86,7 @@ class P6ForgedReplicaTest {
     eventually(
         () -> {
           assertThrows(IOException.class, () -> read("/demo/read"));
-          return hasProblem("1 chunk(s) have no known good replica");
+          return hasProblem(ProblemCode.NO_GOOD_REPLICA);
         });
     String findings = cli.run(List.of("fsck", "--data")).out();
     assertTrue(findings.contains("/demo/read") && findings.contains("no good replica"), findings);
@@ -129,9 +131,8 @@ class P6ForgedReplicaTest {
     return StatusPages.metric(cluster, node, "skerry_storage_chunks_fetched");
   }
 
-  private static boolean hasProblem(String text) throws IOException {
-    return admin.cluster().health().problems().stream()
-        .anyMatch(it -> it.description().contains(text));
+  private static boolean hasProblem(ProblemCode code) throws IOException {
+    return HealthQueries.hasProblem(admin.cluster(), code);
   }
 
   private static void eventually(Callable<Boolean> condition) {

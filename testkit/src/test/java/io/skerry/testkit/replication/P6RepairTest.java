@@ -10,6 +10,8 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.types.PlacementState;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -112,7 +114,7 @@ class P6RepairTest {
     assertRefused(List.of("node", "maintenance", "s1", "30d"), "drain the node");
     assertSucceeds(List.of("node", "maintenance", "s1", "1h"), "s1 is in maintenance for 1h");
     assertRefused(List.of("node", "maintenance", "s2", "1h"), "service one node at a time");
-    List<String> memberships = membershipsOf(admin, "s1");
+    List<PlacementState> memberships = membershipsOf(admin, "s1");
     cluster.kill("s1");
     await()
         .atMost(TIMEOUT)
@@ -200,8 +202,7 @@ class P6RepairTest {
     await()
         .atMost(TIMEOUT)
         .pollInterval(POLL)
-        .until(
-            () -> cli.run(List.of("health")).out().contains("rebalancing to even out utilization"));
+        .until(() -> cli.run(List.of("health")).out().contains("[rebalancing]"));
     assertSucceeds(List.of("explain", added), "are moving to this node");
     await()
         .atMost(TIMEOUT)
@@ -237,12 +238,13 @@ class P6RepairTest {
     ClusterDescription description = admin.cluster().describe();
     List<Double> used =
         description.nodes().stream()
-            .filter(node -> node.role().equals("storage"))
+            .filter(node -> node.role() == Role.STORAGE)
             .map(node -> 100.0 - 100.0 * node.freeBytes() / node.capacityBytes())
             .sorted()
             .toList();
     boolean moving =
-        description.placementGroups().stream().anyMatch(group -> group.states().contains("moving"));
+        description.placementGroups().stream()
+            .anyMatch(group -> group.states().contains(PlacementState.MOVING));
     boolean even = used.getLast() - used.getFirst() < THRESHOLD_PERCENT + 1;
     return even && !moving ? "" : used + (moving ? ", moving" : "");
   }
@@ -284,15 +286,16 @@ class P6RepairTest {
 
   private static boolean isBackfilling(Skerry admin) throws SkerryException {
     return admin.cluster().describe().placementGroups().stream()
-        .anyMatch(group -> group.states().contains("backfilling"));
+        .anyMatch(group -> group.states().contains(PlacementState.BACKFILLING));
   }
 
   /// Returns the node's member states in the placement groups that still need it.
-  private static List<String> membershipsOf(Skerry admin, String name) throws SkerryException {
+  private static List<PlacementState> membershipsOf(Skerry admin, String name)
+      throws SkerryException {
     int id = node(admin, name).orElseThrow().id();
     return admin.cluster().describe().placementGroups().stream()
         .flatMap(group -> group.state(id).stream())
-        .filter(state -> !state.equals("surplus"))
+        .filter(state -> state != PlacementState.SURPLUS)
         .toList();
   }
 

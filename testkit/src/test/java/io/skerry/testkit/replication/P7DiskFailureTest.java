@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
@@ -13,6 +15,7 @@ import io.skerry.testkit.cluster.Requires;
 import io.skerry.testkit.cluster.Requires.Feature;
 import io.skerry.testkit.fault.PowerCutDisk;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,9 +98,8 @@ class P7DiskFailureTest {
   }
 
   private static String failedDisks(Skerry admin) throws SkerryException {
-    return admin.cluster().health().problems().stream()
-        .map(problem -> problem.description())
-        .filter(description -> description.startsWith("disk(s) out of service"))
+    return HealthQueries.problems(admin.cluster(), ProblemCode.DISK_FAILED).stream()
+        .map(HealthProblem::description)
         .findFirst()
         .orElse("");
   }

@@ -10,6 +10,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
@@ -17,6 +21,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import io.skerry.testkit.support.StoppedNode;
 import java.io.IOException;
@@ -85,7 +90,7 @@ class P9ConvergenceTest {
       CliRun cli = CliRun.of(cluster, directory.resolve("home"), List.of("admin"));
       await().atMost(TIMEOUT).pollInterval(POLL).ignoreExceptions().until(() -> isRepaired(admin));
       assertEquals(
-          List.of("storage node s1"),
+          List.of(Subject.storageNode("s1")),
           subjects(admin),
           "the old chunk must be retained and reported");
       assertTrue(cli.run(List.of("explain", "s1")).out().contains("the chunks are retained"));
@@ -170,9 +175,7 @@ class P9ConvergenceTest {
           .until(
               () -> {
                 assertThrows(IOException.class, () -> Contents.read(alice.files(), "/demo/rotten"));
-                return admin.cluster().health().problems().stream()
-                    .anyMatch(
-                        it -> it.description().contains("1 chunk(s) have no known good replica"));
+                return HealthQueries.hasProblem(admin.cluster(), ProblemCode.NO_GOOD_REPLICA);
               });
       cluster.stop("s3");
       assertEquals(0, corrupt("s3", 1), "flipping the bit again must restore the replica");
@@ -316,14 +319,13 @@ class P9ConvergenceTest {
 
   private static boolean isRepaired(Skerry admin) throws Exception {
     HealthReport report = admin.cluster().health();
-    assertFalse(report.status().equals("failed"), report.toString());
+    assertFalse(report.status() == HealthStatus.FAILED, report.toString());
     return report.inconsistent() == 0
         && report.missingReplicas() == 0
-        && report.problems().stream()
-            .anyMatch(it -> it.automaticAction().equals("the chunks are retained"));
+        && report.problems().stream().anyMatch(it -> it.code() == ProblemCode.FOREIGN_CHUNKS);
   }
 
-  private static List<String> subjects(Skerry admin) throws Exception {
-    return admin.cluster().health().problems().stream().map(HealthReport.Problem::subject).toList();
+  private static List<Subject> subjects(Skerry admin) throws Exception {
+    return admin.cluster().health().problems().stream().map(HealthProblem::subject).toList();
   }
 }

@@ -12,6 +12,7 @@ import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.proxy.FaultProxy;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.FaultCluster;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.transport.security.JoinToken;
@@ -38,7 +39,7 @@ class JoinRetryTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.cluster().createUser("joiner", 0, List.of());
       String token =
-          admin.cluster().createJoinToken("user", "joiner", "a", "r1", TIMEOUT.multipliedBy(10));
+          admin.cluster().createJoinToken(Role.USER, "joiner", "a", "r1", TIMEOUT.multipliedBy(10));
       String leader = cluster.awaitLeader(0);
       JoinKey key = JoinKey.create();
       try (FaultProxy proxy = FaultProxy.inFrontOf(cluster.joinAddress(leader))) {

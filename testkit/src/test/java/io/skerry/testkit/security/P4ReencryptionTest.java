@@ -29,6 +29,7 @@ import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
+import io.skerry.proto.types.Job;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
@@ -107,7 +108,7 @@ class P4ReencryptionTest {
     files.delete("/all/trashed");
     files.quotas().set("/all/d", 1, 1);
 
-    admin.cluster().pauseJob("reencryption", Duration.ofHours(1));
+    admin.cluster().pauseJob(Job.REENCRYPTION, Duration.ofHours(1));
     CliRun.Result paused =
         cli.run(List.of("key", "reencrypt", "/all", "--wait", "--stall-timeout", "1s"));
     assertEquals(1, paused.exitCode());

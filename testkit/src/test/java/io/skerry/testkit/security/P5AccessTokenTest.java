@@ -16,6 +16,7 @@ import io.skerry.client.auth.TokenLogin;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.SharedCluster;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Order;
@@ -70,7 +72,7 @@ class P5AccessTokenTest {
       NewAccessToken created = token(alice, SHORT_TTL);
       try (Skerry client = connect(created.text())) {
         assertEquals("alice", client.cluster().whoAmI().name());
-        assertEquals("user", client.cluster().whoAmI().role());
+        assertEquals(Optional.of(Role.USER), client.cluster().whoAmI().role());
         Contents.write(client.files(), "/demo/by-token", Contents.of(2, LENGTH));
         try (FileReader reader = client.files().open("/demo/by-token")) {
           Instant beforeExpiry = created.status().expires().minusSeconds(2);
@@ -185,7 +187,9 @@ class P5AccessTokenTest {
       }
       try (Skerry client = connect(token(admin, TTL).text())) {
         assertEquals(
-            "user", client.cluster().whoAmI().role(), "a token must not grant the admin role");
+            Optional.of(Role.USER),
+            client.cluster().whoAmI().role(),
+            "a token must not grant the admin role");
       }
     }
   }

@@ -26,12 +26,14 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
 import io.skerry.metadata.server.OfflineCertificateIssuer;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.transport.net.ChannelResolver;
 import io.skerry.transport.security.AccessToken;
 import io.skerry.transport.security.JoinToken;
@@ -193,8 +195,8 @@ class P5CaRotationTest {
     cli.succeed("user", "create", "eve");
     admin.revokeUser("eve");
     admin.revokeUser("bob");
-    join(admin, "user", "bob", cluster.identity("bob"));
-    String oldJoin = admin.createJoinToken("user", "alice", "", "", HOUR);
+    join(admin, Role.USER, "bob", cluster.identity("bob"));
+    String oldJoin = admin.createJoinToken(Role.USER, "alice", "", "", HOUR);
     String oldMirror = admin.mirrors().createToken("demo", HOUR);
     String oldAccess = admin.createAccessToken("alice", "", HOUR).text();
     String follower = cluster.awaitLeader(0).equals("m2") ? "m3" : "m2";
@@ -203,7 +205,11 @@ class P5CaRotationTest {
     admin.keys().rotateCa(Duration.ZERO);
     assertFails("in progress", () -> admin.keys().rotateCa(HOUR));
     assertFails("metadata/" + follower + ", storage/s1;", () -> admin.keys().retireCa(false));
-    assertTrue(admin.health().problems().toString().contains("lock out metadata/"));
+    assertTrue(
+        HealthQueries.problems(admin, ProblemCode.CA_RETIREMENT_BLOCKED)
+            .getFirst()
+            .description()
+            .contains("metadata/"));
     cli.succeed("--as", "bob", "ls", "/demo");
     assertEquals(List.of("alice"), admin.keys().ca().pendingUsers());
     forgedRenewalsAreListedAndRevocable(admin);
@@ -222,14 +228,14 @@ class P5CaRotationTest {
     }
     AccessToken access = new AccessToken("alice", repin(AccessToken.parse(oldAccess).joinToken()));
     assertFails("unknown", () -> TokenLogin.login(access.text(), TIMEOUT));
-    join(admin, "metadata", follower, tlsDirectory(follower));
+    join(admin, Role.METADATA, follower, tlsDirectory(follower));
     cluster.restart(follower);
     try (Skerry alice = connect("alice")) {
       assertFails("join again with a new token", alice.cluster()::whoAmI);
-      join(admin, "user", "alice", cluster.identity("alice"));
+      join(admin, Role.USER, "alice", cluster.identity("alice"));
       alice.files().stat("/demo");
     }
-    join(admin, "storage", "s1", tlsDirectory("s1"));
+    join(admin, Role.STORAGE, "s1", tlsDirectory("s1"));
   }
 
   private void forgedRenewalsAreListedAndRevocable(ClusterAdmin admin) throws Exception {
@@ -242,7 +248,7 @@ class P5CaRotationTest {
             .issued()
             .contains(new CaStatus.Issued("user/bob", 2, 0, List.of("127.0.0.1"))));
     admin.revokeUser("bob");
-    join(admin, "user", "bob", cluster.identity("bob"));
+    join(admin, Role.USER, "bob", cluster.identity("bob"));
     assertFails("was revoked", () -> renew(stolen));
     assertFails("was revoked", () -> renew(forge(Role.USER, "bob")));
     try (Skerry outdated = connect(forge(Role.ADMIN, "admin"))) {
@@ -288,10 +294,11 @@ class P5CaRotationTest {
         token.secret());
   }
 
-  private static void join(ClusterAdmin admin, String role, String name, Path dir)
+  private static void join(ClusterAdmin admin, Role role, String name, Path dir)
       throws IOException {
     NodeFiles.writeIdentity(
-        dir, JoinClient.join(admin.createJoinToken(role, name, "", "", HOUR), List.of(), TIMEOUT));
+        dir,
+        JoinClient.join(admin.createRejoinToken(role, name, "", "", HOUR), List.of(), TIMEOUT));
   }
 
   private ManagedChannel channel(MutualTls tls, Role role, String server) throws IOException {

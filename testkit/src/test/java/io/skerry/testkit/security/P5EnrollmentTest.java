@@ -146,7 +146,7 @@ class P5EnrollmentTest {
 
   @Test
   void nameOfAdministratorsTokenIsReserved() throws Exception {
-    admin.cluster().createJoinToken("storage", "invited", "b", "r1", TIMEOUT);
+    admin.cluster().createJoinToken(Role.STORAGE, "invited", "b", "r1", TIMEOUT);
     assertFails("has a join token", () -> enroll(Role.STORAGE, "invited", JoinKey.create()));
   }
 

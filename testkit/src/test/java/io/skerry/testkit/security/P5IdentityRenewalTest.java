@@ -40,6 +40,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -136,7 +137,7 @@ class P5IdentityRenewalTest {
 
     try (Skerry operator = Skerry.connect(load())) {
       assertTrue(operator.credentialsExpireAt().isAfter(inDays(89)));
-      assertEquals("operator", operator.cluster().whoAmI().role());
+      assertEquals(Optional.of(Role.OPERATOR), operator.cluster().whoAmI().role());
       assertFails(ErrorCode.ROLE_REFUSED, () -> operator.files().stat("/demo"));
     }
   }
@@ -196,7 +197,7 @@ class P5IdentityRenewalTest {
       admin.cluster().revokeUser("bob");
       assertFails(ErrorCode.UNAUTHENTICATED, bob.cluster()::whoAmI);
       JoinClient.join(
-          admin.cluster().createJoinToken("user", "bob", "", "", TIMEOUT), List.of(), TIMEOUT);
+          admin.cluster().createJoinToken(Role.USER, "bob", "", "", TIMEOUT), List.of(), TIMEOUT);
     }
     assertNotRenewed(identity("bob", 30), "was revoked");
     assertNotRenewed(identity("nobody", 30), "does not exist");

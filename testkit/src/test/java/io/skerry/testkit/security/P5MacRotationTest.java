@@ -21,6 +21,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
@@ -73,7 +74,7 @@ class P5MacRotationTest {
   void oldCredentialsAreRefusedDespiteFailoverAndStoppedServers() throws IOException {
     RawBlockRead read = capability();
 
-    String join = admin.cluster().createJoinToken("user", "bob", "", "", HOUR);
+    String join = admin.cluster().createJoinToken(Role.USER, "bob", "", "", HOUR);
     String access = admin.cluster().createAccessToken("alice", "", HOUR).text();
     cluster.stop("s3");
 

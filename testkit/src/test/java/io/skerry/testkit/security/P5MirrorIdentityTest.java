@@ -188,7 +188,8 @@ class P5MirrorIdentityTest {
             .map(UserAccount::name)
             .toList());
     assertFails(
-        ErrorCode.NOT_FOUND, () -> admin.cluster().createJoinToken("user", name, "", "", TIMEOUT));
+        ErrorCode.NOT_FOUND,
+        () -> admin.cluster().createJoinToken(Role.USER, name, "", "", TIMEOUT));
     assertFails(ErrorCode.NOT_FOUND, () -> admin.cluster().createAccessToken(name, "", TIMEOUT));
   }
 

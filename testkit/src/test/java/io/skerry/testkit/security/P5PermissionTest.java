@@ -233,7 +233,7 @@ class P5PermissionTest {
   private static List<ClusterDescription.Node> storageNodes() throws SkerryException {
     try (Skerry admin = cluster.connect("admin")) {
       return admin.cluster().describe().nodes().stream()
-          .filter(node -> node.role().equals("storage"))
+          .filter(node -> node.role() == Role.STORAGE)
           .toList();
     }
   }

@@ -101,7 +101,8 @@ class P5RevocationTest {
     try (Skerry admin = cluster.connect("admin")) {
       ClusterAdmin accounts = admin.cluster();
       int uid = accounts.createUser("leaver", 0, List.of()).uid();
-      Callable<String> invite = () -> accounts.createJoinToken("user", "leaver", "", "", TOKEN_TTL);
+      Callable<String> invite =
+          () -> accounts.createJoinToken(Role.USER, "leaver", "", "", TOKEN_TTL);
       ClientConfig first = join(cluster, invite.call());
       String unused = invite.call();
       String access = accounts.createAccessToken("leaver", "", TOKEN_TTL).text();
@@ -136,7 +137,7 @@ class P5RevocationTest {
       Callable<ClientConfig> create =
           () -> {
             accounts.createUser("twice", 0, List.of());
-            return join(cluster, accounts.createJoinToken("user", "twice", "", "", TOKEN_TTL));
+            return join(cluster, accounts.createJoinToken(Role.USER, "twice", "", "", TOKEN_TTL));
           };
       var open = OpenSessionRequest.getDefaultInstance();
       long session = callRoot(cluster, create.call(), stub -> stub.openSession(open)).getSession();
@@ -210,7 +211,7 @@ class P5RevocationTest {
   }
 
   private static JoinedIdentity joined(Skerry admin, String user) throws SkerryException {
-    String token = admin.cluster().createJoinToken("user", user, "a", "r1", TOKEN_TTL);
+    String token = admin.cluster().createJoinToken(Role.USER, user, "a", "r1", TOKEN_TTL);
     return JoinClient.join(token, List.of(), REVOCATION_BOUND);
   }
 
@@ -225,7 +226,7 @@ class P5RevocationTest {
   }
 
   private static String token(Skerry admin) throws SkerryException {
-    return admin.cluster().createJoinToken("user", "carol", "a", "r1", TOKEN_TTL);
+    return admin.cluster().createJoinToken(Role.USER, "carol", "a", "r1", TOKEN_TTL);
   }
 
   private static ClientConfig join(LocalCluster cluster, String token)

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
-import io.skerry.client.admin.NodeRevocation;
 import io.skerry.client.auth.JoinClient;
 import io.skerry.client.auth.JoinedIdentity;
+import io.skerry.proto.types.NodeRevocation;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.ExclusiveCluster;
 import io.skerry.testkit.cluster.FaultCluster;
@@ -38,10 +40,10 @@ class P5RevokedNodeTest {
         Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/f", CONTENT);
       ClusterDescription.Node node = node(admin, "s1");
-      var _ = admin.cluster().createJoinToken("storage", "unused", "a", "r1", REVOCATION_BOUND);
+      var _ = admin.cluster().createJoinToken(Role.STORAGE, "unused", "a", "r1", REVOCATION_BOUND);
       assertEquals(NodeRevocation.TOKENS_ONLY, admin.cluster().revokeNode("unused"));
       assertEquals(NodeRevocation.CERTIFICATES, admin.cluster().revokeNode("s1"));
-      await().atMost(REVOCATION_BOUND).until(() -> node(admin, "s1").state().equals("down"));
+      await().atMost(REVOCATION_BOUND).until(() -> node(admin, "s1").state() == NodeState.DOWN);
       assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
       ClusterNode server = cluster.server("s1");
       cluster.stop("s1");
@@ -51,7 +53,7 @@ class P5RevokedNodeTest {
       String token =
           admin
               .cluster()
-              .createJoinToken("storage", "s1", node.site(), node.rack(), REVOCATION_BOUND);
+              .createRejoinToken(Role.STORAGE, "s1", node.site(), node.rack(), REVOCATION_BOUND);
       JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), REVOCATION_BOUND);
       Path conf = server.directory().resolve("conf/tls");
       Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());

@@ -31,6 +31,7 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.FormatLevel;
 import io.skerry.proto.types.Macs;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.Contents;
@@ -138,7 +139,7 @@ class P5StolenNodeTest {
               () ->
                   skerry
                       .cluster()
-                      .createJoinToken("user", "alice", "a", "r1", Duration.ofMinutes(1))));
+                      .createJoinToken(Role.USER, "alice", "a", "r1", Duration.ofMinutes(1))));
     }
   }
 
@@ -269,7 +270,7 @@ class P5StolenNodeTest {
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(cluster.config("admin", "a").cluster())
             .setName(name)
-            .setRole(Role.STORAGE.label())
+            .setRole(WireEnum.ROLE.encode(Role.STORAGE))
             .setSite(node.site())
             .setRack("r1")
             .setAddress(node.address())

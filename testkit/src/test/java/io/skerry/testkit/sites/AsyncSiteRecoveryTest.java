@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.Skerry;
 import io.skerry.metadata.server.Main;
+import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.Job;
 import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.support.CliRun;
@@ -48,7 +50,7 @@ class AsyncSiteRecoveryTest {
                         OLD,
                         Contents.read(
                             client.files(), "/far/.snapshots/" + recoveryPoint(client) + "/f")));
-        client.cluster().pauseJob("repair", Duration.ofHours(1));
+        client.cluster().pauseJob(Job.REPAIR, Duration.ofHours(1));
         Files.write(cli.home().resolve("new"), NEW);
         cli.succeed("put", "-f", "new", "/far/f");
         assertArrayEquals(NEW, Contents.read(client.files(), "/far/f"));
@@ -79,7 +81,7 @@ class AsyncSiteRecoveryTest {
     assertTrue(cli.run(List.of("health")).out().contains("b, backlog 200000 bytes"));
     assertTrue(
         client.cluster().health().problems().stream()
-            .noneMatch(it -> it.subject().equals("replicas")));
+            .noneMatch(it -> it.subject().kind() == Subject.Kind.REPLICAS));
     String metric = "skerry_async_site_backlog_bytes{namespace=\"far\",site=\"b\"}";
     await().atMost(TIMEOUT).until(() -> StatusPages.metric(cluster, "m1", metric) == NEW.length);
   }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErasureScheme;
@@ -17,6 +18,7 @@ import io.skerry.testkit.cluster.ClusterSpec;
 import io.skerry.testkit.cluster.LocalCluster;
 import io.skerry.testkit.cluster.TestNamespaces;
 import io.skerry.testkit.support.Contents;
+import io.skerry.testkit.support.HealthQueries;
 import io.skerry.testkit.support.StatusPages;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -70,7 +72,8 @@ class SiteConstrainedErasureCodingTest {
           NamespaceSettings.of(
                   NamespaceSetting.ERASURE_CODING, Optional.of(new ErasureScheme(4, 2)))
               .with(NamespaceSetting.ERASURE_CODING_AFTER, Duration.ofDays(1)));
-      String problems = clusterAdmin.health().problems().toString();
+      String problems =
+          HealthQueries.problems(clusterAdmin, ProblemCode.ERASURE_CODING_NEEDS_NODES).toString();
       assertTrue(problems.contains("at a=2,b=2,c=2; a=1,b=1,c=1 are up"), problems);
       clusterAdmin.updateNamespace(
           "here",

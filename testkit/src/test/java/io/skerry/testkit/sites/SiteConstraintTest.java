@@ -10,6 +10,7 @@ import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.SiteReplicas;
@@ -67,12 +68,8 @@ class SiteConstraintTest {
           .atMost(TIMEOUT)
           .until(
               () ->
-                  admin
-                      .cluster()
-                      .health()
-                      .problems()
-                      .toString()
-                      .contains("site constraint a=2 is not met"));
+                  admin.cluster().health().problems().stream()
+                      .anyMatch(it -> it.code() == ProblemCode.SITE_CONSTRAINT_UNMET));
       cluster.addStorageNode();
       cluster.addStorageNode();
       awaitStoredBytes(cluster, Map.of("s2", 0L, "s4", 0L, "s5", bytes));
@@ -114,11 +111,8 @@ class SiteConstraintTest {
 
     awaitStoredBytes(cluster, Map.of("s2", bytes, "s4", bytes, "s5", 0L));
     assertTrue(
-        clusterAdmin
-            .health()
-            .problems()
-            .toString()
-            .contains("misplaced (site constraint not yet met)"),
+        clusterAdmin.health().problems().stream()
+            .anyMatch(it -> it.code() == ProblemCode.PLACEMENT_MISPLACED),
         "s1 and s3 still have replicas");
     cluster.kill("s5");
     readAll(admin);

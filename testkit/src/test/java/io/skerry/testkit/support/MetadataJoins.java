@@ -3,6 +3,7 @@ package io.skerry.testkit.support;
 import static org.awaitility.Awaitility.await;
 
 import io.skerry.client.Skerry;
+import io.skerry.proto.types.Role;
 import io.skerry.testkit.cluster.LocalCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -37,10 +38,8 @@ public final class MetadataJoins {
               () -> {
                 Duration waited = Duration.ofNanos(System.nanoTime() - since);
                 return admin.cluster().describe().nodes().stream()
-                    .filter(node -> node.role().equals("metadata"))
-                    .allMatch(
-                        node ->
-                            node.state().equals("up") && node.lastSeenAgo().compareTo(waited) < 0);
+                    .filter(node -> node.role() == Role.METADATA)
+                    .allMatch(node -> node.isUp() && node.lastSeenAgo().compareTo(waited) < 0);
               });
     }
   }

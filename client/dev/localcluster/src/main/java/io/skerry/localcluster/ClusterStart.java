@@ -6,11 +6,12 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.proto.parallel.Parallel;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.PlacementState;
 import io.skerry.provision.ProvisionException;
 import io.skerry.provision.ServerRole;
 import io.skerry.provision.local.Deadline;
-import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalLayout.Description;
+import io.skerry.provision.local.LocalLayout;
 import io.skerry.provision.local.LocalNode;
 import io.skerry.provision.local.Provisioner;
 import io.skerry.provision.local.StandaloneDirectory;
@@ -149,7 +150,9 @@ public final class ClusterStart {
             () ->
                 admin.describe().placementGroups().stream()
                     .allMatch(
-                        group -> Collections.frequency(group.states(), "full") >= group.replicas()),
+                        group ->
+                            Collections.frequency(group.states(), PlacementState.FULL)
+                                >= group.replicas()),
             () -> withoutRemoved(servers).forEach(ServerProcess::checkAlive));
     Files.delete(layout.dir().resolve(LocalLayout.GROWING));
     return replicas + " replicas of all data";

@@ -7,6 +7,7 @@ import io.skerry.client.admin.ClusterDescription;
 import io.skerry.client.admin.DirectoryQuotaStatus;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
@@ -29,7 +30,7 @@ final class SpaceUsage {
     long capacity = 0;
     long free = 0;
     for (ClusterDescription.Node node : cluster.nodes()) {
-      if (node.role().equals("storage") && node.state().equals("up")) {
+      if (node.role() == Role.STORAGE && node.isUp()) {
         capacity += node.capacityBytes();
         free += node.freeBytes();
       }

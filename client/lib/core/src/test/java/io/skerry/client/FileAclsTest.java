@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +24,7 @@ final class FileAclsTest {
 
   private static UserAccount account(String name, int uid, String role, String... groups) {
     return new UserAccount(
-        name, uid, name, uid, List.of(groups), role, Optional.empty(), List.of());
+        name, uid, name, uid, List.of(groups), Role.parse(role), Optional.empty(), List.of());
   }
 
   private static FileStatus file(int mode) {

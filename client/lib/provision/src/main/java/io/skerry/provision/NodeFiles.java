@@ -58,7 +58,7 @@ public final class NodeFiles {
     Path conf = dir.resolve("conf.new");
     Files.createDirectories(conf);
     writeIdentity(conf.resolve("tls"), identity);
-    ServerRole role = ServerRole.of(identity.role());
+    ServerRole role = ServerRole.of(identity.role().label());
     Map<String, Object> values = new HashMap<>();
     values.put("cluster", identity.cluster());
     values.put("node", identity.name());

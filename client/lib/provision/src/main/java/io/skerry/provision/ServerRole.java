@@ -1,5 +1,6 @@
 package io.skerry.provision;
 
+import io.skerry.proto.types.Role;
 import java.util.Locale;
 
 /// The server roles and their main classes.
@@ -19,7 +20,10 @@ public enum ServerRole {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  public String mainClass() {
+  /// Returns the role in the certificate of such a server.
+public Role role() { return Role.valueOf(name()); }
+
+public String mainClass() {
     return mainClass;
   }
 

@@ -7,13 +7,13 @@ import io.skerry.metadata.command.CommandProperties;
 import io.skerry.metadata.command.Effect;
 import io.skerry.metadata.command.SpaceUse;
 import io.skerry.metadata.command.WritingSession;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.model.cluster.JobPause;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 
 /// Pauses a background job for a limited time, or resumes it.

@@ -3,13 +3,17 @@ package io.skerry.metadata.maintenance.rekey;
 import io.skerry.metadata.command.keys.RetireCa;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.group.ServiceCommands;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.account.User;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.CaCertificates;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.Role;
 import io.skerry.transport.security.TrustBundle;
 import java.time.Instant;
@@ -129,7 +133,8 @@ public record CaRotationProgress(
         ? Optional.empty()
         : Optional.of(
             new HealthProblem(
-                "certificate authority",
+                ProblemCode.CA_RETIREMENT_BLOCKED,
+                Subject.of(Subject.Kind.CERTIFICATE_AUTHORITY),
                 "the previous CA is still trusted, because retiring it would lock out "
                     + String.join(", ", blockers),
                 "it is retired as soon as they have new certificates",
@@ -138,13 +143,16 @@ public record CaRotationProgress(
   }
 
   /// Describes a rotation in progress.
-  public static Optional<String> activity(RootGroupSnapshot rows) {
+  public static Optional<HealthNotice> activity(RootGroupSnapshot rows) {
     return rows.caRetirementMillis() == 0
         ? Optional.empty()
         : Optional.of(
-            "the CA is being rotated: the overlap ends at %s; see skerry key list"
-                .formatted(
-                    Instant.ofEpochMilli(rows.caRetirementMillis())
-                        .truncatedTo(ChronoUnit.SECONDS)));
+            new HealthNotice(
+                NoticeCode.CA_ROTATION,
+                Subject.of(Subject.Kind.CERTIFICATE_AUTHORITY),
+                "the CA is being rotated: the overlap ends at %s; see skerry key list"
+                    .formatted(
+                        Instant.ofEpochMilli(rows.caRetirementMillis())
+                            .truncatedTo(ChronoUnit.SECONDS))));
   }
 }

@@ -9,6 +9,9 @@ import io.skerry.metadata.model.keys.RetiredKey;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.ArrayList;
@@ -87,20 +90,31 @@ public final class NamespaceKeys {
     return snapshot.namespaces().stream().filter(it -> ids.contains(it.id())).toList();
   }
 
-  /// Returns one health line per key rotation in progress and per erased namespace.
-  public static List<String> activities(RootGroupSnapshot snapshot, LocalGroups groups) {
-    List<String> lines = new ArrayList<>();
+  /// Returns one notice per key rotation in progress and per erased namespace.
+  public static List<HealthNotice> activities(RootGroupSnapshot snapshot, LocalGroups groups) {
+    List<HealthNotice> lines = new ArrayList<>();
     if (snapshot.macRotation().isRunning()) {
-      lines.add("the MAC secret is being rotated: the previous one is still accepted");
+      lines.add(
+          new HealthNotice(
+              NoticeCode.MAC_ROTATION,
+              Subject.CLUSTER,
+              "the MAC secret is being rotated: the previous one is still accepted"));
     }
     for (Namespace namespace : rotating(snapshot)) {
       lines.add(
-          "/%s is rotating its key: %d%% of file keys rewrapped"
-              .formatted(namespace.name(), RewrapProgress.of(namespace, groups).percent()));
+          new HealthNotice(
+              NoticeCode.KEY_ROTATION,
+              Subject.namespace(namespace.name()),
+              "/%s is rotating its key: %d%% of file keys rewrapped"
+                  .formatted(namespace.name(), RewrapProgress.of(namespace, groups).percent())));
     }
     for (Namespace namespace : snapshot.namespaces()) {
       if (namespace.isErased()) {
-        lines.add("/%s was erased: its files cannot be read".formatted(namespace.name()));
+        lines.add(
+            new HealthNotice(
+                NoticeCode.NAMESPACE_ERASED,
+                Subject.namespace(namespace.name()),
+                "/%s was erased: its files cannot be read".formatted(namespace.name())));
       }
     }
     return lines;

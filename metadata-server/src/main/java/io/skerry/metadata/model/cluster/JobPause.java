@@ -6,6 +6,8 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.RowRange;
 import io.skerry.metadata.model.Table;
 
+import io.skerry.proto.types.Job;
+
 /// The time until which a background job is paused. Stored in the root group.
 public record JobPause(Job job, long untilMillis) implements Row {
   public static RowKey<JobPause> key(Job job) {

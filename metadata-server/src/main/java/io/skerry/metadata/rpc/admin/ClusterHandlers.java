@@ -59,8 +59,10 @@ import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.rpc.UserReply;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.List;
 import java.util.TreeMap;
@@ -165,7 +167,11 @@ public final class ClusterHandlers implements BindableService {
     PeerIdentity identity = RequestResolver.identity();
     UserInfo user =
         rows.account(identity.role(), identity.name())
-            .map(row -> ClusterReplies.user(row, identity.role().label(), rows))
+            .map(
+                row ->
+                    ClusterReplies.user(row, rows).toBuilder()
+                        .setRole(WireEnum.ROLE.encode(identity.role()))
+                        .build())
             .orElseGet(() -> ClusterReplies.worker(identity.name()));
     return UserReply.newBuilder().setUser(user).build();
   }
@@ -283,7 +289,7 @@ public final class ClusterHandlers implements BindableService {
           RequestMapper.name(name);
           mutations.submit(root, caller, id, command.apply(caller));
           return UserReply.newBuilder()
-              .setUser(ClusterReplies.user(readRow(root, User.key(name)), "", resolver.snapshot()))
+              .setUser(ClusterReplies.user(readRow(root, User.key(name)), resolver.snapshot()))
               .build();
         });
   }
@@ -304,7 +310,10 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private CreateTokenReply createToken(CreateTokenRequest request) {
-    String arguments = request.getRole() + '/' + request.getName();
+    String arguments =
+        WireEnum.ROLE.find(request.getRole()).map(Role::label).orElse("?")
+            + '/'
+            + request.getName();
     return Audit.recordChange("CreateToken " + arguments, () -> tokens.create(request));
   }
 
@@ -314,7 +323,10 @@ public final class ClusterHandlers implements BindableService {
   }
 
   private ListJobsReply pauseJob(PauseJobRequest request) {
-    String arguments = request.getJob() + ' ' + request.getDurationMillis();
+    String arguments =
+        WireEnum.JOB.find(request.getJob()).map(Job::label).orElse("?")
+            + ' '
+            + request.getDurationMillis();
     return Audit.recordChange("PauseJob " + arguments, () -> jobs.pause(request));
   }
 

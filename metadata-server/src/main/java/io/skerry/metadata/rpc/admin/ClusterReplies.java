@@ -4,7 +4,6 @@ import io.skerry.metadata.command.policy.GrantRole;
 import io.skerry.metadata.command.policy.StoredSettings;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.health.HealthCheck;
-import io.skerry.metadata.membership.HealthProblem;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.TelemetryReports;
 import io.skerry.metadata.model.account.User;
@@ -18,6 +17,7 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
+import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.GroupInfo;
@@ -27,17 +27,19 @@ import io.skerry.proto.rpc.ListUsersReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.PlacementGroupInfo;
-import io.skerry.proto.rpc.Problem;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.UserInfo;
-import io.skerry.proto.types.AsyncSiteStatus;
-import io.skerry.proto.types.DataMovement;
+import io.skerry.proto.rpc.WireNodeState;
+import io.skerry.proto.types.AdminState;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.PlacementState;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.HealthMessages;
+import io.skerry.proto.wire.WireEnum;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /// Converts root group rows to the protobuf responses of administrative calls.
 final class ClusterReplies {
@@ -76,8 +78,10 @@ final class ClusterReplies {
       DescribeClusterReply cluster, TelemetryReports reports) {
     DescribeClusterReply.Builder reply = cluster.toBuilder();
     for (NodeInfo.Builder node : reply.getNodesBuilderList()) {
-      if (node.getState().equals("up")) {
-        reports.get(node.getRole() + '/' + node.getName()).ifPresent(node::setTelemetry);
+      if (WireEnum.NODE_STATE.decode(node.getState()) == NodeState.UP) {
+        reports
+            .get(WireEnum.ROLE.decode(node.getRole()).label() + '/' + node.getName())
+            .ifPresent(node::setTelemetry);
       }
     }
     return reply.build();
@@ -91,35 +95,50 @@ final class ClusterReplies {
             .setReplicas(group.replicas())
             .setStripe(group.stripe());
     for (PlacementGroup.Member member : group.members()) {
-      info.addNodes(member.node()).addStates(member.state().name().toLowerCase(Locale.ROOT));
+      info.addNodes(member.node()).addStates(WireEnum.PLACEMENT_STATE.encode(state(member)));
     }
     return info.build();
   }
 
-  private static NodeInfo node(HeartbeatTracker.Voter voter, String adminState) {
+  private static PlacementState state(PlacementGroup.Member member) {
+    return switch (member.state()) {
+      case FULL -> PlacementState.FULL;
+      case BACKFILLING -> PlacementState.BACKFILLING;
+      case MOVING -> PlacementState.MOVING;
+      case LEAVING -> PlacementState.LEAVING;
+      case SURPLUS -> PlacementState.SURPLUS;
+    };
+  }
+
+  private static WireNodeState state(boolean up) {
+    return WireEnum.NODE_STATE.encode(up ? NodeState.UP : NodeState.DOWN);
+  }
+
+  private static NodeInfo node(HeartbeatTracker.Voter voter, AdminState adminState) {
     Peer peer = voter.peer();
     return NodeInfo.newBuilder()
         .setName(peer.name())
-        .setRole(Role.METADATA.label())
+        .setRole(WireEnum.ROLE.encode(Role.METADATA))
         .setSite(peer.location().site())
         .setRack(peer.location().rack())
         .setAddress(peer.address())
-        .setState(voter.up() ? "up" : "down")
+        .setState(state(voter.up()))
         .setLastSeenMillisAgo(voter.heartbeatAge().toMillis())
-        .setAdminState(adminState)
+        .setAdminState(WireEnum.ADMIN_STATE.encode(adminState))
         .build();
   }
 
-  private static String adminState(Peer peer, List<GroupReplica> replicas, RootGroupSnapshot rows) {
+  private static AdminState adminState(
+      Peer peer, List<GroupReplica> replicas, RootGroupSnapshot rows) {
     if (!peer.isActive()) {
-      return "leaving";
+      return AdminState.LEAVING;
     }
     boolean joinedAllGroups =
         replicas.stream()
             .filter(replica -> !replica.voters().isEmpty())
             .allMatch(replica -> rows.hasDesiredRole(peer, replica));
-    String joinedState = peer.isVoter() ? "serving" : "learner";
-    return joinedAllGroups ? joinedState : "joining";
+    AdminState joinedState = peer.isVoter() ? AdminState.SERVING : AdminState.LEARNER;
+    return joinedAllGroups ? joinedState : AdminState.JOINING;
   }
 
   static NodeInfo node(Node node, HeartbeatTracker heartbeats) {
@@ -127,53 +146,39 @@ final class ClusterReplies {
     return NodeInfo.newBuilder()
         .setNode(node.id())
         .setName(node.name())
-        .setRole(node.role().label())
+        .setRole(WireEnum.ROLE.encode(node.role()))
         .setSite(node.location().site())
         .setRack(node.location().rack())
         .setAddress(node.address())
-        .setState(node.up() ? "up" : "down")
+        .setState(state(node.up()))
         .setCapacityBytes(space.capacityBytes())
         .setFreeBytes(space.freeBytes())
         .setLastSeenMillisAgo(heartbeats.heartbeatAge(node.id()).toMillis())
-        .setAdminState(adminState(node, heartbeats))
+        .setAdminState(WireEnum.ADMIN_STATE.encode(adminState(node, heartbeats)))
         .build();
   }
 
-  private static String adminState(Node node, HeartbeatTracker heartbeats) {
-    boolean inMaintenance =
-        node.adminState() == Node.AdminState.SERVING
-            && !heartbeats.remainingMaintenance(node.id()).isZero();
-    return inMaintenance ? "maintenance" : node.adminState().name().toLowerCase(Locale.ROOT);
+  private static AdminState adminState(Node node, HeartbeatTracker heartbeats) {
+    return switch (node.adminState()) {
+      case SERVING ->
+          heartbeats.remainingMaintenance(node.id()).isZero()
+              ? AdminState.SERVING
+              : AdminState.MAINTENANCE;
+      case DRAINING -> AdminState.DRAINING;
+      case REMOVED -> AdminState.REMOVED;
+    };
   }
 
   static HealthReply health(HealthCheck.Report report) {
-    HealthReply.Builder reply =
-        HealthReply.newBuilder()
-            .setStatus(report.status().name().toLowerCase(Locale.ROOT))
-            .setMissingReplicas(report.missingReplicas())
-            .setInconsistent(report.inconsistent())
-            .addAllActivities(report.activities())
-            .addAllWarnings(report.warnings());
-    for (DataMovement movement : report.movements()) {
-      reply
-          .addMovementsBuilder()
-          .setKind(movement.kind())
-          .setNode(movement.node())
-          .setCopiedReplicas(movement.copiedReplicas())
-          .setRemainingReplicas(movement.remainingReplicas())
-          .setPlacementGroups(movement.placementGroups())
-          .setEtaSeconds(movement.etaSeconds())
-          .setComplete(movement.complete());
-    }
-    for (HealthProblem problem : report.problems()) {
-      reply.addProblems(
-          Problem.newBuilder()
-              .setSubject(problem.subject())
-              .setDescription(problem.description())
-              .setAutomaticAction(problem.automaticAction())
-              .setOperatorAction(problem.operatorAction()));
-    }
-    return reply.build();
+    return HealthReply.newBuilder()
+        .setStatus(WireEnum.HEALTH_STATUS.encode(report.status()))
+        .setMissingReplicas(report.missingReplicas())
+        .setInconsistent(report.inconsistent())
+        .addAllProblems(report.problems().stream().map(HealthMessages::encode).toList())
+        .addAllActivities(report.activities().stream().map(HealthMessages::encode).toList())
+        .addAllWarnings(report.warnings().stream().map(HealthMessages::encode).toList())
+        .addAllMovements(report.movements().stream().map(HealthMessages::encode).toList())
+        .build();
   }
 
   static NamespaceInfo namespace(Namespace namespace, RootGroupSnapshot rows) {
@@ -199,7 +204,7 @@ final class ClusterReplies {
             .setBacklogBytes(site.backlogBytes())
             .setBacklogSeconds(site.backlogSeconds())
             .setLowerBound(site.lowerBound())
-            .addAllWarnings(site.warnings());
+            .addAllWarnings(site.warnings().stream().map(HealthMessages::encode).toList());
     site.recoveryPoint()
         .ifPresent(
             it ->
@@ -223,15 +228,13 @@ final class ClusterReplies {
     return RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
   }
 
-  /// @param role the role in the caller's certificate, or empty
-  static UserInfo user(User user, String role, RootGroupSnapshot rows) {
+  static UserInfo user(User user, RootGroupSnapshot rows) {
     return UserInfo.newBuilder()
         .setName(user.name())
         .setUid(user.uid())
         .setGid(user.gid())
         .setGroup(rows.groupName(user.gid()))
         .addAllGroups(user.groups().stream().map(rows::groupName).toList())
-        .setRole(role)
         .setRevokedAtMillis(user.revokedAtMillis())
         .addAllImpersonationRanges(
             user.impersonatedUids().stream().map(RequestMapper::range).toList())
@@ -240,12 +243,12 @@ final class ClusterReplies {
 
   /// Describes a worker, which has no user row.
   static UserInfo worker(String name) {
-    return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.label()).build();
+    return UserInfo.newBuilder().setName(name).setRole(WireEnum.ROLE.encode(Role.WORKER)).build();
   }
 
   static ListUsersReply users(RootGroupSnapshot rows) {
     ListUsersReply.Builder reply = ListUsersReply.newBuilder();
-    rows.users().forEach(user -> reply.addUsers(user(user, "", rows)));
+    rows.users().forEach(user -> reply.addUsers(user(user, rows)));
     return reply.build();
   }
 

@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc.admin;
 
 import io.skerry.metadata.command.cluster.PauseJob;
 import io.skerry.metadata.group.RootGroupSnapshot;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.Mutations;
@@ -11,6 +10,8 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.JobInfo;
 import io.skerry.proto.rpc.ListJobsReply;
 import io.skerry.proto.rpc.PauseJobRequest;
+import io.skerry.proto.types.Job;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 
 /// Lists, pauses and resumes background jobs.
@@ -30,8 +31,7 @@ final class JobCalls {
       Duration remainingPause = rows.remainingPause(job, mutations.nowMillis());
       reply.addJobs(
           JobInfo.newBuilder()
-              .setName(job.label())
-              .setDescription(job.description())
+              .setJob(WireEnum.JOB.encode(job))
               .setPausedMillis(remainingPause.toMillis()));
     }
     return reply.build();
@@ -41,11 +41,9 @@ final class JobCalls {
     GroupReplica root = resolver.root();
     Caller caller = resolver.requireAdmin();
     Job job =
-        Job.ofLabel(request.getJob())
-            .orElseThrow(
-                () ->
-                    RpcException.notFound(
-                        "unknown job \"" + request.getJob() + "\"; see: skerry job list"));
+        WireEnum.JOB
+            .find(request.getJob())
+            .orElseThrow(() -> RpcException.notFound("unknown job; see: skerry job list"));
     Duration pause = Duration.ofMillis(request.getDurationMillis());
     mutations.submit(
         root, caller, request.getId(), new PauseJob(caller, job, pause, mutations.nowMillis()));

@@ -19,11 +19,12 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.NodeRevocation;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -131,24 +132,21 @@ final class NodeCalls {
     Caller caller = resolver.requireAdmin();
     if (resolver.snapshot().peer(request.getName()).filter(Peer::isMember).isPresent()) {
       mutations.submit(root, caller, request.getId(), new RevokePeerTokens(request.getName()));
-      return revocationReply(request, "");
+      return revocationReply(NodeRevocation.TOKENS_ONLY);
     }
     if (resolver.snapshot().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
       ClientCommand command = new RevokeUnregisteredNode(request.getName());
       boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
-      return revocationReply(request, removed ? "removed" : "");
+      return revocationReply(removed ? NodeRevocation.REMOVED : NodeRevocation.TOKENS_ONLY);
     }
     Node node = anyNode(request.getName());
     mutations.submit(
         root, caller, request.getId(), new RevokeNode(node.id(), mutations.nowMillis()));
-    return reply(node, groupsOf(node).size());
+    return revocationReply(NodeRevocation.CERTIFICATES);
   }
 
-  /// @param adminState empty if only join tokens were revoked
-  private static NodeReply revocationReply(NodeRequest request, String adminState) {
-    return NodeReply.newBuilder()
-        .setNode(NodeInfo.newBuilder().setName(request.getName()).setAdminState(adminState))
-        .build();
+  private static NodeReply revocationReply(NodeRevocation effect) {
+    return NodeReply.newBuilder().setRevocation(WireEnum.REVOCATION.encode(effect)).build();
   }
 
   NodeReply remove(NodeRequest request) {

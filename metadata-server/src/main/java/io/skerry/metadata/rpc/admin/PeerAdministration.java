@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import java.util.List;
 
 /// Removes a metadata server or changes its voter status, provided that a quorum remains.
@@ -44,7 +45,10 @@ final class PeerAdministration {
   private NodeReply submit(NodeRequest request, Caller caller, ClientCommand command) {
     mutations.submit(resolver.root(), caller, request.getId(), command);
     return NodeReply.newBuilder()
-        .setNode(NodeInfo.newBuilder().setName(request.getName()).setRole(Role.METADATA.label()))
+        .setNode(
+            NodeInfo.newBuilder()
+                .setName(request.getName())
+                .setRole(WireEnum.ROLE.encode(Role.METADATA)))
         .build();
   }
 

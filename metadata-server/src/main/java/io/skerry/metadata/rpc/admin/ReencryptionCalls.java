@@ -5,7 +5,6 @@ import io.skerry.metadata.command.ClientCommand;
 import io.skerry.metadata.command.keys.StartReencryption;
 import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.model.Table;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.model.history.HistoryIndex;
 import io.skerry.metadata.model.keys.Reencryption;
 import io.skerry.metadata.model.namespace.Namespace;
@@ -24,6 +23,7 @@ import io.skerry.proto.rpc.ListOldKeyUsageRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ReencryptionInfo;
 import io.skerry.proto.rpc.StartReencryptionRequest;
+import io.skerry.proto.types.Job;
 import java.util.Optional;
 import java.util.function.Function;
 

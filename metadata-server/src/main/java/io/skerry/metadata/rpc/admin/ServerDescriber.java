@@ -12,6 +12,7 @@ import io.skerry.proto.rpc.DescribeServerReply;
 import io.skerry.proto.rpc.GroupReplicaInfo;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 
 /// Describes this server from local state, so that a client can diagnose the loss of a quorum. The
 /// caller's certificate is checked against the revocations that this server has applied.
@@ -45,7 +46,7 @@ public record ServerDescriber(MetadataConfig config, Peers peers, PingTracker pi
 
   private static NodeInfo node(Role role, String name, String site, String address) {
     return NodeInfo.newBuilder()
-        .setRole(role.label())
+        .setRole(WireEnum.ROLE.encode(role))
         .setName(name)
         .setSite(site)
         .setAddress(address)

@@ -55,7 +55,8 @@ final class RevocationCheck {
     if (Revocations.predatesRevocation(certificate.notBefore(), node.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
-          "the certificate of %s was revoked; rejoin with a token from: skerry token create %s %s"
+          ("the certificate of %s was revoked; rejoin with a token from: skerry token create %s %s"
+                  + " --rejoin")
               .formatted(node.name(), node.role().label(), node.name()));
     }
     return Optional.empty();

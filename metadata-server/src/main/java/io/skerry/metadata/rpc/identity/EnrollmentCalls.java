@@ -17,6 +17,7 @@ import io.skerry.proto.rpc.EnrollReply;
 import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -51,7 +52,8 @@ public final class EnrollmentCalls {
     byte[] key = request.getPublicKey().toByteArray();
     byte[] mac = request.getMac().toByteArray();
     EnrollmentSecret secret =
-        Role.parse(request.getRole())
+        WireEnum.ROLE
+            .find(request.getRole())
             .filter(EnrollmentSecret::supports)
             .flatMap(this::read)
             .filter(it -> MessageDigest.isEqual(it.requestMac(name, key), mac))

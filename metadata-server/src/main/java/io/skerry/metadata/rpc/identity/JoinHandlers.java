@@ -26,6 +26,7 @@ import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.rpc.MetadataServerInfo;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -86,7 +87,8 @@ public final class JoinHandlers implements BindableService {
 
   private JoinReply join(JoinRequest request) {
     JoinReply reply = limitFailures("Join", () -> admit(request));
-    Audit.record(reply.getRole() + '/' + reply.getName(), "Join", "done");
+    Audit.record(
+        WireEnum.ROLE.decode(reply.getRole()).label() + '/' + reply.getName(), "Join", "done");
     return reply;
   }
 
@@ -247,7 +249,7 @@ public final class JoinHandlers implements BindableService {
           .setCertificateChain(ca.chain(certificate))
           .setCaCertificate(ca.trust().pem())
           .setName(token.name())
-          .setRole(token.role().label())
+          .setRole(WireEnum.ROLE.encode(token.role()))
           .setSite(token.location().site())
           .setRack(token.location().rack())
           .addAllMetadataServers(servers.addresses())

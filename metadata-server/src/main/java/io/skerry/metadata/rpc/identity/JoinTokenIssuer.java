@@ -1,6 +1,8 @@
 package io.skerry.metadata.rpc.identity;
 
 import io.skerry.metadata.command.identity.CreateToken;
+import io.skerry.metadata.group.RootGroupSnapshot;
+import io.skerry.metadata.model.cluster.Peer;
 import io.skerry.metadata.model.account.IssuedCredential;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.raft.GroupReplica;
@@ -15,11 +17,14 @@ import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.proto.rpc.CreateTokenReply;
 import io.skerry.proto.rpc.CreateTokenRequest;
+import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.MirrorAccount;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.MirrorToken;
 import java.time.Duration;
+import java.util.Optional;
 
 /// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
@@ -78,16 +83,19 @@ public final class JoinTokenIssuer {
 
   private Role role(CreateTokenRequest request) {
     Role role =
-        Role.parse(request.getRole())
+        WireEnum.ROLE
+            .find(request.getRole())
             .orElseThrow(
                 () ->
                     RpcException.invalid(
-                        "unknown role \""
-                            + request.getRole()
-                            + "\"; expected metadata, storage, worker, user, operator or admin"));
+                        "unknown role; expected metadata, storage, worker, user, operator or"
+                            + " admin"));
     if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
       throw RpcException.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
+    }
+    if (role.isServer() && request.getRequireNewServer()) {
+      requireNewServer(request.getName());
     }
     if (role == Role.MIRROR) {
       if (resolver.find(rows -> rows.namespace(request.getName())).isEmpty()) {
@@ -97,6 +105,21 @@ public final class JoinTokenIssuer {
       throw RpcException.notFound("unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;
+  }
+
+  private void requireNewServer(String name) {
+    if (resolver.find(rows -> Optional.of(name).filter(it -> hasServer(rows, it))).isPresent()) {
+      throw new RpcException(
+          ErrorCode.ALREADY_EXISTS,
+          name
+              + " already exists; choose a new name, or let it join again with skerry token create"
+              + " --rejoin");
+    }
+  }
+
+  private static boolean hasServer(RootGroupSnapshot rows, String name) {
+    return rows.peer(name).filter(Peer::isMember).isPresent()
+        || rows.nodes().stream().anyMatch(node -> node.name().equals(name));
   }
 
   private static String label(String text, String defaultValue) {

@@ -15,6 +15,7 @@ import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import io.skerry.transport.security.Revocations;
 import java.security.GeneralSecurityException;
@@ -81,7 +82,7 @@ final class TokenExchange {
           .setCertificateChain(ca.chain(certificate))
           .setCaCertificate(ca.trust().pem())
           .setName(identity.name())
-          .setRole(identity.role().label())
+          .setRole(WireEnum.ROLE.encode(identity.role()))
           .addAllMetadataServers(servers.addresses())
           .addAllJoinServers(servers.joinAddresses())
           .setServerTimeMillis(now)

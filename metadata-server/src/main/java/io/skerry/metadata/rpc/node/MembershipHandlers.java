@@ -10,7 +10,6 @@ import io.skerry.metadata.maintenance.antientropy.AntiEntropyGroups;
 import io.skerry.metadata.membership.HeartbeatTracker;
 import io.skerry.metadata.membership.NodeProbes;
 import io.skerry.metadata.membership.Peers;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.model.cluster.Node;
 import io.skerry.metadata.model.keys.Secret;
 import io.skerry.metadata.raft.GroupReplica;
@@ -26,6 +25,7 @@ import io.skerry.metadata.rpc.identity.ServerCertificates;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.AvailableMasterKeys;
 import io.skerry.metadata.security.KeyRing;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.MacKey;
@@ -34,7 +34,9 @@ import io.skerry.proto.rpc.Revocation;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.PeerIdentity;
 import java.time.Duration;
 import java.time.Instant;
@@ -103,7 +105,9 @@ public final class MembershipHandlers implements BindableService {
         .heartbeats()
         .duplicates()
         .recordHeartbeat(
-            identity.principal(), request.getInstanceId(), RemoteAddressInterceptor.address());
+            Subject.server(identity.role(), identity.name()),
+            request.getInstanceId(),
+            RemoteAddressInterceptor.address());
     Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
     boolean metadata = identity.role() == Role.METADATA;
     // Never reject an existing metadata server for skew: its clock may be the correct one.
@@ -162,11 +166,14 @@ public final class MembershipHandlers implements BindableService {
                   request.getCluster()));
     }
     if (!request.getName().equals(identity.name())
-        || !request.getRole().equals(identity.role().label())) {
+        || request.getRole() != WireEnum.ROLE.encode(identity.role())) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           "the certificate identifies %s, but the heartbeat claims to be from %s/%s"
-              .formatted(identity.principal(), request.getRole(), request.getName()));
+              .formatted(
+                  identity.principal(),
+                  WireEnum.ROLE.find(request.getRole()).map(Role::label).orElse("?"),
+                  request.getName()));
     }
     resolver.requireNotRevoked();
   }

@@ -2,7 +2,6 @@ package io.skerry.metadata.rpc.worker;
 
 import io.skerry.metadata.command.compaction.SplitExtent;
 import io.skerry.metadata.maintenance.erasure.TranscodeScheduler;
-import io.skerry.metadata.model.cluster.Job;
 import io.skerry.metadata.placement.BackgroundWriteHeadroom;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
@@ -13,6 +12,7 @@ import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.ClusterMap;
 import io.skerry.proto.rpc.ClaimTaskRequest;
+import io.skerry.proto.types.Job;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

@@ -42,6 +42,8 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
@@ -152,6 +154,10 @@ class MirrorCommandsTest {
 
   private String fsck() {
     return new FsckScan(fixture.store()).step(Integer.MAX_VALUE).toString();
+  }
+
+  private List<ProblemCode> problemCodesAt(long millis) {
+    return healthAt(millis).problems().stream().map(HealthProblem::code).toList();
   }
 
   private MirrorHealth healthAt(long millis) {
@@ -341,6 +347,7 @@ class MirrorCommandsTest {
     assertFails(READ_ONLY, write(USER));
     assertFails(FENCED, write(SECOND));
     assertEquals(Role.PEER, link(SECOND).role());
+    assertTrue(problemCodesAt(0).contains(ProblemCode.MIRROR_FROZEN));
     assertTrue(healthAt(0).problems().toString().contains("restored from a backup"));
   }
 
@@ -352,12 +359,13 @@ class MirrorCommandsTest {
     assertEquals(2_000, healthAt(11_000).sum(it -> (double) it.lagMillis(11_000)));
     assertEquals(List.of(), healthAt(11_000).problems());
     assertEquals(102_000, healthAt(110_000).sum(it -> (double) it.lagMillis(110_000)));
-    assertTrue(healthAt(110_000).problems().toString().contains("no report"));
+    assertEquals(List.of(ProblemCode.MIRROR_SERVICE_SILENT), problemCodesAt(110_000));
     fixture.runOk(
         new ReportMirror(
             0, SERVICE, new Mirror.Report(0, 0, 0, 0, 1, List.of("secret"), "secret\n")));
     assertEquals("secret?", link(SERVICE).report().error());
-    assertEquals(2, healthAt(0).problems().size());
+    assertEquals(
+        List.of(ProblemCode.MIRROR_ERROR, ProblemCode.MIRROR_DIVERGENT), problemCodesAt(0));
     assertFalse(
         List.of(healthAt(0).problems(), healthAt(0).activities()).toString().contains("secret"));
   }

@@ -21,6 +21,8 @@ import io.skerry.metadata.model.namespace.Roles;
 import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Outcome;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
@@ -80,7 +82,7 @@ class SnapshotCommandsTest {
     assertFalse(command.hasWork(fixture.store(), namespace()));
   }
 
-  private List<String> healthAt(long hours) {
+  private List<HealthNotice> healthAt(long hours) {
     NamespaceActivityReport report =
         new NamespaceActivityReport(Instant.ofEpochMilli(millis(hours)));
     report.add(fixture.store(), namespace());
@@ -206,7 +208,8 @@ class SnapshotCommandsTest {
     set(NamespaceSettings.of(NamespaceSetting.SNAPSHOTS_DAILY, 2));
     maintainAt(48);
     assertEquals("auto-daily-2030-01-07", snapshots().getLast().name().value());
-    assertTrue(healthAt(48).getFirst().contains("1024 snapshots"));
+    assertEquals(NoticeCode.SNAPSHOTS_SKIPPED, healthAt(48).getFirst().code());
+    assertTrue(healthAt(48).getFirst().description().contains("1024 snapshots"));
     fixture.assertRejected(
         ErrorCode.INVALID_ARGUMENT,
         NamespaceUpdates.of(
@@ -234,7 +237,7 @@ class SnapshotCommandsTest {
     fixture.assertRejected(ErrorCode.QUOTA_EXCEEDED, create(ALICE, "a"));
     maintainAt(24);
     assertNames("auto-daily-2030-01-06");
-    assertTrue(healthAt(24).getFirst().contains("history-rows"));
+    assertTrue(healthAt(24).getFirst().description().contains("history-rows"));
     set(NamespaceSettings.of(NamespaceSetting.HISTORY_ROWS, 0L));
     assertEquals(List.of(), healthAt(24));
     maintainAt(24);

@@ -1,7 +1,6 @@
 package io.skerry.metadata.maintenance.erasure;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.metadata.command.MetadataFixture;
 import io.skerry.metadata.group.RootGroupSnapshot;
@@ -13,6 +12,9 @@ import io.skerry.metadata.model.chunk.Garbage;
 import io.skerry.metadata.model.chunk.PlacementGroup;
 import io.skerry.metadata.model.namespace.Namespace;
 import io.skerry.metadata.state.Overlay;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.NoticeCode;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
@@ -63,17 +65,20 @@ class ClosedStripesTest {
   @Test
   void healthReportsClosedStripesAndSiteFailureRisk() {
     assertEquals(List.of(), activities(new ErasureScheme(2, 2)));
-    assertTrue(
-        activities(new ErasureScheme(3, 1)).toString().contains("1 stripe(s) may not survive"));
+    assertEquals(
+        List.of(NoticeCode.STRIPES_NEED_SITE),
+        activities(new ErasureScheme(3, 1)).stream().map(HealthNotice::code).toList());
 
-    List<String> closed =
+    List<HealthNotice> closed =
         new ErasureCodingReport(new RootGroupSnapshot(1, stateWith(CLOSED))).activities();
     assertEquals(1, closed.size(), closed::toString);
-    assertTrue(
-        closed.getFirst().endsWith("namespace transcode): stripe of pg/11"), closed::toString);
+    assertEquals(NoticeCode.STRIPES_OBSOLETE, closed.getFirst().code());
+    assertEquals(
+        CLOSED.stream().map(it -> Subject.placementGroup(it.id())).toList(),
+        closed.getFirst().affected());
   }
 
-  private static List<String> activities(ErasureScheme scheme) {
+  private static List<HealthNotice> activities(ErasureScheme scheme) {
     Overlay state = stateWith(OPEN);
     Namespace demo = state.get(Namespace.key(MetadataFixture.NAMESPACE)).orElseThrow();
     state.put(demo.withErasureRule(Optional.of(new Namespace.ErasureRule(scheme, 60))));

@@ -40,6 +40,7 @@ import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.MemoryStore;
+import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.ErrorCode;
@@ -234,7 +235,7 @@ class TranscodeTest {
     assertTrue(activities().contains("waiting for a worker"), this::activities);
     Node two = store.get(Node.key(2)).orElseThrow();
     put(new Node(9, "w1", Role.WORKER, two.location(), "", true, new Node.Space(0, 0)));
-    assertEquals("/demo has up to 2 MiB left to transcode", activities());
+    assertEquals("/demo has up to 2 MiB left to transcode [transcoding]", activities());
 
     put(two.withState(true, two.address(), new Node.Space(100L << 30, 9L << 30)));
     assertWaitsForNodes();
@@ -303,7 +304,7 @@ class TranscodeTest {
   private String activities() {
     NamespaceActivityReport report = new NamespaceActivityReport(Instant.EPOCH);
     report.add(store, namespace());
-    return String.join("; ", report.activities());
+    return String.join("; ", report.activities().stream().map(HealthNotice::line).toList());
   }
 
   private Namespace namespace() {

@@ -34,9 +34,10 @@ import io.skerry.metadata.rules.history.RestorePoints;
 import io.skerry.metadata.state.Change;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.StateReader;
+import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.NoticeCode;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
-import io.skerry.proto.types.AsyncSiteStatus;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.ErasureScheme;
@@ -134,7 +135,7 @@ class AsyncSiteTest {
     Chunk second = write(20);
     assertEquals(
         new AsyncSiteStatus("b", 120, 7, false, Optional.empty(), List.of()), statusAfter(7));
-    assertTrue(statusAfter(400).warnings().getFirst().contains("400 s behind"));
+    assertEquals(NoticeCode.ASYNC_SITE_BEHIND, statusAfter(400).warnings().getFirst().code());
     assertEquals(
         new SiteBacklog.Size(100, first.committedAtMillis(), true),
         new SiteBacklog(state, demo(), "b").measure(1));
@@ -150,9 +151,9 @@ class AsyncSiteTest {
     addVoter("m1", "a");
     assertEquals(List.of(), statusAfter(0).warnings());
     addVoter("m2", "b");
-    assertTrue(statusAfter(0).warnings().getFirst().contains("only 1 of 2"));
+    assertEquals(NoticeCode.ASYNC_SITE_IN_QUORUM, statusAfter(0).warnings().getFirst().code());
     addVoter("m3", "a");
-    assertTrue(statusAfter(0).warnings().getFirst().contains("set leader-site"));
+    assertEquals(NoticeCode.ASYNC_SITE_MAY_LEAD, statusAfter(0).warnings().getFirst().code());
     fixture.runOk(set(NamespaceSettings.of(NamespaceSetting.LEADER_SITE, Optional.of("a"))));
     assertEquals(List.of(), statusAfter(0).warnings());
   }

@@ -1,10 +1,9 @@
 package io.skerry.proto.types;
 
-import java.util.Locale;
 import java.util.Optional;
 
 /// The role that a certificate grants its holder.
-public enum Role {
+public enum Role implements Labeled {
   /// A metadata server: hosts Raft groups and signs certificates.
   METADATA(1),
   /// A storage node: stores encrypted chunks.
@@ -31,9 +30,9 @@ public enum Role {
     return number;
   }
 
-  /// Returns the lower-case name used in certificates and on the command line.
-  public String label() {
-    return name().toLowerCase(Locale.ROOT);
+  @Override
+  public String toString() {
+    return label();
   }
 
   /// Returns whether the holder is a server process.
@@ -48,12 +47,7 @@ public enum Role {
 
   /// Returns the role with this [#label], if any.
   public static Optional<Role> parse(String label) {
-    for (Role role : values()) {
-      if (role.label().equals(label)) {
-        return Optional.of(role);
-      }
-    }
-    return Optional.empty();
+    return Labeled.parse(Role.class, label);
   }
 
   /// Returns the role with this number, if any.

@@ -4,6 +4,7 @@ import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.types.FormatLevel;
+import io.skerry.proto.wire.WireEnum;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -34,7 +35,7 @@ public final class HeartbeatSource {
         .setInstanceId(process)
         .setCluster(profile.cluster())
         .setName(profile.name())
-        .setRole(profile.role().label())
+        .setRole(WireEnum.ROLE.encode(profile.role()))
         .setSite(profile.site())
         .setRack(profile.rack())
         .setAddress(profile.address())

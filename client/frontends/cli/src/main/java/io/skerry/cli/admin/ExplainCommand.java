@@ -12,17 +12,19 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
-import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.Outage;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.client.error.SkerryException;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.Subject;
 import io.skerry.proto.settings.NamespaceSetting;
+import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.PlacementState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -117,7 +119,7 @@ public final class ExplainCommand extends Subcommand {
   }
 
   private void explainOutage(Outage outage) {
-    for (HealthReport.Problem problem : outage.problems()) {
+    for (HealthProblem problem : outage.problems()) {
       problems.add(HealthCommand.json(problem));
       emit(problem.subject() + ": " + problem.description());
       emit("  operator action: " + problem.operatorAction());
@@ -185,7 +187,7 @@ public final class ExplainCommand extends Subcommand {
     Optional<ClusterDescription.Node> match =
         description.nodes().stream()
             .filter(node -> node.name().equals(name))
-            .filter(node -> node.role().equals(kind.name().toLowerCase(Locale.ROOT)))
+            .filter(node -> node.role().name().equals(kind.name()))
             .findFirst();
     if (match.isEmpty()) {
       return false;
@@ -205,7 +207,7 @@ public final class ExplainCommand extends Subcommand {
               .map(group -> String.valueOf(group.group()))
               .collect(Collectors.joining(", "));
       emit(
-          node.adminState().equals("learner")
+          node.adminState() == AdminState.LEARNER
               ? "  learner (non-voting replica) in all metadata groups"
               : "  voter in "
                   + (votes.isEmpty() ? "no metadata group" : "metadata groups " + votes));
@@ -213,7 +215,7 @@ public final class ExplainCommand extends Subcommand {
           .filter(group -> group.leader().filter(name::equals).isPresent())
           .forEach(group -> emit("  leader of metadata group " + group.group()));
     }
-    printDiagnosis(skerry, kind.label + ' ' + name, node.state().equals("up"));
+    printDiagnosis(skerry, kind.label + ' ' + name, node.isUp());
     return true;
   }
 
@@ -221,7 +223,7 @@ public final class ExplainCommand extends Subcommand {
   private static String membership(ClusterDescription description, int node) {
     Map<String, Integer> states = new TreeMap<>();
     for (ClusterDescription.PlacementGroup group : description.placementGroups()) {
-      group.state(node).ifPresent(state -> states.merge(state, 1, Integer::sum));
+      group.state(node).ifPresent(state -> states.merge(state.label(), 1, Integer::sum));
     }
     int all = states.values().stream().mapToInt(Integer::intValue).sum();
     String text = "member of " + all + " placement groups";
@@ -261,8 +263,8 @@ public final class ExplainCommand extends Subcommand {
   /// Prints the background activities that the health report lists for a namespace.
   private void printActivities(Skerry skerry, String namespace) throws IOException {
     skerry.cluster().health().activities().stream()
-        .filter(line -> line.startsWith("/" + namespace + ' '))
-        .forEach(line -> emit("  " + line));
+        .filter(it -> it.subject().equals(Subject.namespace(namespace)))
+        .forEach(it -> emit("  " + it.line()));
   }
 
   private boolean explainUser(Skerry skerry, String name) throws IOException {
@@ -314,23 +316,25 @@ public final class ExplainCommand extends Subcommand {
       Optional<ClusterDescription.Node> node =
           description.nodes().stream().filter(match -> match.id() == member).findFirst();
       node.ifPresent(match -> members.add(match.name()));
-      node.filter(match -> !match.state().equals("up")).ifPresent(match -> down.add(match.name()));
+      node.filter(match -> !match.isUp()).ifPresent(match -> down.add(match.name()));
       String summary =
           node.map(match -> match.name() + " at site " + match.site() + ", " + match.state())
               .orElse("node " + member + ", unknown");
-      String state = group.state(member).orElse("full");
+      String state = group.state(member).orElse(PlacementState.FULL).label();
       emit("  " + summary + (state.equals("full") ? "" : ", " + state));
     }
     boolean found =
         printProblems(skerry, "", it -> mayAffect(it, id, members) || concerns(it, down));
     long completeReplicas =
-        group.states().stream().filter(Set.of("full", "moving")::contains).count();
+        group.states().stream()
+            .filter(Set.of(PlacementState.FULL, PlacementState.MOVING)::contains)
+            .count();
     printVerdict(found, completeReplicas >= group.replicas());
   }
 
   /// Returns whether a problem names the placement group, or concerns one of its members and has a
   /// truncated list of placement groups.
-  static boolean mayAffect(HealthReport.Problem problem, int group, Set<String> members) {
+  static boolean mayAffect(HealthProblem problem, int group, Set<String> members) {
     return Pattern.compile("pg/" + group + "\\b").matcher(problem.description()).find()
         || (problem.description().endsWith(", ...") && concerns(problem, members));
   }
@@ -378,7 +382,7 @@ public final class ExplainCommand extends Subcommand {
         printProblems(
             skerry,
             namespaceSubject,
-            it -> it.subject().equals(namespaceSubject) || concerns(it, down));
+            it -> it.subject().toString().equals(namespaceSubject) || concerns(it, down));
     printVerdict(found, replicas.isPresent() ? down.isEmpty() : isHealthy(skerry));
   }
 
@@ -397,8 +401,8 @@ public final class ExplainCommand extends Subcommand {
     return skerry.cluster().health().problems().isEmpty();
   }
 
-  private static boolean concerns(HealthReport.Problem problem, Set<String> nodes) {
-    return nodes.stream().anyMatch(name -> problem.subject().equals("storage node " + name));
+  private static boolean concerns(HealthProblem problem, Set<String> nodes) {
+    return nodes.stream().anyMatch(name -> problem.subject().equals(Subject.storageNode(name)));
   }
 
   private void printDiagnosis(Skerry skerry, String currentSubject, boolean healthy)
@@ -415,20 +419,20 @@ public final class ExplainCommand extends Subcommand {
   /// Prints the health problems of a subject and returns whether there were any.
   private boolean printProblems(Skerry skerry, String currentSubject) throws IOException {
     return printProblems(
-        skerry, currentSubject, problem -> problem.subject().equals(currentSubject));
+        skerry, currentSubject, problem -> problem.subject().toString().equals(currentSubject));
   }
 
   /// Prints the matching health problems and returns whether there were any. Omits the subject of
   /// those that concern `currentSubject`.
   private boolean printProblems(
-      Skerry skerry, String currentSubject, Predicate<HealthReport.Problem> filter)
-      throws IOException {
+      Skerry skerry, String currentSubject, Predicate<HealthProblem> filter) throws IOException {
     boolean found = false;
-    for (HealthReport.Problem problem : skerry.cluster().health().problems()) {
+    for (HealthProblem problem : skerry.cluster().health().problems()) {
       if (filter.test(problem)) {
         found = true;
         problems.add(HealthCommand.json(problem));
-        String subject = problem.subject().equals(currentSubject) ? "" : problem.subject() + ": ";
+        String subject =
+            problem.subject().toString().equals(currentSubject) ? "" : problem.subject() + ": ";
         emit("  " + subject + problem.description() + "; " + problem.automaticAction());
         emit(
             "  operator action: "

@@ -2,6 +2,7 @@ package io.skerry.cli.admin;
 
 import io.skerry.client.ContentLocation;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,7 +19,7 @@ record FileReplicas(Set<String> down, long bytes) {
   static FileReplicas of(List<ContentLocation> locations, List<ClusterDescription.Node> nodes) {
     Set<String> up =
         nodes.stream()
-            .filter(node -> node.role().equals("storage") && node.state().equals("up"))
+            .filter(node -> node.role() == Role.STORAGE && node.isUp())
             .map(ClusterDescription.Node::name)
             .collect(Collectors.toSet());
     Set<String> down = new TreeSet<>();

@@ -7,6 +7,10 @@ import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.HealthReport;
 import io.skerry.client.admin.Outage;
+import io.skerry.proto.health.HealthNotice;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.Subject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -35,10 +39,9 @@ public final class HealthCommand extends Subcommand {
         report = Optional.of(skerry.cluster().health());
       }
     }
-    String status = outage.isPresent() ? "failed" : report.orElseThrow().status();
-    List<HealthReport.Problem> reported = report.map(HealthReport::problems).orElse(List.of());
-    List<HealthReport.Problem> problems =
-        outage.map(it -> it.problemsWith(reported)).orElse(reported);
+    HealthStatus status = outage.isPresent() ? HealthStatus.FAILED : report.orElseThrow().status();
+    List<HealthProblem> reported = report.map(HealthReport::problems).orElse(List.of());
+    List<HealthProblem> problems = outage.map(it -> it.problemsWith(reported)).orElse(reported);
     if (json) {
       terminal()
           .json(
@@ -47,8 +50,8 @@ public final class HealthCommand extends Subcommand {
                   "problems", problems.stream().map(HealthCommand::json).toList(),
                   "missingReplicas", report.map(HealthReport::missingReplicas),
                   "inconsistent", report.map(HealthReport::inconsistent),
-                  "activities", report.map(HealthReport::activities).orElse(List.of()),
-                  "warnings", report.map(HealthReport::warnings).orElse(List.of()),
+                  "activities", json(report.map(HealthReport::activities).orElse(List.of())),
+                  "warnings", json(report.map(HealthReport::warnings).orElse(List.of())),
                   "outage", outage.map(OutageOutput::new).map(OutageOutput::json)));
     } else {
       printLine("status: " + status);
@@ -56,28 +59,56 @@ public final class HealthCommand extends Subcommand {
       printProblems(problems);
       outage.ifPresent(it -> new OutageOutput(it).lines().forEach(this::printLine));
     }
-    return status.equals("failed") ? ExitCode.FAILED : ExitCode.DONE;
+    return status == HealthStatus.FAILED ? ExitCode.FAILED : ExitCode.DONE;
   }
 
-  static Object json(HealthReport.Problem problem) {
+  static Object json(HealthProblem problem) {
     return Json.object(
-        "subject", problem.subject(),
-        "description", problem.description(),
-        "automaticAction", problem.automaticAction(),
-        "operatorAction", problem.operatorAction());
+        "code",
+        problem.code(),
+        "subject",
+        json(problem.subject()),
+        "affected",
+        problem.affected().stream().map(HealthCommand::json).toList(),
+        "description",
+        problem.description(),
+        "automaticAction",
+        problem.automaticAction(),
+        "operatorAction",
+        problem.operatorAction());
+  }
+
+  private static Object json(Subject subject) {
+    return Json.object("kind", subject.kind(), "id", subject.id());
+  }
+
+  private static List<Object> json(List<HealthNotice> notices) {
+    return notices.stream()
+        .<Object>map(
+            it ->
+                Json.object(
+                    "code",
+                    it.code(),
+                    "subject",
+                    json(it.subject()),
+                    "affected",
+                    it.affected().stream().map(HealthCommand::json).toList(),
+                    "description",
+                    it.description()))
+        .toList();
   }
 
   private void printSummary(HealthReport report) {
     printLine("missing replicas: " + report.missingReplicas());
     printLine("inconsistent replicas: " + report.inconsistent());
-    report.warnings().forEach(warning -> printLine("warning: " + warning));
-    report.activities().forEach(this::printLine);
+    report.warnings().forEach(warning -> printLine("warning: " + warning.line()));
+    report.activities().forEach(activity -> printLine(activity.line()));
   }
 
-  private void printProblems(List<HealthReport.Problem> problems) {
-    for (HealthReport.Problem problem : problems) {
+  private void printProblems(List<HealthProblem> problems) {
+    for (HealthProblem problem : problems) {
       printLine("");
-      printLine(problem.subject() + ": " + problem.description());
+      printLine(problem.subject() + ": " + problem.code().tag(problem.description()));
       printAction("automatic action", problem.automaticAction());
       printAction("operator action", problem.operatorAction());
     }

@@ -30,7 +30,7 @@ public final class JobList extends AdminCommand {
       return;
     }
     Table table = new Table("JOB", "STATE", "DESCRIPTION");
-    jobs.forEach(job -> table.row(job.name(), state(job.pausedFor()), job.description()));
+    jobs.forEach(job -> table.row(job.name().label(), state(job.pausedFor()), job.description()));
     table.print(terminal());
   }
 

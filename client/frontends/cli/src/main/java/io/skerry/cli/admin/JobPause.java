@@ -33,7 +33,7 @@ public final class JobPause extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    cluster.pauseJob(name, Quantity.parseDuration(duration));
+    cluster.pauseJob(JobCommand.job(name), Quantity.parseDuration(duration));
     printLine(name + " is paused for " + duration);
   }
 }

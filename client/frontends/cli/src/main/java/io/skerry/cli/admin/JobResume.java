@@ -18,7 +18,7 @@ public final class JobResume extends AdminCommand {
 
   @Override
   protected void run(ClusterAdmin cluster) throws IOException {
-    cluster.pauseJob(name, Duration.ZERO);
+    cluster.pauseJob(JobCommand.job(name), Duration.ZERO);
     printLine("resumed " + name);
   }
 }

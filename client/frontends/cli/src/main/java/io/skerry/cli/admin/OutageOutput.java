@@ -11,6 +11,7 @@ import io.skerry.client.admin.QuorumReport.Group;
 import io.skerry.client.admin.QuorumReport.Replica;
 import io.skerry.client.admin.QuorumReport.Server;
 import io.skerry.client.admin.RecoveryOption;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -62,7 +63,7 @@ record OutageOutput(Outage outage) {
 
   private List<String> lines(Server server) {
     List<String> lines = new ArrayList<>();
-    boolean metadata = server.role().equals("metadata");
+    boolean metadata = server.role() == Role.METADATA;
     lines.add(
         "  %s %s%s: %s"
             .formatted(

@@ -70,7 +70,6 @@ public final class DevKill extends Subcommand {
   }
 
   private static boolean isReportedDown(ClusterAdmin cluster, String name) throws IOException {
-    return cluster.describe().nodes().stream()
-        .noneMatch(it -> it.name().equals(name) && it.state().equals("up"));
+    return cluster.describe().nodes().stream().noneMatch(it -> it.name().equals(name) && it.isUp());
   }
 }

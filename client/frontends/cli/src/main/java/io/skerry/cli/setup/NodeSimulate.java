@@ -9,6 +9,7 @@ import io.skerry.cli.shell.Quantity;
 import io.skerry.cli.shell.Subcommand;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.SiteReplicas;
 import io.skerry.provision.launch.MetadataTool;
 import java.io.IOException;
@@ -164,7 +165,7 @@ public final class NodeSimulate extends Subcommand {
       description = skerry.cluster().describe();
     }
     return description.nodes().stream()
-        .filter(node -> node.role().equals("storage") && node.capacityBytes() > 0)
+        .filter(node -> node.role() == Role.STORAGE && node.capacityBytes() > 0)
         .map(
             node ->
                 new SimulatedNode(

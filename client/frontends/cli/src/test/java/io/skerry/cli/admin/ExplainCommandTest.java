@@ -3,15 +3,22 @@ package io.skerry.cli.admin;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.client.admin.HealthReport;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class ExplainCommandTest {
   /// Returns whether a problem on `node` is shown for placement group 9, whose only member is s1.
   private static boolean isShown(String node, String groups) {
-    HealthReport.Problem problem =
-        new HealthReport.Problem("storage node " + node, "differs: " + groups, "", "");
+    HealthProblem problem =
+        new HealthProblem(
+            ProblemCode.REPLICAS_INCONSISTENT,
+            Subject.storageNode(node),
+            "differs: " + groups,
+            "",
+            "");
     return ExplainCommand.mayAffect(problem, 9, Set.of("s1"));
   }
 

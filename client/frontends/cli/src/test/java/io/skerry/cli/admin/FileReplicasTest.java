@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.ContentLocation;
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -13,9 +16,20 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class FileReplicasTest {
-  private static ClusterDescription.Node node(String name, String state) {
+  private static ClusterDescription.Node node(String name, NodeState state) {
     return new ClusterDescription.Node(
-        1, name, "storage", "a", "r1", "", state, 0, 0, Duration.ZERO, "", Optional.empty());
+        1,
+        name,
+        Role.STORAGE,
+        "a",
+        "r1",
+        "",
+        state,
+        0,
+        0,
+        Duration.ZERO,
+        AdminState.SERVING,
+        Optional.empty());
   }
 
   private static ContentLocation location(long length, String... nodes) {
@@ -30,7 +44,8 @@ class FileReplicasTest {
         new FileReplicas(Set.of("s1", "s2"), 100),
         FileReplicas.of(
             List.of(location(1), location(10, "s1", "s3"), location(100, "s1", "s2")),
-            List.of(node("s1", "down"), node("s2", "down"), node("s3", "up"))));
+            List.of(
+                node("s1", NodeState.DOWN), node("s2", NodeState.DOWN), node("s3", NodeState.UP))));
   }
 
   @Test

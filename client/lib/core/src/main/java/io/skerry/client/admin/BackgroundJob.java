@@ -1,10 +1,10 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.Job;
 import java.time.Duration;
 
 /// A background job, which an administrator can pause.
 ///
-/// @param name the name accepted by [ClusterAdmin#pauseJob]
 /// @param description human-readable purpose
 /// @param pausedFor remaining pause; zero if the job is not paused
-public record BackgroundJob(String name, String description, Duration pausedFor) {}
+public record BackgroundJob(Job name, String description, Duration pausedFor) {}

@@ -3,7 +3,10 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NodeRevocation;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
 import java.time.Duration;
 import java.util.List;
@@ -208,15 +211,20 @@ public interface ClusterAdmin {
   /// Lists the user groups.
   List<UserGroup> groups() throws SkerryException;
 
-  /// Creates a single-use join token; see `JoinClient`.
+  /// Creates a single-use join token for a user or a new server; see `JoinClient`.
   ///
-  /// @param role `metadata`, `storage`, `worker`, `user` or `admin`
   /// @param name name of the node or user
   /// @param site the node's site; may be empty
   /// @param rack the node's rack; may be empty
   /// @param ttl validity period; zero for the default of one hour
   /// @return the token, which is a secret
-  String createJoinToken(String role, String name, String site, String rack, Duration ttl)
+  /// @throws SkerryException ALREADY_EXISTS if the token is for a server and one has that name
+  String createJoinToken(Role role, String name, String site, String rack, Duration ttl)
+      throws SkerryException;
+
+  /// Like [#createJoinToken], but also for an existing server that needs a new certificate. Any
+  /// machine that redeems the token obtains that server's identity.
+  String createRejoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException;
 
   /// Creates a token with which a program can authenticate as a user from any machine; see
@@ -266,7 +274,7 @@ public interface ClusterAdmin {
   /// Pauses a background job, which resumes automatically.
   ///
   /// @param duration at most 7 days, starting now; zero resumes the job immediately
-  void pauseJob(String name, Duration duration) throws SkerryException;
+  void pauseJob(Job job, Duration duration) throws SkerryException;
 
   /// Revokes all certificates issued so far to a storage node or worker. The node keeps its data
   /// and can join again with a new token.

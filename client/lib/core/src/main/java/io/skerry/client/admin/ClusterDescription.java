@@ -1,5 +1,10 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.health.Subject;
+import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.PlacementState;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -29,9 +34,9 @@ public record ClusterDescription(
 
   /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
   public boolean isSingleNode() {
-    List<String> roles = nodes.stream().map(Node::role).toList();
-    return Collections.frequency(roles, "metadata") == 1
-        && Collections.frequency(roles, "storage") == 1;
+    List<Role> roles = nodes.stream().map(Node::role).toList();
+    return Collections.frequency(roles, Role.METADATA) == 1
+        && Collections.frequency(roles, Role.STORAGE) == 1;
   }
 
   /// One Raft group of the metadata service.
@@ -49,30 +54,36 @@ public record ClusterDescription(
 
   /// One server process.
   ///
-  /// @param role `metadata`, `storage` or `worker`
   /// @param address host:port
-  /// @param state `up` or `down`
   /// @param lastSeenAgo time since the last heartbeat
-  /// @param adminState serving, draining or in maintenance; for metadata servers serving, joining
-  ///   or leaving
   /// @param telemetry disclosed only to administrators and operators; empty for workers, and for
   ///   servers that are down or have not yet reported to the current leader
   public record Node(
       int id,
       String name,
-      String role,
+      Role role,
       String site,
       String rack,
       String address,
-      String state,
+      NodeState state,
       long capacityBytes,
       long freeBytes,
       Duration lastSeenAgo,
-      String adminState,
+      AdminState adminState,
       Optional<NodeTelemetry> telemetry) {
     /// Returns whether the node's data is being moved to other nodes.
     public boolean isDraining() {
-      return adminState.equals("draining");
+      return adminState == AdminState.DRAINING;
+    }
+
+    /// Returns whether the node sends heartbeats.
+    public boolean isUp() {
+      return state == NodeState.UP;
+    }
+
+    /// Returns the node as it appears in a health report.
+    public Subject subject() {
+      return Subject.server(role, name);
     }
 
     /// Returns disk usage in percent; empty if the node reports no capacity.
@@ -84,9 +95,7 @@ public record ClusterDescription(
 
     /// Returns the state for display, with the admin state unless it is `serving`: "up, draining".
     public String displayState() {
-      return adminState.isEmpty() || adminState.equals("serving")
-          ? state
-          : state + ", " + adminState;
+      return adminState == AdminState.SERVING ? state.label() : state + ", " + adminState;
     }
   }
 
@@ -94,19 +103,24 @@ public record ClusterDescription(
   ///
   /// @param epoch version of the membership
   /// @param nodes IDs of the member nodes
-  /// @param states membership state of each node, in the same order, such as `full` or `leaving`
+  /// @param states membership state of each node, in the same order
   /// @param replicas target number of replicas
   /// @param stripe ID shared by the placement groups that store shards of the same chunks; 0 for
   ///   replicated data
   public record PlacementGroup(
-      int id, int epoch, List<Integer> nodes, List<String> states, int replicas, int stripe) {
+      int id,
+      int epoch,
+      List<Integer> nodes,
+      List<PlacementState> states,
+      int replicas,
+      int stripe) {
     public PlacementGroup {
       nodes = List.copyOf(nodes);
       states = List.copyOf(states);
     }
 
     /// Returns a node's membership state; empty if it is not a member.
-    public Optional<String> state(int node) {
+    public Optional<PlacementState> state(int node) {
       int index = nodes.indexOf(node);
       return index < 0 || index >= states.size()
           ? Optional.empty()

@@ -62,7 +62,7 @@ public record Invitation(
               name, Stream.concat(before.groups().stream(), added.stream()).toList());
     }
     Instant expires = Instant.now().plus(ttl).truncatedTo(ChronoUnit.SECONDS);
-    String token = cluster.createJoinToken(Role.USER.label(), name, "", "", ttl);
+    String token = cluster.createJoinToken(Role.USER, name, "", "", ttl);
     return new Invitation(user, existing.isEmpty(), added, created, token, expires);
   }
 

@@ -1,8 +1,10 @@
 package io.skerry.client.admin;
 
-import io.skerry.client.admin.HealthReport.Problem;
 import io.skerry.client.admin.QuorumReport.Group;
 import io.skerry.client.admin.QuorumReport.Replica;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.ProblemCode;
+import io.skerry.proto.health.Subject;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,19 +34,20 @@ public record Outage(QuorumReport report, List<RecoveryOption> recovery) {
   }
 
   /// Returns [#problems], followed by the reported problems that have other subjects.
-  public List<Problem> problemsWith(List<Problem> reported) {
-    List<String> diagnosed = problems().stream().map(Problem::subject).toList();
+  public List<HealthProblem> problemsWith(List<HealthProblem> reported) {
+    List<Subject> diagnosed = problems().stream().map(HealthProblem::subject).toList();
     return Stream.concat(
             problems().stream(), reported.stream().filter(it -> !diagnosed.contains(it.subject())))
         .toList();
   }
 
   /// Returns a problem for each group without a quorum, or one if no server responded.
-  public List<Problem> problems() {
+  public List<HealthProblem> problems() {
     if (report.groups().isEmpty()) {
       return List.of(
-          new Problem(
-              "cluster",
+          new HealthProblem(
+              ProblemCode.CLUSTER_UNREACHABLE,
+              Subject.CLUSTER,
               "no metadata server responded; they are down, stalled or cut off from this host",
               "",
               "check from another host; on a very slow network, run: skerry health --timeout 30"));
@@ -52,8 +55,10 @@ public record Outage(QuorumReport report, List<RecoveryOption> recovery) {
     return report.lostGroups().stream()
         .map(
             it ->
-                new Problem(
-                    "metadata group " + it.group(),
+                new HealthProblem(
+                    ProblemCode.QUORUM_LOST,
+                    Subject.metadataGroup(it.group()),
+                    it.namespaces().stream().map(Subject::namespace).toList(),
                     describe(it),
                     "a leader is elected as soon as a majority of the voters is connected",
                     "choose one of the ways to recover"))

@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -43,7 +44,6 @@ public record QuorumReport(List<Server> servers, List<Group> groups) {
   /// A metadata server or storage node.
   ///
   /// @param name the node name, or the address if the name is unknown
-  /// @param role `metadata` or `storage`
   /// @param site empty if unknown
   /// @param address `host:port`
   /// @param failure why this client cannot reach the server; empty if it can
@@ -51,7 +51,7 @@ public record QuorumReport(List<Server> servers, List<Group> groups) {
   /// @param masterKeyFile the path of its master key; disclosed only to administrators
   public record Server(
       String name,
-      String role,
+      Role role,
       String site,
       String address,
       Optional<String> failure,

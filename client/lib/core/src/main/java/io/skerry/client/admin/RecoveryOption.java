@@ -1,6 +1,7 @@
 package io.skerry.client.admin;
 
 import io.skerry.client.admin.QuorumReport.Server;
+import io.skerry.proto.types.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,7 +21,7 @@ public record RecoveryOption(String action, String dataLoss, List<String> comman
   static List<RecoveryOption> all(QuorumReport report, String skerry, boolean dev) {
     List<Server> survivors =
         report.servers().stream()
-            .filter(it -> it.reachable() && it.role().equals("metadata"))
+            .filter(it -> it.reachable() && it.role() == Role.METADATA)
             .toList();
     return List.of(
         new RecoveryOption(

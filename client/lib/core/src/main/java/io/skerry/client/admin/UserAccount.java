@@ -1,5 +1,6 @@
 package io.skerry.client.admin;
 
+import io.skerry.proto.types.Role;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public record UserAccount(
     String group,
     int gid,
     List<String> groups,
-    String role,
+    Optional<Role> role,
     Optional<Instant> revokedAt,
     List<IdRange> impersonationRanges) {
   public UserAccount {

@@ -5,6 +5,7 @@ import io.skerry.client.internal.transport.EnrollCall;
 import io.skerry.client.internal.transport.JoinCall;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import io.skerry.transport.security.JoinToken;
 import io.skerry.transport.security.Pem;
@@ -61,7 +62,7 @@ public final class JoinClient {
     return new JoinedIdentity(
         token.cluster(),
         reply.getName(),
-        reply.getRole(),
+        WireEnum.ROLE.decode(reply.getRole()),
         reply.getSite(),
         reply.getRack(),
         reply.getCertificateChain(),

@@ -1,5 +1,6 @@
 package io.skerry.client.auth;
 
+import io.skerry.proto.types.Role;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -17,7 +18,7 @@ import java.util.TreeMap;
 public record JoinedIdentity(
     String cluster,
     String name,
-    String role,
+    Role role,
     String site,
     String rack,
     String certificateChain,

@@ -13,6 +13,7 @@ import io.skerry.proto.rpc.EnrollRequest;
 import io.skerry.proto.rpc.JoinReply;
 import io.skerry.proto.rpc.JoinRequest;
 import io.skerry.proto.rpc.JoinServiceGrpc.JoinServiceImplBase;
+import io.skerry.proto.rpc.WireRole;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
@@ -84,7 +85,7 @@ final class JoinClientTest {
             .setCertificateChain(pem(ca.sign(Role.STORAGE, "s1", key)))
             .setCaCertificate(pem(ca.certificate()))
             .setName("s1")
-            .setRole("storage")
+            .setRole(WireRole.ROLE_STORAGE)
             .addMetadataServers("127.0.0.1:1")
             .build();
       } catch (GeneralSecurityException e) {

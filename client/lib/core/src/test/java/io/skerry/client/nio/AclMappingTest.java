@@ -11,6 +11,7 @@ import io.skerry.client.FileAcls;
 import io.skerry.client.FileStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.types.FileType;
+import io.skerry.proto.types.Role;
 import java.nio.file.attribute.AclEntryFlag;
 import java.nio.file.attribute.AclEntryPermission;
 import java.nio.file.attribute.AclEntryType;
@@ -120,7 +121,14 @@ class AclMappingTest {
         }
         UserAccount caller =
             new UserAccount(
-                USERS.get(user), user, "own", 99, groups, "user", Optional.empty(), List.of());
+                USERS.get(user),
+                user,
+                "own",
+                99,
+                groups,
+                Optional.of(Role.USER),
+                Optional.empty(),
+                List.of());
         for (int index = 0; index < PERMISSIONS.length; index++) {
           int bit = index;
           assertEquals(

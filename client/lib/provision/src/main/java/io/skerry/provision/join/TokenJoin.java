@@ -91,7 +91,7 @@ public final class TokenJoin {
     PendingKey pending = PendingKey.of(environment, token);
     JoinedIdentity identity = requestIdentity(token, pending, options, timeout);
     Result result =
-        Role.parse(identity.role()).filter(Role::isServer).isPresent()
+        identity.role().isServer()
             ? configureServer(environment, identity, options)
             : new User(
                 IdentityRegistration.install(environment, identity, identity.metadataServers()));
@@ -123,7 +123,7 @@ public final class TokenJoin {
       ProcessEnvironment environment, JoinedIdentity identity, ServerOptions options)
       throws IOException {
     Path dir = options.dir().orElseGet(() -> environment.resolve(identity.name()));
-    ServerRole role = ServerRole.of(identity.role());
+    ServerRole role = ServerRole.of(identity.role().label());
     Ports ports = options.ports();
     int port =
         ports

@@ -9,6 +9,7 @@ import io.skerry.client.auth.JoinedIdentity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.Role;
 import io.skerry.provision.NodeFiles;
 import io.skerry.provision.ServerRole;
 import java.io.IOException;
@@ -46,7 +47,11 @@ public final class Provisioner {
                 admin
                     .cluster()
                     .createJoinToken(
-                        node.role().label(), node.name(), node.site(), node.rack(), TOKEN_TTL));
+                        node.role().role(),
+                        node.name(),
+                        node.site(),
+                        node.rack(),
+                        TOKEN_TTL));
     NodeFiles.writeServer(
         layout.node(node.name()),
         identity,
@@ -69,8 +74,8 @@ public final class Provisioner {
     description.placementGroups().forEach(group -> members.addAll(group.nodes()));
     Set<String> placed = new HashSet<>();
     for (ClusterDescription.Node node : description.nodes()) {
-      if (node.role().equals(ServerRole.STORAGE.label())
-          && node.state().equals("up")
+      if (node.role() == Role.STORAGE
+          && node.isUp()
           && (node.isDraining() || members.contains(node.id()))) {
         placed.add(node.name());
       }
@@ -121,7 +126,7 @@ public final class Provisioner {
       JoinedIdentity identity =
           joinWithRetry(
               LocalNode.HOST,
-              () -> admin.cluster().createJoinToken("user", name, "", "", TOKEN_TTL));
+              () -> admin.cluster().createJoinToken(Role.USER, name, "", "", TOKEN_TTL));
       NodeFiles.writeIdentity(layout.identityDir(name), identity);
     }
   }

@@ -18,6 +18,7 @@ import io.skerry.client.admin.UserGroup;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
 import io.skerry.transfer.store.Accounts;
 import io.skerry.transfer.store.Creation;
 import io.skerry.transfer.store.Entry;
@@ -278,7 +279,7 @@ public final class ClusterStore implements Store {
 
   @Override
   public boolean controls(Entry existing) throws IOException {
-    return existing.uid() == caller().uid() || caller().role().equals("admin");
+    return existing.uid() == caller().uid() || caller().role().equals(Optional.of(Role.ADMIN));
   }
 
   @Override

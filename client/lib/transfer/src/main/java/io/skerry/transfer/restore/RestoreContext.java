@@ -11,6 +11,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
+import io.skerry.proto.types.Role;
 import io.skerry.transfer.cluster.ClusterStore;
 import io.skerry.transfer.store.Location;
 import java.util.Arrays;
@@ -31,7 +32,7 @@ record RestoreContext(
   }
 
   private boolean isAdministrator() {
-    return caller.role().equals("admin") || caller.role().equals("mirror");
+    return caller.role().filter(it -> it == Role.ADMIN || it == Role.MIRROR).isPresent();
   }
 
   boolean controls(FileStatus entry) {

@@ -5,6 +5,8 @@ import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.types.Job;
+import io.skerry.proto.types.Labeled;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 
@@ -40,15 +42,13 @@ public final class NodeRoutes {
   }
 
   private Token token(NewNode node) throws SkerryException {
-    if (Role.parse(node.role()).filter(Role::isServer).isEmpty()) {
-      throw ApiException.badRequest("The role must be storage, metadata or worker");
-    }
-    // A token for an existing name would give a second machine that node's identity.
-    if (cluster.describe().nodes().stream().anyMatch(it -> it.name().equals(node.name()))) {
-      throw ApiException.badRequest(node.name() + " already exists; choose a new name");
-    }
+    Role role =
+        Role.parse(node.role())
+            .filter(Role::isServer)
+            .orElseThrow(
+                () -> ApiException.badRequest("The role must be storage, metadata or worker"));
     return new Token(
-        cluster.createJoinToken(node.role(), node.name(), node.site(), node.rack(), TOKEN_LIFETIME),
+        cluster.createJoinToken(role, node.name(), node.site(), node.rack(), TOKEN_LIFETIME),
         TOKEN_LIFETIME);
   }
 
@@ -61,6 +61,9 @@ public final class NodeRoutes {
   }
 
   private void pause(Window window) throws SkerryException {
-    cluster.pauseJob(window.name(), Duration.ofMinutes(window.minutes()));
+    Job job =
+        Labeled.parse(Job.class, window.name())
+            .orElseThrow(() -> ApiException.badRequest("Unknown job: " + window.name()));
+    cluster.pauseJob(job, Duration.ofMinutes(window.minutes()));
   }
 }

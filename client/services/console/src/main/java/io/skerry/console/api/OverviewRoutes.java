@@ -9,6 +9,8 @@ import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.error.SkerryException;
 import io.skerry.console.http.Routes;
 import io.skerry.console.traffic.TrafficSampler;
+import io.skerry.proto.health.HealthProblem;
+import io.skerry.proto.health.HealthStatus;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +26,8 @@ public final class OverviewRoutes implements AutoCloseable {
 
   /// Without the root group, there is no health report, and there are no nodes or groups.
   record Overview(
-      String status,
-      List<HealthReport.Problem> problems,
+      HealthStatus status,
+      List<HealthProblem> problems,
       Optional<Outage> outage,
       Optional<HealthReport> health,
       List<ClusterDescription.Node> nodes,
@@ -47,12 +49,17 @@ public final class OverviewRoutes implements AutoCloseable {
     Optional<Outage> outage = diagnosis.apply(cluster.quorum(PROBE_TIMEOUT));
     if (outage.isPresent() && !outage.get().report().isRootAvailable()) {
       return new Overview(
-          "failed", outage.get().problems(), outage, Optional.empty(), List.of(), List.of());
+          HealthStatus.FAILED,
+          outage.get().problems(),
+          outage,
+          Optional.empty(),
+          List.of(),
+          List.of());
     }
     HealthReport health = cluster.health();
     ClusterDescription description = cluster.describe();
     return new Overview(
-        outage.isPresent() ? "failed" : health.status(),
+        outage.isPresent() ? HealthStatus.FAILED : health.status(),
         outage.map(it -> it.problemsWith(health.problems())).orElse(health.problems()),
         outage,
         Optional.of(health),

@@ -6,6 +6,7 @@ import io.skerry.client.admin.UserAccount;
 import io.skerry.client.admin.UserGroup;
 import io.skerry.console.http.ApiException;
 import io.skerry.console.http.Routes;
+import io.skerry.proto.types.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +57,10 @@ public final class UserRoutes {
   }
 
   private String token(Invitation request) throws IOException {
-    return cluster.createJoinToken(request.role(), request.name(), "", "", JOIN_TOKEN_TTL);
+    Role role =
+        Role.parse(request.role())
+            .orElseThrow(() -> ApiException.badRequest("Unknown role: " + request.role()));
+    return cluster.createJoinToken(role, request.name(), "", "", JOIN_TOKEN_TTL);
   }
 
   private void createGroup(NewGroup group) throws IOException {

@@ -11,6 +11,7 @@ import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import io.skerry.proto.settings.NamespaceSettings;
+import io.skerry.proto.types.Labeled;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -28,6 +29,7 @@ final class JsonCodec {
           .addModule(
               new SimpleModule()
                   .addSerializer(NamespaceSettings.class, writtenAs(NamespaceSettings::texts))
+                  .addSerializer(Labeled.class, writtenAs(Labeled::label))
                   .addSerializer(Instant.class, writtenAs(Instant::toEpochMilli))
                   .addSerializer(Duration.class, writtenAs(Duration::toMillis))
                   .addSerializer(Optional.class, writtenAs(it -> it.isPresent() ? it.get() : null))

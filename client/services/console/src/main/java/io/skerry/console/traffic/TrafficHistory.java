@@ -2,6 +2,7 @@ package io.skerry.console.traffic;
 
 import io.skerry.client.admin.ClusterDescription.Node;
 import io.skerry.client.admin.NodeTelemetry;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -37,7 +38,7 @@ public final class TrafficHistory {
           .flatMap(earlier -> node.telemetry().flatMap(report -> Rates.between(earlier, report)))
           .ifPresent(rates -> current.put(node.name(), rates));
     }
-    points.add(new Point(now, sum(nodes, "storage"), sum(nodes, "metadata")));
+    points.add(new Point(now, sum(nodes, Role.STORAGE), sum(nodes, Role.METADATA)));
   }
 
   Snapshot snapshot(Instant now) {
@@ -54,7 +55,7 @@ public final class TrafficHistory {
     }
   }
 
-  private Optional<Rates> sum(List<Node> nodes, String role) {
+  private Optional<Rates> sum(List<Node> nodes, Role role) {
     return nodes.stream()
         .filter(node -> node.role().equals(role))
         .flatMap(node -> Optional.ofNullable(current.get(node.name())).stream())

@@ -5,6 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.client.admin.ClusterDescription.Node;
 import io.skerry.client.admin.NodeTelemetry;
 import io.skerry.client.admin.NodeTelemetry.Calls;
+import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.Role;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -30,7 +33,18 @@ class TrafficHistoryTest {
             none,
             List.of());
     return new Node(
-        1, name, "storage", "a", "r1", "", "up", 0, 0, Duration.ZERO, "", Optional.of(report));
+        1,
+        name,
+        Role.STORAGE,
+        "a",
+        "r1",
+        "",
+        NodeState.UP,
+        0,
+        0,
+        Duration.ZERO,
+        AdminState.SERVING,
+        Optional.of(report));
   }
 
   private Optional<Double> sample(Node... nodes) {

@@ -5,8 +5,9 @@ import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.settings.NamespaceSetting;
-import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,7 +69,7 @@ public final class NamespaceList extends AdminCommand {
         "recoveryPointTime",
         site.recoveryPoint().map(it -> it.time().toString()),
         "warnings",
-        site.warnings());
+        site.warnings().stream().map(HealthNotice::line).toList());
   }
 
   static String octal(NamespaceStatus namespace) {

@@ -7,6 +7,7 @@ import io.skerry.client.HistoryLoss;
 import io.skerry.client.Skerry;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.settings.NamespaceSetting;
 import io.skerry.proto.settings.NamespaceSettings;
 import java.io.IOException;
@@ -151,6 +152,7 @@ public final class NamespaceSet extends Subcommand {
     if (requested.contains(NamespaceSetting.ASYNC_SITES)) {
       after.asyncSiteStatus().stream()
           .flatMap(site -> site.warnings().stream())
+          .map(HealthNotice::line)
           .forEach(warning -> printLine("warning: " + warning));
     }
     if (differs(before, after, NamespaceSetting.SITES)) {

@@ -4,8 +4,8 @@ import io.skerry.cli.config.AdminCommand;
 import io.skerry.cli.shell.Quantity;
 import io.skerry.client.admin.ClusterAdmin;
 import io.skerry.client.admin.NamespaceStatus;
+import io.skerry.proto.health.AsyncSiteStatus;
 import io.skerry.proto.settings.NamespaceSetting;
-import io.skerry.proto.types.AsyncSiteStatus;
 import java.io.IOException;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -81,7 +81,7 @@ public final class NamespaceShow extends AdminCommand {
 
   private void printAsyncSite(AsyncSiteStatus site) {
     printLine("async site:     " + site.site() + ", " + site.summary());
-    site.warnings().forEach(warning -> printLine("warning:        " + warning));
+    site.warnings().forEach(warning -> printLine("warning:        " + warning.line()));
   }
 
   /// Looks up a namespace by name, with or without a leading slash.

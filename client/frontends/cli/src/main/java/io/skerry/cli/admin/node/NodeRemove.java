@@ -38,7 +38,7 @@ public final class NodeRemove extends AdminCommand {
 
   private boolean isMetadataMember(ClusterAdmin cluster) throws IOException {
     return cluster.describe().nodes().stream()
-        .anyMatch(node -> node.name().equals(name) && node.role().equals(Role.METADATA.label()));
+        .anyMatch(node -> node.name().equals(name) && node.role() == Role.METADATA);
   }
 
   /// Waits until the metadata server has left all metadata groups, which normally takes seconds.

@@ -15,7 +15,10 @@ import picocli.CommandLine.Parameters;
             + " keeps its data, and can rejoin with a new token. For a metadata server, only unused"
             + " join tokens are revoked; remove the server instead. A server that has never sent a"
             + " heartbeat loses its join tokens, and is removed if it has used one.",
-    footer = {"  skerry --as admin node revoke s4", "  skerry --as admin token create storage s4"})
+    footer = {
+      "  skerry --as admin node revoke s4",
+      "  skerry --as admin token create storage s4 --rejoin"
+    })
 public final class NodeRevoke extends AdminCommand {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node or worker.")
   private String name = "";

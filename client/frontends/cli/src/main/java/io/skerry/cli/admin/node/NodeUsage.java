@@ -1,6 +1,7 @@
 package io.skerry.cli.admin.node;
 
 import io.skerry.client.admin.ClusterDescription;
+import io.skerry.proto.types.PlacementState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -10,9 +11,12 @@ public record NodeUsage(ClusterDescription description, ClusterDescription.Node 
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     node.usedPercent().ifPresent(used -> lines.add(used + "% of capacity used"));
-    long outgoing = count(group -> hasState(group, "moving"));
+    long outgoing = count(group -> hasState(group, PlacementState.MOVING));
     long incoming =
-        count(group -> hasState(group, "backfilling") && group.states().contains("moving"));
+        count(
+            group ->
+                hasState(group, PlacementState.BACKFILLING)
+                    && group.states().contains(PlacementState.MOVING));
     if (outgoing > 0) {
       lines.add(
           "%d placement groups are moving off this node to balance usage or spread replicas"
@@ -26,7 +30,7 @@ public record NodeUsage(ClusterDescription description, ClusterDescription.Node 
     return lines;
   }
 
-  private boolean hasState(ClusterDescription.PlacementGroup group, String state) {
+  private boolean hasState(ClusterDescription.PlacementGroup group, PlacementState state) {
     return group.state(node.id()).filter(state::equals).isPresent();
   }
 

@@ -80,6 +80,11 @@ public final class TokenCreate extends Subcommand {
       description = "Restrict the access token to files in this namespace.")
   private String namespace = "";
 
+  @Option(
+      names = "--rejoin",
+      description = "Allow the name of an existing server that needs a new certificate.")
+  private boolean rejoin;
+
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
@@ -110,7 +115,10 @@ public final class TokenCreate extends Subcommand {
     return AdminRunner.run(
         context(),
         cluster -> {
-          String token = cluster.createJoinToken(role, name, site, serverRack, ttl);
+          String token =
+              rejoin
+                  ? cluster.createRejoinToken(requested, name, site, serverRack, ttl)
+                  : cluster.createJoinToken(requested, name, site, serverRack, ttl);
           printLine(json ? Json.text(Json.object("token", token)) : token);
         });
   }

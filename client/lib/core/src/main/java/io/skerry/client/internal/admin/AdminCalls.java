@@ -15,7 +15,6 @@ import io.skerry.client.admin.NamespaceContents;
 import io.skerry.client.admin.NamespaceSpec;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NewAccessToken;
-import io.skerry.client.admin.NodeRevocation;
 import io.skerry.client.admin.QuorumReport;
 import io.skerry.client.admin.SyncJobs;
 import io.skerry.client.admin.UpgradeStatus;
@@ -60,8 +59,12 @@ import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.WhoAmIRequest;
 import io.skerry.proto.settings.NamespaceSettings;
 import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Job;
 import io.skerry.proto.types.NamespaceRole;
+import io.skerry.proto.types.NodeRevocation;
+import io.skerry.proto.types.Role;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -317,16 +320,28 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public String createJoinToken(String role, String name, String site, String rack, Duration ttl)
+  public String createJoinToken(Role role, String name, String site, String rack, Duration ttl)
       throws SkerryException {
-    int ttlSeconds = Math.toIntExact(ttl.toSeconds());
-    var request =
-        CreateTokenRequest.newBuilder()
-            .setRole(role)
-            .setName(name)
-            .setSite(site)
-            .setRack(rack)
-            .setTtlSeconds(ttlSeconds);
+    return createToken(tokenRequest(role, name, site, rack, ttl).setRequireNewServer(true));
+  }
+
+  @Override
+  public String createRejoinToken(Role role, String name, String site, String rack, Duration ttl)
+      throws SkerryException {
+    return createToken(tokenRequest(role, name, site, rack, ttl));
+  }
+
+  private static CreateTokenRequest.Builder tokenRequest(
+      Role role, String name, String site, String rack, Duration ttl) {
+    return CreateTokenRequest.newBuilder()
+        .setRole(WireEnum.ROLE.encode(role))
+        .setName(name)
+        .setSite(site)
+        .setRack(rack)
+        .setTtlSeconds(Math.toIntExact(ttl.toSeconds()));
+  }
+
+  private String createToken(CreateTokenRequest.Builder request) throws SkerryException {
     return calls
         .administer(ClusterServiceGrpc.getCreateTokenMethod(), id -> request.setId(id).build())
         .getToken();
@@ -396,27 +411,31 @@ public final class AdminCalls implements ClusterAdmin {
         .queryCluster(ClusterServiceGrpc.getListJobsMethod(), request)
         .getJobsList()
         .stream()
-        .map(
-            job ->
-                new BackgroundJob(
-                    job.getName(), job.getDescription(), Duration.ofMillis(job.getPausedMillis())))
+        .flatMap(
+            info ->
+                WireEnum.JOB
+                    .find(info.getJob())
+                    .map(
+                        job ->
+                            new BackgroundJob(
+                                job, job.description(), Duration.ofMillis(info.getPausedMillis())))
+                    .stream())
         .toList();
   }
 
   @Override
-  public void pauseJob(String name, Duration duration) throws SkerryException {
-    var request = PauseJobRequest.newBuilder().setJob(name).setDurationMillis(duration.toMillis());
+  public void pauseJob(Job job, Duration duration) throws SkerryException {
+    var request =
+        PauseJobRequest.newBuilder()
+            .setJob(WireEnum.JOB.encode(job))
+            .setDurationMillis(duration.toMillis());
     calls.administer(ClusterServiceGrpc.getPauseJobMethod(), id -> request.setId(id).build());
   }
 
   @Override
   public NodeRevocation revokeNode(String name) throws SkerryException {
     NodeReply reply = sendNodeRequest(name, ClusterServiceGrpc.getRevokeNodeMethod(), false);
-    return switch (reply.getNode().getAdminState()) {
-      case "" -> NodeRevocation.TOKENS_ONLY;
-      case "removed" -> NodeRevocation.REMOVED;
-      default -> NodeRevocation.CERTIFICATES;
-    };
+    return WireEnum.REVOCATION.decode(reply.getRevocation());
   }
 
   @Override

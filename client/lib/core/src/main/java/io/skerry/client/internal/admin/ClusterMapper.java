@@ -6,31 +6,32 @@ import io.skerry.client.admin.ClusterDescription.MetadataGroup;
 import io.skerry.client.admin.ClusterDescription.Node;
 import io.skerry.client.admin.ClusterDescription.PlacementGroup;
 import io.skerry.client.admin.HealthReport;
-import io.skerry.client.admin.HealthReport.Problem;
 import io.skerry.client.admin.IdRange;
 import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.NodeTelemetry;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
+import io.skerry.proto.health.AsyncSiteStatus;
+import io.skerry.proto.health.HealthNotice;
 import io.skerry.proto.rpc.AccessTokenInfo;
 import io.skerry.proto.rpc.AsyncSiteInfo;
 import io.skerry.proto.rpc.CallTotals;
-import io.skerry.proto.rpc.DataMovementInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
 import io.skerry.proto.rpc.DiskInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.rpc.NoticeInfo;
 import io.skerry.proto.rpc.RoleGrant;
 import io.skerry.proto.rpc.Telemetry;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
 import io.skerry.proto.settings.NamespaceSettings;
-import io.skerry.proto.types.AsyncSiteStatus;
-import io.skerry.proto.types.DataMovement;
 import io.skerry.proto.types.NamespaceRole;
 import io.skerry.proto.types.TokenScope;
+import io.skerry.proto.wire.HealthMessages;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -56,7 +57,7 @@ final class ClusterMapper {
                         pg.getPg(),
                         pg.getEpoch(),
                         pg.getNodesList(),
-                        pg.getStatesList(),
+                        pg.getStatesList().stream().map(WireEnum.PLACEMENT_STATE::decode).toList(),
                         pg.getReplicas(),
                         pg.getStripe()))
             .toList(),
@@ -75,15 +76,15 @@ final class ClusterMapper {
     return new Node(
         node.getNode(),
         node.getName(),
-        node.getRole(),
+        WireEnum.ROLE.decode(node.getRole()),
         node.getSite(),
         node.getRack(),
         node.getAddress(),
-        node.getState(),
+        WireEnum.NODE_STATE.decode(node.getState()),
         node.getCapacityBytes(),
         node.getFreeBytes(),
         Duration.ofMillis(node.getLastSeenMillisAgo()),
-        node.getAdminState(),
+        WireEnum.ADMIN_STATE.decode(node.getAdminState()),
         node.hasTelemetry() ? Optional.of(telemetry(node.getTelemetry())) : Optional.empty());
   }
 
@@ -111,34 +112,21 @@ final class ClusterMapper {
         Optional.of(disk.getFailure()).filter(it -> !it.isEmpty()));
   }
 
-  private static DataMovement movement(DataMovementInfo info) {
-    return new DataMovement(
-        info.getKind(),
-        info.getNode(),
-        info.getCopiedReplicas(),
-        info.getRemainingReplicas(),
-        info.getPlacementGroups(),
-        info.getEtaSeconds(),
-        info.getComplete());
-  }
-
   static HealthReport health(HealthReply reply) {
     return new HealthReport(
-        reply.getStatus(),
-        reply.getProblemsList().stream()
-            .map(
-                p ->
-                    new Problem(
-                        p.getSubject(),
-                        p.getDescription(),
-                        p.getAutomaticAction(),
-                        p.getOperatorAction()))
-            .toList(),
+        WireEnum.HEALTH_STATUS.decode(reply.getStatus()),
+        reply.getProblemsList().stream().map(HealthMessages::decode).toList(),
         reply.getMissingReplicas(),
         reply.getInconsistent(),
-        reply.getActivitiesList(),
-        reply.getWarningsList(),
-        reply.getMovementsList().stream().map(ClusterMapper::movement).toList());
+        notices(reply.getActivitiesList()),
+        notices(reply.getWarningsList()),
+        reply.getMovementsList().stream()
+            .flatMap(it -> HealthMessages.decode(it).stream())
+            .toList());
+  }
+
+  private static List<HealthNotice> notices(List<NoticeInfo> notices) {
+    return notices.stream().map(HealthMessages::decode).toList();
   }
 
   static NamespaceStatus namespace(NamespaceInfo namespace) {
@@ -171,7 +159,7 @@ final class ClusterMapper {
         site.getRecoveryPoint().isEmpty()
             ? Optional.empty()
             : Optional.of(new AsyncSiteStatus.RecoveryPoint(site.getRecoveryPoint(), time)),
-        site.getWarningsList());
+        notices(site.getWarningsList()));
   }
 
   private static Map<String, NamespaceRole> roles(NamespaceInfo namespace) {
@@ -190,7 +178,7 @@ final class ClusterMapper {
         user.getGroup(),
         user.getGid(),
         user.getGroupsList(),
-        user.getRole(),
+        WireEnum.ROLE.find(user.getRole()),
         Optional.of(user.getRevokedAtMillis())
             .filter(millis -> millis > 0)
             .map(Instant::ofEpochMilli),

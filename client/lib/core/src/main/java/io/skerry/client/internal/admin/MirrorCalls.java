@@ -175,7 +175,7 @@ final class MirrorCalls implements Mirrors {
 
   @Override
   public String createToken(String namespace, Duration ttl) throws SkerryException {
-    return cluster.createJoinToken(Role.MIRROR.label(), namespace, "", "", ttl);
+    return cluster.createJoinToken(Role.MIRROR, namespace, "", "", ttl);
   }
 
   @Override

@@ -6,6 +6,8 @@ import io.skerry.client.admin.QuorumReport.State;
 import io.skerry.proto.rpc.DescribeServerReply;
 import io.skerry.proto.rpc.GroupReplicaInfo;
 import io.skerry.proto.rpc.NodeInfo;
+import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -56,9 +58,9 @@ final class QuorumAssessment {
             views -> views.sort(Comparator.comparingLong(it -> -it.replica().getLastLogIndex())));
   }
 
-  List<NodeInfo> nodes(String role) {
+  List<NodeInfo> nodes(Role role) {
     return nodes.values().stream()
-        .filter(it -> it.getRole().equals(role))
+        .filter(it -> it.getRole() == WireEnum.ROLE.encode(role))
         .sorted(Comparator.comparing(NodeInfo::getName))
         .toList();
   }

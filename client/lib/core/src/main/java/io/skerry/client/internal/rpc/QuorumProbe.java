@@ -16,6 +16,7 @@ import io.skerry.proto.rpc.DescribeServerRequest;
 import io.skerry.proto.rpc.NodeInfo;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -81,11 +82,11 @@ final class QuorumProbe {
           return report(assessment);
         }
         assessment
-            .nodes(Role.METADATA.label())
+            .nodes(Role.METADATA)
             .forEach(node -> targets.computeIfAbsent(node.getAddress(), Target::new));
         targets.values().forEach(Target::poll);
         if (storageDue.isExpired()) {
-          assessment.nodes(Role.STORAGE.label()).forEach(this::connectToStorage);
+          assessment.nodes(Role.STORAGE).forEach(this::connectToStorage);
         }
       }
     } finally {
@@ -134,9 +135,9 @@ final class QuorumProbe {
   }
 
   private QuorumReport report(QuorumAssessment assessment) {
-    List<NodeInfo> metadata = assessment.nodes(Role.METADATA.label());
+    List<NodeInfo> metadata = assessment.nodes(Role.METADATA);
     if (metadata.isEmpty()) {
-      NodeInfo.Builder unknown = NodeInfo.newBuilder().setRole(Role.METADATA.label());
+      NodeInfo.Builder unknown = NodeInfo.newBuilder().setRole(WireEnum.ROLE.encode(Role.METADATA));
       metadata =
           targets.keySet().stream().map(it -> unknown.setName(it).setAddress(it).build()).toList();
     }
@@ -148,7 +149,7 @@ final class QuorumProbe {
           server(node, reply.isPresent() ? Optional.empty() : target.whyUnreachable(), reply));
     }
     if (!assessment.isConfirmed()) {
-      for (NodeInfo node : assessment.nodes(Role.STORAGE.label())) {
+      for (NodeInfo node : assessment.nodes(Role.STORAGE)) {
         servers.add(
             server(
                 node,
@@ -164,7 +165,7 @@ final class QuorumProbe {
     Optional<DescribeServerReply> paths = reply.filter(it -> !it.getDataDir().isEmpty());
     return new Server(
         node.getName(),
-        node.getRole(),
+        WireEnum.ROLE.decode(node.getRole()),
         node.getSite(),
         node.getAddress(),
         failure,

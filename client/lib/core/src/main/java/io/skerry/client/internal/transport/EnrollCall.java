@@ -11,6 +11,7 @@ import io.skerry.proto.rpc.JoinServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.proto.types.Role;
+import io.skerry.proto.wire.WireEnum;
 import io.skerry.transport.security.EnrollmentSecret;
 import io.skerry.transport.security.ServerNames;
 import java.security.MessageDigest;
@@ -32,7 +33,7 @@ public final class EnrollCall {
     this.secret = secret;
     this.request =
         EnrollRequest.newBuilder()
-            .setRole(secret.role().label())
+            .setRole(WireEnum.ROLE.encode(secret.role()))
             .setName(name)
             .setPublicKey(ByteString.copyFrom(key.getEncoded()))
             .setMac(ByteString.copyFrom(secret.requestMac(name, key.getEncoded())))

@@ -21,6 +21,14 @@ function Findings({ title, items }) {
     <//>`;
 }
 
+/** Names a subject as the CLI does, except for the capital letter. */
+export function subjectTitle({ kind, id }) {
+  if (kind === 'placement-group') return `pg/${id}`;
+  return kind === 'file' ? id : `${capitalize(kind.replaceAll('-', ' '))} ${id}`.trim();
+}
+
+const code = (item) => html` <code class="muted small">${item.code}</code>`;
+
 const finding = (tone, icon, body) => html`<li class="tone-${tone}"><${Icon} name=${icon} /><div>${body}</div></li>`;
 
 const advice = (title, text) =>
@@ -29,19 +37,20 @@ const advice = (title, text) =>
 export function Problems({ status, problems }) {
   const items = problems.map((problem) => finding(status === 'failed' ? 'danger' : 'warn', 'alert', html`
     <div class="problem">
-      <div><h3>${sentence(problem.subject)}</h3><p>${sentence(problem.description)}</p></div>
+      <div><h3>${subjectTitle(problem.subject)}</h3><p>${sentence(problem.description)}${code(problem)}</p></div>
       ${advice('Automatic action', problem.automaticAction)}
       ${advice('Operator action', problem.operatorAction || 'none needed')}
     </div>`));
   return html`<${Findings} title="Problems" items=${items} />`;
 }
 
+const notices = (items, tone, icon) => items.map((it) => finding(tone, icon, [sentence(it.description), code(it)]));
+
 export const Warnings = ({ health }) => html`
-  <${Findings} title="Warnings" items=${health.warnings.map((text) => finding('warn', 'info', sentence(text)))} />`;
+  <${Findings} title="Warnings" items=${notices(health.warnings, 'warn', 'info')} />`;
 
 export const Activities = ({ health }) => html`
-  <${Findings} title="Background activity"
-    items=${health.activities.map((text) => finding('neutral', 'clock', sentence(text)))} />`;
+  <${Findings} title="Background activity" items=${notices(health.activities, 'neutral', 'clock')} />`;
 
 function phase({ complete, remainingReplicas, placementGroups, etaSeconds }) {
   if (complete) return 'Complete. The node can be removed.';

@@ -6,9 +6,9 @@ import { useQuery } from '../../lib/query.js';
 const POLL_MILLIS = 2000;
 
 export const ROLES = {
-  storage: { title: 'Storage node', icon: 'disk' },
-  metadata: { title: 'Metadata server', icon: 'layers' },
-  worker: { title: 'Worker', icon: 'sync' },
+  storage: { title: 'Storage node', icon: 'disk', subjectKind: 'storage-node' },
+  metadata: { title: 'Metadata server', icon: 'layers', subjectKind: 'metadata-server' },
+  worker: { title: 'Worker', icon: 'sync', subjectKind: 'worker' },
 };
 
 export const useCluster = () => useQuery('/api/overview', {}, { every: POLL_MILLIS });

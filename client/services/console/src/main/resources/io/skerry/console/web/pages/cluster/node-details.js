@@ -61,7 +61,7 @@ const GROUP_COLUMNS = [
 ];
 
 export function NodeDetails({ node, cluster }) {
-  const subject = `${ROLES[node.role].title.toLowerCase()} ${node.name}`;
+  const concernsNode = ({ subject }) => subject.kind === ROLES[node.role].subjectKind && subject.id === node.name;
   const properties = [
     ['State', html`<${NodeState} node=${node} cluster=${cluster} />`],
     ['Location', `Site ${node.site}${node.rack ? `, rack ${node.rack}` : ''}`],
@@ -71,7 +71,7 @@ export function NodeDetails({ node, cluster }) {
     ['Used', node.capacityBytes > 0 && html`<${Usage} space=${node} name=${node.name} />`],
   ];
   return html`
-    <${Problems} status=${cluster.status} problems=${cluster.problems.filter((it) => it.subject === subject)} />
+    <${Problems} status=${cluster.status} problems=${cluster.problems.filter(concernsNode)} />
     <${Movements} movements=${cluster.health.movements.filter((it) => it.node === node.name)} />
     <div class="grid wide">
       <${Card} title=${ROLES[node.role].title}><${Properties} items=${properties.filter(([, value]) => value)} /><//>

@@ -1,9 +1,11 @@
-package io.skerry.proto.types;
+package io.skerry.proto.health;
+
+import io.skerry.proto.types.Labeled;
 
 /// The progress of copying replicas between storage nodes. Replica counts are estimates that are
 /// refreshed every ten seconds.
 ///
-/// @param kind `repair`, `rebalance` or `drain`
+/// @param kind why the replicas are copied
 /// @param node the node that is being drained; empty for the other kinds
 /// @param copiedReplicas how far the backlog has shrunk since its peak; restarts at 0 when the root
 ///   group's leader changes
@@ -12,10 +14,25 @@ package io.skerry.proto.types;
 /// @param etaSeconds estimated time left for copying; 0 if unknown
 /// @param complete whether a drained node can be removed; other kinds are not listed once complete
 public record DataMovement(
-    String kind,
+    Kind kind,
     String node,
     long copiedReplicas,
     long remainingReplicas,
     int placementGroups,
     long etaSeconds,
-    boolean complete) {}
+    boolean complete) {
+  /// The cause of a movement.
+  public enum Kind implements Labeled {
+    /// Replacement of lost replicas.
+    REPAIR,
+    /// Evening out disk usage, or spreading replicas over sites and racks.
+    REBALANCE,
+    /// Emptying one storage node.
+    DRAIN;
+
+    @Override
+    public String toString() {
+      return label();
+    }
+  }
+}

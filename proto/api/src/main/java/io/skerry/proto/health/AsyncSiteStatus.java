@@ -1,4 +1,4 @@
-package io.skerry.proto.types;
+package io.skerry.proto.health;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -19,7 +19,7 @@ public record AsyncSiteStatus(
     long backlogSeconds,
     boolean lowerBound,
     Optional<RecoveryPoint> recoveryPoint,
-    List<String> warnings) {
+    List<HealthNotice> warnings) {
   /// The name of a snapshot and the time at which it was taken.
   public record RecoveryPoint(String snapshot, Instant time) {}
 

@@ -1,6 +1,6 @@
-package io.skerry.client.admin;
+package io.skerry.proto.types;
 
-/// The effect of [ClusterAdmin#revokeNode], in addition to revoking the node's join tokens.
+/// The effect of revoking a node, in addition to revoking its join tokens.
 public enum NodeRevocation {
   /// The certificates were revoked; the node can join again with a new token.
   CERTIFICATES,

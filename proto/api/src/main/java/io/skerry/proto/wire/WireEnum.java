@@ -1,0 +1,84 @@
+package io.skerry.proto.wire;
+
+import io.skerry.proto.health.DataMovement;
+import io.skerry.proto.health.HealthStatus;
+import io.skerry.proto.health.Subject;
+import io.skerry.proto.rpc.WireAdminState;
+import io.skerry.proto.rpc.WireHealthStatus;
+import io.skerry.proto.rpc.WireJob;
+import io.skerry.proto.rpc.WireMovementKind;
+import io.skerry.proto.rpc.WireNodeState;
+import io.skerry.proto.rpc.WirePlacementState;
+import io.skerry.proto.rpc.WireRevocation;
+import io.skerry.proto.rpc.WireRole;
+import io.skerry.proto.rpc.WireSubjectKind;
+import io.skerry.proto.types.AdminState;
+import io.skerry.proto.types.Job;
+import io.skerry.proto.types.NodeRevocation;
+import io.skerry.proto.types.NodeState;
+import io.skerry.proto.types.PlacementState;
+import io.skerry.proto.types.Role;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/// Converts between a Java enum and the protobuf enum that has the same constants after a prefix.
+/// Thread-safe.
+public final class WireEnum<V extends Enum<V>, W extends Enum<W>> {
+  public static final WireEnum<Role, WireRole> ROLE =
+      new WireEnum<>(Role.class, WireRole.class, "ROLE_");
+  public static final WireEnum<NodeState, WireNodeState> NODE_STATE =
+      new WireEnum<>(NodeState.class, WireNodeState.class, "NODE_STATE_");
+  public static final WireEnum<AdminState, WireAdminState> ADMIN_STATE =
+      new WireEnum<>(AdminState.class, WireAdminState.class, "ADMIN_STATE_");
+  public static final WireEnum<PlacementState, WirePlacementState> PLACEMENT_STATE =
+      new WireEnum<>(PlacementState.class, WirePlacementState.class, "PLACEMENT_STATE_");
+  public static final WireEnum<Job, WireJob> JOB = new WireEnum<>(Job.class, WireJob.class, "JOB_");
+  public static final WireEnum<NodeRevocation, WireRevocation> REVOCATION =
+      new WireEnum<>(NodeRevocation.class, WireRevocation.class, "REVOCATION_");
+  public static final WireEnum<HealthStatus, WireHealthStatus> HEALTH_STATUS =
+      new WireEnum<>(HealthStatus.class, WireHealthStatus.class, "HEALTH_STATUS_");
+  public static final WireEnum<DataMovement.Kind, WireMovementKind> MOVEMENT_KIND =
+      new WireEnum<>(DataMovement.Kind.class, WireMovementKind.class, "MOVEMENT_KIND_");
+  public static final WireEnum<Subject.Kind, WireSubjectKind> SUBJECT_KIND =
+      new WireEnum<>(Subject.Kind.class, WireSubjectKind.class, "SUBJECT_KIND_");
+
+  private final Class<V> valueType;
+  private final Map<V, W> encoded;
+  private final Map<W, V> decoded;
+
+  /// @throws IllegalArgumentException if the protobuf enum lacks a constant
+  private WireEnum(Class<V> valueType, Class<W> wireType, String prefix) {
+    this.valueType = valueType;
+    encoded = new EnumMap<>(valueType);
+    decoded = new EnumMap<>(wireType);
+    for (V value : valueType.getEnumConstants()) {
+      W wire = Enum.valueOf(wireType, prefix + value.name());
+      encoded.put(value, wire);
+      decoded.put(wire, value);
+    }
+  }
+
+  public W encode(V value) {
+    return Objects.requireNonNull(encoded.get(value));
+  }
+
+  /// Returns empty if the field is unset or has a value that this version does not know.
+  public Optional<V> find(W wire) {
+    return Optional.ofNullable(decoded.get(wire));
+  }
+
+  /// Converts a field that a response must have.
+  ///
+  /// @throws IllegalArgumentException if the field is unset or unknown to this version
+  public V decode(W wire) {
+    return find(wire)
+        .orElseThrow(
+            () ->
+                new IllegalArgumentException(
+                    "the server sent an unknown "
+                        + valueType.getSimpleName()
+                        + "; use the same version of Skerry as the cluster"));
+  }
+}

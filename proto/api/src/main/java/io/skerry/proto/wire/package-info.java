@@ -1,0 +1,5 @@
+/// Conversions between shared values and protobuf messages, for both ends of a call.
+@NullMarked
+package io.skerry.proto.wire;
+
+import org.jspecify.annotations.NullMarked;
